@@ -110,7 +110,7 @@ record Release(List<Workload> workloads, List<Pod> pods, List<Address> addresses
     }
 
     /// {@return what does not match the StatefulSets yet, in words; empty when all pods are ready and up to date}
-    List<String> missing(ClusterWish wish) {
+    List<String> missing(DesiredLayout wish) {
         List<String> missing = new ArrayList<>();
         long shards = workloads.stream().filter(Workload::node).count();
         if (shards != wish.shards()) {

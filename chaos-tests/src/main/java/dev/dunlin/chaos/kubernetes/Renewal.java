@@ -32,7 +32,7 @@ final class Renewal {
         nodes = namespace.look().nodes().stream().map(Release.Pod::name).toList();
     }
 
-    Bar run() {
+    GapLimit run() {
         Credentials old = secrets.old();
         Credentials fresh = secrets.fresh();
         String containers = containers();

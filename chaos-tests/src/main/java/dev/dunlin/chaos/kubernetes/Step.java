@@ -15,9 +15,9 @@ record Step(
         String title,
         boolean brief,
         Function<Trial, String> obstacle,
-        Function<Trial, Bar> action) {
+        Function<Trial, GapLimit> action) {
     /// {@return a step that needs nothing but Kubernetes}
-    static Step possible(String name, String title, boolean brief, Function<Trial, Bar> action) {
+    static Step possible(String name, String title, boolean brief, Function<Trial, GapLimit> action) {
         return new Step(name, title, brief, _ -> "", action);
     }
 }

@@ -69,7 +69,7 @@ final class Steps {
         return value.isEmpty() ? "needs " + option : "";
     }
 
-    private static Bar install(Trial trial) {
+    private static GapLimit install(Trial trial) {
         trial.install();
         boolean written =
                 Cluster.await(
@@ -83,29 +83,29 @@ final class Steps {
         }
         trial.tell("all clients write");
         trial.settle();
-        return Bar.install();
+        return GapLimit.install();
     }
 
-    private static Bar scale(Trial trial) {
+    private static GapLimit scale(Trial trial) {
         trial.resize(trial.settings().shardsMax(), trial.usual().replicas());
         trial.resize(trial.usual().shards(), trial.usual().replicas());
         return trial.planned();
     }
 
-    private static Bar replicas(Trial trial) {
+    private static GapLimit replicas(Trial trial) {
         trial.resize(trial.usual().shards(), trial.usual().replicas() + 1);
         trial.resize(trial.usual().shards(), trial.usual().replicas());
         return trial.planned();
     }
 
-    private static Bar newImage(Trial trial) {
+    private static GapLimit newImage(Trial trial) {
         trial.setImage(trial.settings().newImage());
         trial.upgrade(trial.settings().newImage());
         trial.settle();
         return trial.planned();
     }
 
-    private static Bar settings(Trial trial) {
+    private static GapLimit settings(Trial trial) {
         int length = 100 + trial.random().nextInt(100);
         trial.set(SETTING, Integer.toString(length));
         trial.settle();
@@ -113,7 +113,7 @@ final class Steps {
         return trial.planned();
     }
 
-    private static Bar restart(Trial trial) {
+    private static GapLimit restart(Trial trial) {
         trial.tell("kubectl rollout restart");
         trial.namespace()
                 .kubectl("rollout", "restart", "statefulset", "-l", trial.namespace().selector(""));
@@ -121,7 +121,7 @@ final class Steps {
         return trial.planned();
     }
 
-    private static Bar deletePrimary(Trial trial) {
+    private static GapLimit deletePrimary(Trial trial) {
         String pod = trial.primaries().getFirst().name();
         trial.tell("kubectl delete pod " + pod);
         trial.namespace().kubectl("delete", "pod", pod, "--wait=false");
@@ -129,9 +129,9 @@ final class Steps {
         return trial.planned();
     }
 
-    private static Bar drain(Trial trial) {
+    private static GapLimit drain(Trial trial) {
         String machine = Machines.toSpare(trial).orElseThrow();
-        trial.harm(
+        trial.inject(
                 () -> {
                     trial.tell("kubectl drain " + machine);
                     Shell.run(
@@ -155,7 +155,7 @@ final class Steps {
         return trial.planned();
     }
 
-    private static Bar withoutControlPlane(Trial trial) {
+    private static GapLimit withoutControlPlane(Trial trial) {
         List<Runnable> changes =
                 List.of(
                         () -> trial.resize(4, trial.usual().replicas()),
@@ -180,7 +180,7 @@ final class Steps {
         }
     }
 
-    private static Bar killPrimary(Trial trial) {
+    private static GapLimit killPrimary(Trial trial) {
         Release.Pod pod = trial.primaries().getFirst();
         trial.tell("kill -9 of " + pod.name());
         runLine(
@@ -192,10 +192,10 @@ final class Steps {
         return trial.sudden();
     }
 
-    private static Bar loseMachine(Trial trial) {
+    private static GapLimit loseMachine(Trial trial) {
         String machine = Machines.toSpare(trial).orElseThrow();
         Map<String, String> names = Map.of("MACHINE", machine);
-        trial.harm(
+        trial.inject(
                 () -> {
                     trial.tell("machine " + machine + " is gone");
                     runLine(Namespace.SHORT, names, trial.settings().machineStop());
@@ -210,7 +210,7 @@ final class Steps {
         return trial.sudden();
     }
 
-    private static Bar deleteShard(Trial trial) {
+    private static GapLimit deleteShard(Trial trial) {
         String shard = trial.primaries().getFirst().owner();
         return deleteAtOnce(
                 trial,
@@ -219,11 +219,11 @@ final class Steps {
                         .toList());
     }
 
-    private static Bar deleteAll(Trial trial) {
+    private static GapLimit deleteAll(Trial trial) {
         return deleteAtOnce(trial, trial.namespace().look().nodes());
     }
 
-    private static Bar deleteAtOnce(Trial trial, List<Release.Pod> pods) {
+    private static GapLimit deleteAtOnce(Trial trial, List<Release.Pod> pods) {
         List<String> words = new ArrayList<>(List.of("delete", "pod", "--wait=false"));
         pods.forEach(pod -> words.add(pod.name()));
         trial.tell("kubectl " + String.join(" ", words));
@@ -231,7 +231,7 @@ final class Steps {
         long backAfterMs = trial.awaitPodsBack();
         trial.tell("pods are back after " + backAfterMs + " ms");
         trial.settle();
-        return Bar.untilBack(backAfterMs);
+        return GapLimit.untilBack(backAfterMs);
     }
 
     private static String noMachineToSpare(Trial trial) {

@@ -61,11 +61,11 @@ final class Trial implements AutoCloseable {
     private final RedisCli cli;
     private final String host;
     private final int port;
-    private final ClusterWish usual;
+    private final DesiredLayout usual;
     private final SplittableRandom random;
     private final Map<String, String> values = new LinkedHashMap<>();
     private final Deque<Runnable> repairs = new ArrayDeque<>();
-    private ClusterWish wish;
+    private DesiredLayout wish;
     private String lastMissing = "";
 
     /// The chart's values below `cluster`, as installed.
@@ -83,7 +83,7 @@ final class Trial implements AutoCloseable {
         if (!settings.image().isEmpty()) {
             setImage(settings.image());
         }
-        usual = settings.oneShard() ? new ClusterWish(1, 2) : new ClusterWish(3, 1);
+        usual = settings.oneShard() ? new DesiredLayout(1, 2) : new DesiredLayout(3, 1);
         wish = usual;
         if (settings.oneShard()) {
             values.putAll(Map.of("cluster.shards", "1", "cluster.replicas", "2"));
@@ -135,7 +135,7 @@ final class Trial implements AutoCloseable {
     }
 
     /// {@return the size with which the cluster was installed}
-    ClusterWish usual() {
+    DesiredLayout usual() {
         return usual;
     }
 
@@ -194,13 +194,13 @@ final class Trial implements AutoCloseable {
     }
 
     /// {@return the bar for planned work}
-    Bar planned() {
-        return Bar.planned(settings.plannedGapMs());
+    GapLimit planned() {
+        return GapLimit.planned(settings.plannedGapMs());
     }
 
     /// {@return the bar for a node that disappears without warning}
-    Bar sudden() {
-        return Bar.sudden(clusterValues.path("nodeTimeoutMs").asLong(), isLossless());
+    GapLimit sudden() {
+        return GapLimit.sudden(clusterValues.path("nodeTimeoutMs").asLong(), isLossless());
     }
 
     private boolean isLossless() {
@@ -270,7 +270,7 @@ final class Trial implements AutoCloseable {
 
     /// Changes the size of the cluster and waits until it has settled.
     void resize(int shards, int replicas) {
-        wish = new ClusterWish(shards, replicas);
+        wish = new DesiredLayout(shards, replicas);
         values.put("cluster.shards", Integer.toString(shards));
         values.put("cluster.replicas", Integer.toString(replicas));
         upgrade("%d shards, %d replicas each".formatted(shards, replicas));
@@ -447,13 +447,13 @@ final class Trial implements AutoCloseable {
         return (System.nanoTime() - startNs) / 1_000_000;
     }
 
-    /// Runs `harm` now, and `repair` when [#repair] is called or the trial ends.
-    void harm(Runnable harm, Runnable repair) {
+    /// Runs `fault` now, and `repair` when [#repair] is called or the trial ends.
+    void inject(Runnable fault, Runnable repair) {
         repairs.push(repair);
-        harm.run();
+        fault.run();
     }
 
-    /// Undoes what [#harm] did.
+    /// Undoes what [#inject] did.
     void repair() {
         while (!repairs.isEmpty()) {
             repairs.pop().run();

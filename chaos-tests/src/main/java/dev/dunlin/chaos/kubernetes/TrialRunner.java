@@ -106,7 +106,7 @@ public final class TrialRunner {
         workers.start("stalls", stalls);
         long startNs = System.nanoTime();
         List<String> problems = new ArrayList<>();
-        var bar = new Bar(0, 0, 0);
+        var bar = new GapLimit(0, 0, 0);
         List<ClientProgram> silent = List.of();
         try {
             bar = step.action().apply(trial);
@@ -169,7 +169,7 @@ public final class TrialRunner {
     ///
     /// @param then the client's figures when the step ended
     private ClientCost cost(
-            ClientProgram client, ClientJournal.View then, long endNs, Bar bar, long faultAtMs) {
+            ClientProgram client, ClientJournal.View then, long endNs, GapLimit bar, long faultAtMs) {
         List<LostWrite> lost = newlyLost(client);
         return cost(client.name(), then, endNs, lost, bar.unexcused(lost, faultAtMs));
     }

@@ -13,20 +13,20 @@ class BarTest {
 
     @Test
     void givenPlannedWork_whenWritesAreLost_thenNothingExcusesThem() {
-        assertThat(Bar.planned(500).unexcused(List.of(OLD, FRESH), 10_000))
+        assertThat(GapLimit.planned(500).unexcused(List.of(OLD, FRESH), 10_000))
                 .containsExactly(OLD, FRESH);
     }
 
     @Test
     void givenASuddenDeath_whenWritesAreLost_thenOnlyTheLastSecondIsExcused() {
-        assertThat(Bar.sudden(5_000, false).unexcused(List.of(OLD, FRESH), 10_000))
+        assertThat(GapLimit.sudden(5_000, false).unexcused(List.of(OLD, FRESH), 10_000))
                 .containsExactly(OLD);
-        assertThat(Bar.sudden(5_000, false).gapMs()).isEqualTo(6_000);
+        assertThat(GapLimit.sudden(5_000, false).gapMs()).isEqualTo(6_000);
     }
 
     @Test
     void givenLosslessMode_whenASuddenDeathLosesWrites_thenNothingExcusesThem() {
-        assertThat(Bar.sudden(5_000, true).unexcused(List.of(OLD, FRESH), 10_000))
+        assertThat(GapLimit.sudden(5_000, true).unexcused(List.of(OLD, FRESH), 10_000))
                 .containsExactly(OLD, FRESH);
     }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class ClusterWishTest {
-    private static final ClusterWish WISH = new ClusterWish(3, 1);
+    private static final DesiredLayout WISH = new DesiredLayout(3, 1);
     private static final String WHOLE =
             """
             a1 10.0.0.1:6379@16379,h1 myself,master - 0 1 1 connected 0-5460
@@ -42,7 +42,7 @@ class ClusterWishTest {
                         + "a4 10.0.0.7:6379@16379 master - 0 1 4 connected 16371-16383\n"
                         + "b4 10.0.0.8:6379@16379 slave a4 0 1 4 connected\n";
 
-        assertThat(new ClusterWish(4, 1).missing(filling))
+        assertThat(new DesiredLayout(4, 1).missing(filling))
                 .containsExactly("10.0.0.7 has only 13 slots");
         assertThat(WISH.missing(filling))
                 .contains("the cluster has 8 nodes, not 6", "4 primaries have slots, not 3");

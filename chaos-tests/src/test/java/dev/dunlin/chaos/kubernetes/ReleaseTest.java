@@ -27,7 +27,7 @@ class ReleaseTest {
               {"kind": "Service", "metadata": {"name": "c"}, "spec": {"clusterIP": "10.96.0.8"}}
             ]}
             """;
-    private static final ClusterWish WISH = new ClusterWish(1, 1);
+    private static final DesiredLayout WISH = new DesiredLayout(1, 1);
 
     private static List<String> missing(String list) {
         return Release.parse(Namespace.json(list)).missing(WISH);

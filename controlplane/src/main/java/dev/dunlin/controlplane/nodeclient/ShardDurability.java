@@ -125,7 +125,7 @@ public record ShardDurability(
                                     + names(topology, newest.members())
                             : "the election of "
                                     + inSync.getFirst().name()
-                                    + ", which needs a majority of the primaries and of its keepers: "
+                                    + ", which needs a majority of the voters and of its keepers: "
                                     + names(topology, newest.keepers());
         };
     }

@@ -393,7 +393,7 @@ public final class CommandProcessor {
             requests.bindTo(args, i);
             runningRequest = i;
             if (slots[i] >= 0) {
-                args.know(requireNonNull(rows[i]).firstKey(), hashes[i], slots[i]);
+                args.cacheKeyHash(requireNonNull(rows[i]).firstKey(), hashes[i], slots[i]);
             }
             if (mustRunInTask(client, rows[i])) {
                 continueInTask(client);

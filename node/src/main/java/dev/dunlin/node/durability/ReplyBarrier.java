@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 ///
 /// | The reply waits for | Event | Outcome |
 /// |---|---|---|
-/// | the lease | A majority of the primaries renews the lease. | SEND |
+/// | the lease | A majority of the voters renews the lease. | SEND |
 /// | the lease | The node learns that it is no longer a primary. | ABORT |
 /// | the lease | The node considers the cluster down. | ABORT |
 /// | the disk | The writes become as durable as `appendfsync` promises. | SEND |

@@ -106,7 +106,7 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
         if (next.record() != null) {
             replication.asPrimary().keepBacklog(true);
         }
-        incarnation.isNeeded(next.record() != null);
+        incarnation.require(next.record() != null);
         apply(wasCommitting);
         replication.asReplica().inSyncChanged();
     }

@@ -125,7 +125,7 @@ public final class Incarnation {
     }
 
     /// @param needed whether the shard is lossless or may be
-    void isNeeded(boolean needed) {
+    void require(boolean needed) {
         isNeeded = needed;
         modeIsKnown = true;
         check();

@@ -205,7 +205,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
                         loop::unixMs,
                         loop::submit,
                         this::progressed,
-                        () -> loop.submit(this::dataSetGoes));
+                        () -> loop.submit(this::beforeDataReplaced));
         begun.recordSyncs(recordsSyncs);
         log = begun;
         return begun;
@@ -278,7 +278,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
 
     /// The node is about to get another data set than that of the files, or the log was reset. The files stay as they are until
     /// the first base of the new data is in place.
-    public void dataSetGoes() {
+    public void beforeDataReplaced() {
         if (state != State.OFF) {
             stop();
             want(0);

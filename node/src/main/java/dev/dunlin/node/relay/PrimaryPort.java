@@ -44,7 +44,7 @@ public final class PrimaryPort {
     /// The state of the node's data.
     public interface Host {
         /// {@return whether the data is loaded, and replication has the role of a primary}
-        boolean leadsData();
+        boolean isLoadedPrimary();
 
         /// {@return whether the node has a lease, and in lossless mode a term}
         boolean mayWrite();
@@ -128,7 +128,7 @@ public final class PrimaryPort {
             return;
         }
         PrimaryRoute before = route;
-        route = PrimaryRoute.of(member.view(), host.leadsData(), host.mayWrite());
+        route = PrimaryRoute.of(member.view(), host.isLoadedPrimary(), host.mayWrite());
         if (route.equals(before)) {
             return;
         }

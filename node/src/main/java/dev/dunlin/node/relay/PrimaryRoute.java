@@ -27,9 +27,9 @@ record PrimaryRoute(Action action, @Nullable NodeId primary) {
         HOLD
     }
 
-    /// @param leadsData whether the node's data is loaded, and replication has the role of a primary
+    /// @param isLoadedPrimary whether the node's data is loaded, and replication has the role of a primary
     /// @param mayWrite whether the node has a lease, and in lossless mode a term
-    static PrimaryRoute of(ClusterView view, boolean leadsData, boolean mayWrite) {
+    static PrimaryRoute of(ClusterView view, boolean isLoadedPrimary, boolean mayWrite) {
         NodeView primary = view.servingPrimary();
         if (primary == null || primary.isDown()) {
             return NOWHERE;
@@ -38,7 +38,7 @@ record PrimaryRoute(Action action, @Nullable NodeId primary) {
             return new PrimaryRoute(
                     primary.connected() ? Action.RELAY : Action.AWAIT_LINK, primary.id());
         }
-        if (!leadsData || !view.health().ok()) {
+        if (!isLoadedPrimary || !view.health().ok()) {
             return NOWHERE;
         }
         return new PrimaryRoute(mayWrite ? Action.SERVE : Action.AWAIT_LEASE, null);

@@ -163,7 +163,7 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
     }
 
     @Override
-    public boolean leadsData() {
+    public boolean isLoadedPrimary() {
         return !isReplica() && !isLoading();
     }
 

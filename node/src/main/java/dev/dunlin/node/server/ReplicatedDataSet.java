@@ -65,7 +65,7 @@ final class ReplicatedDataSet implements ReplicationHost {
         void pauseWrites(boolean paused);
 
         /// The data set is about to be replaced by the primary's.
-        void dataSetGoes();
+        void beforeDataReplaced();
 
         /// A write of the primary could not be applied.
         void diverged();
@@ -258,7 +258,7 @@ final class ReplicatedDataSet implements ReplicationHost {
     public void diverged() {
         listener.diverged();
         if (appendOnly != null) {
-            appendOnly.dataSetGoes();
+            appendOnly.beforeDataReplaced();
         }
     }
 
@@ -315,9 +315,9 @@ final class ReplicatedDataSet implements ReplicationHost {
     @Override
     public void load(Path rdb, Consumer<LoadResult> onDone) {
         if (appendOnly != null) {
-            appendOnly.dataSetGoes();
+            appendOnly.beforeDataReplaced();
         }
-        listener.dataSetGoes();
+        listener.beforeDataReplaced();
         keyspace.clear();
         keyspace.libraries().clear();
         LOG.info("loading data set of the primary file={}", rdb);

@@ -49,7 +49,7 @@ final class RoleListener implements ReplicatedDataSet.Listener {
     }
 
     @Override
-    public void dataSetGoes() {
+    public void beforeDataReplaced() {
         parts.incarnation.renew();
         parts.persistence.cancelSave();
         parts.tracking.flushed();

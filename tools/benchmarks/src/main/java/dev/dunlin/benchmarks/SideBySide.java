@@ -9,31 +9,31 @@ import dev.dunlin.benchmarks.load.Workload;
 import dev.dunlin.benchmarks.os.Machine;
 import dev.dunlin.benchmarks.os.Pinning;
 import dev.dunlin.benchmarks.run.ChurnResult;
-import dev.dunlin.benchmarks.run.ChurnTest;
+import dev.dunlin.benchmarks.run.ChurnBenchmark;
 import dev.dunlin.benchmarks.run.ColdStartResult;
-import dev.dunlin.benchmarks.run.ColdStartTest;
+import dev.dunlin.benchmarks.run.ColdStartBenchmark;
 import dev.dunlin.benchmarks.run.DataSet;
-import dev.dunlin.benchmarks.run.DeployedTest;
+import dev.dunlin.benchmarks.run.DeployedBenchmark;
 import dev.dunlin.benchmarks.run.Effort;
 import dev.dunlin.benchmarks.run.EvictionResult;
-import dev.dunlin.benchmarks.run.EvictionTest;
+import dev.dunlin.benchmarks.run.EvictionBenchmark;
 import dev.dunlin.benchmarks.run.FailoverResult;
-import dev.dunlin.benchmarks.run.FailoverTest;
+import dev.dunlin.benchmarks.run.FailoverBenchmark;
 import dev.dunlin.benchmarks.run.Grid;
 import dev.dunlin.benchmarks.run.LongOperation;
 import dev.dunlin.benchmarks.run.LongOperationResult;
-import dev.dunlin.benchmarks.run.LongOperationTest;
+import dev.dunlin.benchmarks.run.LongOperationBenchmark;
 import dev.dunlin.benchmarks.run.MemoryResult;
-import dev.dunlin.benchmarks.run.MemoryTest;
+import dev.dunlin.benchmarks.run.MemoryBenchmark;
 import dev.dunlin.benchmarks.run.PersistenceResult;
 import dev.dunlin.benchmarks.run.PersistenceTests;
-import dev.dunlin.benchmarks.run.RelayTest;
+import dev.dunlin.benchmarks.run.RelayBenchmark;
 import dev.dunlin.benchmarks.run.Report;
 import dev.dunlin.benchmarks.run.RunResult;
 import dev.dunlin.benchmarks.run.StallResult;
-import dev.dunlin.benchmarks.run.StallTest;
+import dev.dunlin.benchmarks.run.StallBenchmark;
 import dev.dunlin.benchmarks.run.ThroughputResult;
-import dev.dunlin.benchmarks.run.ThroughputTest;
+import dev.dunlin.benchmarks.run.ThroughputBenchmark;
 import dev.dunlin.benchmarks.server.ServerProcess;
 import dev.dunlin.benchmarks.server.ServerSpec;
 import java.io.IOException;
@@ -366,7 +366,7 @@ public final class SideBySide implements Callable<Integer> {
                 report.note(each.name() + ": " + about);
             }
             if (!deployed && !cells.isEmpty()) {
-                var test = new ThroughputTest(running, pinning, effort);
+                var test = new ThroughputBenchmark(running, pinning, effort);
                 report.throughputHead();
                 for (Workload cell : cells) {
                     ThroughputResult result = test.run(cell);
@@ -375,7 +375,7 @@ public final class SideBySide implements Callable<Integer> {
                 }
             }
             if (asksFor(STALL)) {
-                stall = new StallTest(running, pinning, effort).run();
+                stall = new StallBenchmark(running, pinning, effort).run();
                 report.stall(stall, effort.rounds());
             }
             if (asksFor(STALL_TYPES)) {
@@ -383,14 +383,14 @@ public final class SideBySide implements Callable<Integer> {
                 report.longOperationHead(elements);
                 for (LongOperation operation : LongOperation.values()) {
                     List<LongOperationResult> results =
-                            new LongOperationTest(running, pinning, effort)
+                            new LongOperationBenchmark(running, pinning, effort)
                                     .run(operation, elements);
                     report.longOperation(results);
                     longOperations.addAll(results);
                 }
             }
             if (asksFor(EVICTION)) {
-                eviction.addAll(new EvictionTest(running, effort).run());
+                eviction.addAll(new EvictionBenchmark(running, effort).run());
                 report.eviction(eviction);
             }
         } finally {
@@ -400,14 +400,14 @@ public final class SideBySide implements Callable<Integer> {
         }
         if (deployed) {
             throughput.addAll(
-                    new DeployedTest(pinning, effort, report).run(specs, cells, !namesTests()));
+                    new DeployedBenchmark(pinning, effort, report).run(specs, cells, !namesTests()));
         }
         List<MemoryResult> memory = new ArrayList<>();
         for (DataSet data : dataSets()) {
             List<MemoryResult> ofData = new ArrayList<>();
             long items = data == DataSet.STRINGS ? effort.loadKeys() : effort.loadKeys() / 5;
             for (ServerSpec each : specs) {
-                ofData.add(new MemoryTest(pinning, effort).run(each, data, items));
+                ofData.add(new MemoryBenchmark(pinning, effort).run(each, data, items));
             }
             report.memory(ofData);
             memory.addAll(ofData);
@@ -415,24 +415,24 @@ public final class SideBySide implements Callable<Integer> {
         List<ChurnResult> churn = new ArrayList<>();
         if (asksFor(CHURN)) {
             for (ServerSpec each : specs) {
-                churn.addAll(new ChurnTest(pinning, effort).run(each));
+                churn.addAll(new ChurnBenchmark(pinning, effort).run(each));
             }
             report.churn(churn);
         }
         List<ColdStartResult> starts = new ArrayList<>();
         for (String name : List.of(START, START_MEMBER)) {
             if (asksFor(name)) {
-                var test = new ColdStartTest(pinning, effort, name.equals(START_MEMBER));
+                var test = new ColdStartBenchmark(pinning, effort, name.equals(START_MEMBER));
                 List<ColdStartResult> rounds = test.run(specs);
                 report.coldStart(rounds, test.length());
                 starts.addAll(rounds);
             }
         }
         if (asksFor(RELAY)) {
-            throughput.addAll(RelayTest.run(specs.getLast(), pinning, effort, report));
+            throughput.addAll(RelayBenchmark.run(specs.getLast(), pinning, effort, report));
         }
         List<FailoverResult> failovers =
-                asksFor(FAILOVER) ? FailoverTest.run(specs, effort, report) : List.of();
+                asksFor(FAILOVER) ? FailoverBenchmark.run(specs, effort, report) : List.of();
         PersistenceResult persistence =
                 new PersistenceTests(specs, pinning, effort, report)
                         .run(this::asksFor, clients, pipelines);
@@ -505,7 +505,7 @@ public final class SideBySide implements Callable<Integer> {
                 throw new IllegalArgumentException(
                         "--deployed chooses pipelines, clients and sizes itself; add --test to choose others");
             }
-            return DeployedTest.usualCells(effort.keys());
+            return DeployedBenchmark.usualCells(effort.keys());
         }
         List<String> known = new Tests();
         List<Command> commands = new ArrayList<>();

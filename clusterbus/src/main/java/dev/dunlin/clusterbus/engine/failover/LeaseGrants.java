@@ -6,7 +6,7 @@ import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.wire.BusHeader;
 
-/// What a primary promises the other primaries by answering their pings: the counterpart of
+/// What a voter promises a primary by answering its pings: the counterpart of
 /// [WriteLease].
 ///
 /// An answer confirms the lease of the pinging node (the asker) for [dev.dunlin.clusterbus.engine.EngineConfig#leaseMsOf].

@@ -233,7 +233,7 @@ public final class Recovery {
     private void logWaitForKeepers() {
         if (isLogDue()) {
             core.warn(
-                    "not serving until a majority of the primaries and of the shard's keepers answers");
+                    "not serving until a majority of the voters and of the shard's keepers answers");
         }
     }
 

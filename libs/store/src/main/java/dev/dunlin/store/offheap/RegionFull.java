@@ -5,7 +5,7 @@ package dev.dunlin.store.offheap;
 public final class RegionFull extends OutOfMemoryError {
     private static final long serialVersionUID = 1;
 
-    RegionFull(String message) {
+    public RegionFull(String message) {
         super(message);
     }
 }

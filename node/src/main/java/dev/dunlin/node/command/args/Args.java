@@ -66,7 +66,7 @@ public final class Args implements Requests.Binder, Texts {
 
     /// Sets the hash and slot of one argument, which the caller has computed before, so that they
     /// are not computed again.
-    public void know(int argument, long hash, int slot) {
+    public void cacheKeyHash(int argument, long hash, int slot) {
         knownKey = argument;
         knownHash = hash;
         knownSlot = slot;

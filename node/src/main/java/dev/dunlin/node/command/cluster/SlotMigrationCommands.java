@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// CLUSTER MIGRATESLOTS, GETSLOTMIGRATIONS and CANCELSLOTMIGRATIONS of Valkey 9, and SYNCSLOTS, by
-/// which two nodes migrate slots between them. The SYNCSLOTS protocol is Dunlin's own, so slots
-/// cannot migrate between this node and a Valkey in that way.
+/// which two nodes migrate slots between them. Between Dunlins, SYNCSLOTS has its own protocol, which a
+/// Valkey does not speak. Towards a Redis it has that of Redis (ADR 41).
 ///
 /// `MIGRATESLOTS SLOTSRANGE first last [first last ...] NODE id [SLOTSRANGE ...]`
 ///

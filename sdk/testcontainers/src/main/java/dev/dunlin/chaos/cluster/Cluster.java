@@ -171,15 +171,6 @@ public final class Cluster implements AutoCloseable {
         return "{" + HashSlot.tagWithin(firstSlot(shard), lastSlot(shard)) + "}";
     }
 
-    /// {@return the name of the node at an announced `host:port`}
-    public Optional<String> nameAt(String hostAndPort) {
-        return shards.keySet().stream()
-                .filter(node ->
-                        hostAndPort.equals(
-                                node.address().getHostString() + ":" + node.address().getPort()))
-                .map(ChaosNode::name)
-                .findFirst();
-    }
 
     /// {@return a probe of a node, owned by the caller}
     public NodeProbe probe(ChaosNode node) {

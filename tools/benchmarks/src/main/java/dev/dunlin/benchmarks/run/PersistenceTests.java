@@ -54,7 +54,7 @@ public final class PersistenceTests {
             if (asksFor.test(work == BackgroundWork.BGSAVE ? BGSAVE : REWRITE)) {
                 int pipeline = pipelines.isEmpty() ? 1 : pipelines.getFirst();
                 List<BackgroundResult> results =
-                        new BackgroundTest(pinning, effort, writers, pipeline).run(specs, work);
+                        new BackgroundBenchmark(pinning, effort, writers, pipeline).run(specs, work);
                 tables.background(results, writers, pipeline);
                 background.addAll(results);
             }
@@ -62,7 +62,7 @@ public final class PersistenceTests {
         List<LoadTimeResult> loads = new ArrayList<>();
         if (asksFor.test(LOAD)) {
             for (LoadedFile file : LoadedFile.values()) {
-                List<LoadTimeResult> results = new LoadTimeTest(pinning, effort).run(specs, file);
+                List<LoadTimeResult> results = new LoadTimeBenchmark(pinning, effort).run(specs, file);
                 tables.load(results);
                 loads.addAll(results);
             }
@@ -76,7 +76,7 @@ public final class PersistenceTests {
         }
         List<DurableWrites> lossless =
                 asksFor.test(LOSSLESS)
-                        ? new LosslessTest(pinning, effort, report, writers).run(specs)
+                        ? new LosslessBenchmark(pinning, effort, report, writers).run(specs)
                         : List.of();
         return new PersistenceResult(background, loads, writes, lossless);
     }
@@ -103,7 +103,7 @@ public final class PersistenceTests {
             report.note("");
             report.note("appendonly yes, appendfsync " + appendfsync);
             report.throughputHead();
-            var test = new ThroughputTest(servers, pinning, effort);
+            var test = new ThroughputBenchmark(servers, pinning, effort);
             for (int pipeline : pipelines) {
                 ThroughputResult result =
                         test.run(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The tests: interleaved rounds, discarded samples, medians, and the tables and files with the results.
 ///
-/// Read [ThroughputTest] first, then [Effort], which says how long a run may take, and [Report], which prints the tables.
+/// Read [ThroughputBenchmark] first, then [Effort], which says how long a run may take, and [Report], which prints the tables.
 @NullMarked
 package dev.dunlin.benchmarks.run;
 

@@ -15,7 +15,7 @@ import java.util.List;
 /// Measures how long other clients wait while one client sends a request about a million elements.
 ///
 /// Each round loads the data for the request, then sends it once while a probe sends a PING each millisecond.
-public final class LongOperationTest {
+public final class LongOperationBenchmark {
     private static final int VALUE_BYTES = 3;
     private static final double NANOS_PER_MILLI = 1e6;
 
@@ -24,7 +24,7 @@ public final class LongOperationTest {
     private final Effort effort;
 
     /// @param servers running servers, the judged one last
-    public LongOperationTest(List<ServerProcess> servers, Pinning pinning, Effort effort) {
+    public LongOperationBenchmark(List<ServerProcess> servers, Pinning pinning, Effort effort) {
         this.servers = List.copyOf(servers);
         this.pinning = pinning;
         this.effort = effort;

@@ -16,7 +16,7 @@ import java.util.Map;
 /// Measures servers as the Helm chart runs them: cluster mode, an append-only file with `everysec`, `maxmemory`, a replica, and epoll.
 ///
 /// The primary has one core. The replica shares the other with the load generator. Files are rewritten only between rounds.
-public final class DeployedTest {
+public final class DeployedBenchmark {
     private static final String MAXMEMORY = "2gb";
     private static final int CLIENTS = 50;
     private static final int FIXED_RATE_CLIENTS = 25;
@@ -32,7 +32,7 @@ public final class DeployedTest {
     private final Effort effort;
     private final Report report;
 
-    public DeployedTest(Pinning pinning, Effort effort, Report report) {
+    public DeployedBenchmark(Pinning pinning, Effort effort, Report report) {
         this.pinning = pinning;
         this.effort = effort.withReplicas();
         this.report = report;
@@ -90,7 +90,7 @@ public final class DeployedTest {
 
     private List<ThroughputResult> measure(
             List<ServerProcess> primaries, List<Workload> cells, boolean whole) throws IOException {
-        var test = new ThroughputTest(primaries, pinning, effort);
+        var test = new ThroughputBenchmark(primaries, pinning, effort);
         List<ThroughputResult> results = new ArrayList<>();
         report.note("");
         report.note(

@@ -19,7 +19,7 @@ import java.util.List;
 ///
 /// All servers hold the keys at the same time and are measured in turn. Children and threads of a server share its
 /// one core. Memory is watched in separate rounds, because reading it takes the kernel longer than a write may take.
-public final class BackgroundTest {
+public final class BackgroundBenchmark {
     private static final int VALUE_BYTES = 32;
     private static final int FILL_CLIENTS = 16;
     private static final int FILL_PIPELINE = 64;
@@ -41,7 +41,7 @@ public final class BackgroundTest {
 
     /// @param clients number of clients that write
     /// @param pipeline number of writes that each client has in flight
-    public BackgroundTest(Pinning pinning, Effort effort, int clients, int pipeline) {
+    public BackgroundBenchmark(Pinning pinning, Effort effort, int clients, int pipeline) {
         this.pinning = pinning;
         this.effort = effort;
         this.clients = clients;

@@ -14,7 +14,7 @@ import java.util.List;
 import org.HdrHistogram.Histogram;
 
 /// Sends 20,000 SET a second from the moment at which a server first serves.
-public final class ColdStartTest {
+public final class ColdStartBenchmark {
     private static final int CLIENTS = 20;
 
     private final Pinning pinning;
@@ -24,7 +24,7 @@ public final class ColdStartTest {
     /// A test for servers that run where `pinning` says.
     ///
     /// @param member whether they start as primaries of a cluster
-    public ColdStartTest(Pinning pinning, Effort effort, boolean member) {
+    public ColdStartBenchmark(Pinning pinning, Effort effort, boolean member) {
         this.pinning = pinning;
         this.effort = effort;
         this.member = member;

@@ -14,7 +14,7 @@ import java.util.List;
 /// The test is about the choice of keys, not about the memory that each of them takes: every
 /// server's `maxmemory` is what it uses with that tenth of the keys. A key that is missing
 /// is written, as applications do. The first requests fill the cache and are not counted.
-public final class EvictionTest {
+public final class EvictionBenchmark {
     private static final List<String> POLICIES = List.of("allkeys-lru", "allkeys-lfu");
     private static final double EXPONENT = 0.99;
     private static final int VALUE_BYTES = 100;
@@ -29,7 +29,7 @@ public final class EvictionTest {
     private final Effort effort;
 
     /// @param servers running servers, the judged one last
-    public EvictionTest(List<ServerProcess> servers, Effort effort) {
+    public EvictionBenchmark(List<ServerProcess> servers, Effort effort) {
         this.servers = List.copyOf(servers);
         this.effort = effort;
     }

@@ -11,13 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Measures SET and GET on the primary port of a shard with three nodes: at the primary, and through a replica that relays.
-public final class RelayTest {
+public final class RelayBenchmark {
     private static final int NODE_TIMEOUT_MS = 15_000;
     private static final int PIPELINE = 16;
     private static final int CLIENTS = 50;
     private static final int VALUE_BYTES = 64;
 
-    private RelayTest() {}
+    private RelayBenchmark() {}
 
     /// {@return one result for each command}
     public static List<ThroughputResult> run(
@@ -32,7 +32,7 @@ public final class RelayTest {
                     new ServerSpec("relayed", dunlin.command()), pinning, NODE_TIMEOUT_MS);
             relayed.loadPrimaryPort(true);
             var test =
-                    new ThroughputTest(
+                    new ThroughputBenchmark(
                             List.of(direct.primary(), relayed.primary()),
                             pinning,
                             effort.withReplicas());

@@ -16,14 +16,14 @@ import java.util.concurrent.locks.LockSupport;
 ///
 /// The baseline is the server after a load that leaves no keys behind, so that
 /// code, threads and buffers which any load brings in are not counted as data.
-public final class MemoryTest {
+public final class MemoryBenchmark {
     private static final long CLIENTS_GONE_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Pinning pinning;
     private final Effort effort;
 
     /// A test for servers that run where `pinning` says.
-    public MemoryTest(Pinning pinning, Effort effort) {
+    public MemoryBenchmark(Pinning pinning, Effort effort) {
         this.pinning = pinning;
         this.effort = effort;
     }

@@ -10,7 +10,7 @@ import java.util.List;
 /// @param gapMs      the longest time without an acknowledged write
 /// @param goalMs     the gap to aim for; 0 where there is no other than `gapMs`
 /// @param lossWindowMs writes acknowledged less than this before the fault, or after it, may be lost; 0 when none may be
-record Bar(long gapMs, long goalMs, long lossWindowMs) {
+record GapLimit(long gapMs, long goalMs, long lossWindowMs) {
     /// The gap to aim for where clients should notice nothing.
     private static final long GOAL_MS = 200;
 
@@ -18,23 +18,23 @@ record Bar(long gapMs, long goalMs, long lossWindowMs) {
     private static final long ASYNCHRONOUS_MS = 1000;
 
     /// {@return the bar for planned work, which clients should not notice}
-    static Bar planned(long gapMs) {
-        return new Bar(gapMs, GOAL_MS, 0);
+    static GapLimit planned(long gapMs) {
+        return new GapLimit(gapMs, GOAL_MS, 0);
     }
 
     /// {@return the bar for a node that disappears without warning}
-    static Bar sudden(long nodeTimeoutMs, boolean lossless) {
-        return new Bar(nodeTimeoutMs + 1000, 0, lossless ? 0 : ASYNCHRONOUS_MS);
+    static GapLimit sudden(long nodeTimeoutMs, boolean lossless) {
+        return new GapLimit(nodeTimeoutMs + 1000, 0, lossless ? 0 : ASYNCHRONOUS_MS);
     }
 
     /// {@return the bar for pods whose data has no other copy: the time until they are back, and a little more}
-    static Bar untilBack(long backAfterMs) {
-        return new Bar(backAfterMs + 10_000, 0, 0);
+    static GapLimit untilBack(long backAfterMs) {
+        return new GapLimit(backAfterMs + 10_000, 0, 0);
     }
 
     /// {@return the bar for an installation}
-    static Bar install() {
-        return new Bar(120_000, 0, 0);
+    static GapLimit install() {
+        return new GapLimit(120_000, 0, 0);
     }
 
     /// {@return the lost writes that are outside the loss window}

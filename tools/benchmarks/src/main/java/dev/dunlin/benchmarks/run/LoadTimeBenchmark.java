@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// How long servers take from the start of the process until they answer, with millions of keys to load. Files are in the page cache.
-public final class LoadTimeTest {
+public final class LoadTimeBenchmark {
     private static final int VALUE_BYTES = 32;
     private static final int FILL_CLIENTS = 16;
     private static final int FILL_PIPELINE = 64;
@@ -26,7 +26,7 @@ public final class LoadTimeTest {
     private final Effort effort;
 
     /// A test for servers that run where `pinning` says.
-    public LoadTimeTest(Pinning pinning, Effort effort) {
+    public LoadTimeBenchmark(Pinning pinning, Effort effort) {
         this.pinning = pinning;
         this.effort = effort;
     }

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 /// Kills the primary of three nodes, and measures the time until a write succeeds. The client asks the Sentinels in turn, every 10 ms.
 ///
 /// The peers have three Sentinel processes. The judged server is Dunlin, whose nodes answer as Sentinels. Each round has new processes.
-public final class FailoverTest {
+public final class FailoverBenchmark {
     private static final int TIMEOUT_MS = 1000;
     private static final Duration RETRY = Duration.ofMillis(10);
     private static final Duration WAIT_MAX = Duration.ofMinutes(10);
@@ -29,7 +29,7 @@ public final class FailoverTest {
     /// The nodes exchange heartbeats meanwhile, and a JVM ends its start.
     private static final Duration SETTLE = Duration.ofSeconds(3);
 
-    private FailoverTest() {}
+    private FailoverBenchmark() {}
 
     /// @param specs the servers, the judged one last
     public static List<FailoverResult> run(List<ServerSpec> specs, Effort effort, Report report)

@@ -14,7 +14,7 @@ import java.util.Map;
 ///
 /// @param shards   how many shards share the slots
 /// @param replicas how many replicas each of them has
-record ClusterWish(int shards, int replicas) {
+record DesiredLayout(int shards, int replicas) {
     /// {@return the number of nodes}
     int nodes() {
         return shards * (1 + replicas);

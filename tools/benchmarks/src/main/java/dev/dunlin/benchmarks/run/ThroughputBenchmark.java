@@ -23,7 +23,7 @@ import org.HdrHistogram.Histogram;
 /// A round measures every server once, in an order that is reversed each time. When other
 /// processes used more than [Effort#othersShareMax] of a core during any of its samples,
 /// the whole round is discarded and repeated. Each round waits until the machine is quiet.
-public final class ThroughputTest {
+public final class ThroughputBenchmark {
     private static final Duration SETTLE = Duration.ofMillis(200);
     private static final int WARM_UPS_MAX = 12;
 
@@ -40,12 +40,12 @@ public final class ThroughputTest {
     private final Map<ServerProcess, Workload> loaded = new HashMap<>();
 
     /// @param servers running servers, the judged one last
-    public ThroughputTest(List<ServerProcess> servers, Pinning pinning, Effort effort) {
+    public ThroughputBenchmark(List<ServerProcess> servers, Pinning pinning, Effort effort) {
         this(servers, Set.of(), pinning, effort);
     }
 
     /// @param waitingForAof servers that get WAITAOF together with each SET; the two count as one operation
-    ThroughputTest(
+    ThroughputBenchmark(
             List<ServerProcess> servers,
             Set<ServerProcess> waitingForAof,
             Pinning pinning,

@@ -16,8 +16,8 @@ import org.HdrHistogram.Histogram;
 /// millions of keys. Gaps come from table growth, memory management and garbage collection.
 ///
 /// The load comes from few connections, so that the queue before a PING is short and a gap is the server's
-/// own. Rounds in which other processes used the cores are repeated, like those of [ThroughputTest].
-public final class StallTest {
+/// own. Rounds in which other processes used the cores are repeated, like those of [ThroughputBenchmark].
+public final class StallBenchmark {
     private static final int CLIENTS = 4;
     private static final int PIPELINE = 16;
     private static final int VALUE_BYTES = 32;
@@ -28,7 +28,7 @@ public final class StallTest {
     private final Effort effort;
 
     /// @param servers running servers, the judged one last
-    public StallTest(List<ServerProcess> servers, Pinning pinning, Effort effort) {
+    public StallBenchmark(List<ServerProcess> servers, Pinning pinning, Effort effort) {
         this.servers = List.copyOf(servers);
         this.pinning = pinning;
         this.effort = effort;

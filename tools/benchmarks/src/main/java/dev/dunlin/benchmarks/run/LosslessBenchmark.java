@@ -15,7 +15,7 @@ import java.util.Set;
 /// Measures a shard in lossless mode: with `always` beside peers whose clients call WAITAOF, and with `everysec` beside asynchronous mode.
 ///
 /// The shard requires two copies, so a replica that is dropped ends the test instead of making it faster.
-final class LosslessTest {
+final class LosslessBenchmark {
     private static final int VALUE_BYTES = 64;
 
     private final Pinning pinning;
@@ -24,7 +24,7 @@ final class LosslessTest {
     private final int clients;
     private final List<Shard> shards = new ArrayList<>();
 
-    LosslessTest(Pinning pinning, Effort effort, Report report, int clients) {
+    LosslessBenchmark(Pinning pinning, Effort effort, Report report, int clients) {
         this.pinning = pinning;
         this.effort = effort.withReplicas();
         this.report = report;
@@ -81,7 +81,7 @@ final class LosslessTest {
     private List<ThroughputResult> measure(
             Set<ServerProcess> waiting, List<Command> commands, int pipeline) throws IOException {
         List<ServerProcess> primaries = shards.stream().map(Shard::primary).toList();
-        var test = new ThroughputTest(primaries, waiting, pinning, effort);
+        var test = new ThroughputBenchmark(primaries, waiting, pinning, effort);
         report.throughputHead();
         List<ThroughputResult> results = new ArrayList<>();
         for (Command command : commands) {

@@ -16,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 /// with values of changing sizes, and after most of it was deleted.
 ///
 /// Each figure is taken once it has stopped falling, so that a server gets credit for the memory it frees in the background.
-public final class ChurnTest {
+public final class ChurnBenchmark {
     private static final int ROUNDS = 10;
     private static final int BATCH = 64;
     private static final int SMALLEST_BYTES = 16;
@@ -33,7 +33,7 @@ public final class ChurnTest {
     private final Effort effort;
 
     /// A test for servers that run where `pinning` says.
-    public ChurnTest(Pinning pinning, Effort effort) {
+    public ChurnBenchmark(Pinning pinning, Effort effort) {
         this.pinning = pinning;
         this.effort = effort;
     }
