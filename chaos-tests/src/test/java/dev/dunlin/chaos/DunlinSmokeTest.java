@@ -8,6 +8,7 @@ import dev.dunlin.chaos.run.Clusters;
 import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.run.RunResult;
 import dev.dunlin.chaos.run.Verdict;
+import dev.dunlin.testkit.SystemTest;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /// The runs that stock Redis fails, with Dunlin's node. The build sets its launcher in the property `dunlin.node`.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SystemTest
 class DunlinSmokeTest {
     private static final int RUNS = 3;
 

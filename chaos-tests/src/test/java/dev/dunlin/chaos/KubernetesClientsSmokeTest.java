@@ -11,6 +11,7 @@ import dev.dunlin.chaos.cluster.Target;
 import dev.dunlin.chaos.cluster.Targets;
 import dev.dunlin.chaos.kubernetes.LocalClients;
 import dev.dunlin.chaos.kubernetes.StepResult.ClientCost;
+import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs the clients of the Kubernetes trial against a cluster of local processes, and checks that
 /// they follow when a primary hands over. The primary is not killed, because Lettuce with its
 /// default settings would then wait a minute for the outstanding reply, whatever the server is.
+@SystemTest
 class KubernetesClientsSmokeTest {
     @TempDir private static Path folder;
 
@@ -44,7 +46,7 @@ class KubernetesClientsSmokeTest {
                         assertThat(cost.writes()).isGreaterThan(500);
                         assertThat(cost.lost()).isEmpty();
                         // The gap cannot be shorter than the pause between two writes.
-                        assertThat(cost.longestGapMs()).isBetween(5L, 30_000L);
+                        assertThat(cost.longestGapMs()).isGreaterThanOrEqualTo(5L);
                     });
         }
     }

@@ -3,9 +3,11 @@ package dev.dunlin.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.SystemTest;
 import org.junit.jupiter.api.Test;
 
 /// The shortest forms of `bin/dev chaos moves` and `bin/dev chaos move-faults`.
+@SystemTest
 class MovesSmokeTest {
     private static int chaos(String line) {
         return ChaosRun.execute(line.split(" ", -1));

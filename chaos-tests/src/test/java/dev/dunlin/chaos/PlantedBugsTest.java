@@ -3,6 +3,7 @@ package dev.dunlin.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ class PlantedBugsTest {
             throws Exception {
         Path output = dir.resolve("output");
         Process git =
-                new ProcessBuilder("git", "apply", "--check", patch.toString())
+                Programs.builder("git", "apply", "--check", patch.toString())
                         .directory(Path.of("..").toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile())

@@ -8,12 +8,14 @@ import dev.dunlin.chaos.run.Clusters;
 import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.run.RunResult;
 import dev.dunlin.chaos.run.Verdict;
+import dev.dunlin.testkit.SystemTest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /// The harness must catch stock Redis losing what it is known to lose; otherwise it would not notice any other loss either.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SystemTest
 class RedisControlGroupSmokeTest {
     private static final int RUNS = 3;
 

@@ -15,6 +15,7 @@ import dev.dunlin.chaos.run.Runner;
 import dev.dunlin.chaos.run.Verdict;
 import dev.dunlin.chaos.scenario.ScenarioRun;
 import dev.dunlin.chaos.scenario.Scenarios;
+import dev.dunlin.testkit.Needs;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -39,7 +40,7 @@ public final class Smoke {
     static void assumeEnvironment(String environment) {
         Optional<String> obstacle = Targets.obstacle(environment);
         obstacle.ifPresent(reason -> shout(environment + ": " + reason));
-        assumeTrue(obstacle.isEmpty(), () -> environment + ": " + obstacle.orElse(""));
+        Needs.without(obstacle);
     }
 
     /// {@return the control group; skips the test loudly when it is not installed}
@@ -48,7 +49,7 @@ public final class Smoke {
         if (!redis.executes()) {
             shout(redis.executable() + " is not installed");
         }
-        assumeTrue(redis.executes(), () -> redis.executable() + " is not installed");
+        Needs.program("redis-server");
         return redis;
     }
 
@@ -58,7 +59,7 @@ public final class Smoke {
         if (launcher.isBlank()) {
             shout("no launcher of Dunlin's node in -D" + ServerUnderTest.DUNLIN_PROPERTY);
         }
-        assumeTrue(!launcher.isBlank(), "no -D" + ServerUnderTest.DUNLIN_PROPERTY);
+        Needs.that(!launcher.isBlank(), "no -D" + ServerUnderTest.DUNLIN_PROPERTY);
         return ServerUnderTest.dunlin(Path.of(launcher));
     }
 

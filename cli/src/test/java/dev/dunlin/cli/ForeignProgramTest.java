@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Another program has the control plane's port, as AirPlay Receiver has on macOS.
+@SystemTest
 class ForeignProgramTest {
     private static final int NODES = 6;
 

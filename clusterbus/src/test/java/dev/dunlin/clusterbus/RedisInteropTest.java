@@ -14,10 +14,11 @@ import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.store.NodesConf;
 import dev.dunlin.clusterbus.testkit.BusNode;
-import dev.dunlin.clusterbus.testkit.RedisServer;
 import dev.dunlin.clusterbus.wire.DecodeFailure;
 import dev.dunlin.clusterbus.wire.PublishBody;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Repetition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,16 +47,14 @@ class RedisInteropTest {
 
     @BeforeEach
     void createCluster() throws Exception {
-        assumeTrue(
-                RedisServer.isInstalled(),
-                "SKIPPED: interop with redis-server needs /usr/bin/redis-server (apt install redis-server)");
+        
         for (int i = 0; i < 3; i++) {
-            servers.add(RedisServer.start(directory, NODE_TIMEOUT_MS));
+            servers.add(RedisServer.inCluster(directory, NODE_TIMEOUT_MS));
         }
         var command = Stream.of("redis-cli", "--cluster", "create");
         var addresses = servers.stream().map(server -> "127.0.0.1:" + server.port());
         var process =
-                new ProcessBuilder(
+                Programs.builder(
                                 Stream.of(command, addresses, Stream.of("--cluster-yes"))
                                         .flatMap(words -> words)
                                         .toList())
@@ -202,7 +201,7 @@ class RedisInteropTest {
     void givenRedisReplicatesUs_whenFailoverIsAsked_thenWePauseAndHandOver() throws Exception {
         BusNode node = join();
         giveSlots(node);
-        RedisServer replica = RedisServer.start(directory, NODE_TIMEOUT_MS);
+        RedisServer replica = RedisServer.inCluster(directory, NODE_TIMEOUT_MS);
         servers.add(replica);
         meet(replica, servers.getFirst());
         until("all know it", this::everyoneSeesEveryone);
@@ -331,7 +330,7 @@ class RedisInteropTest {
     }
 
     private RedisServer addReplica(RedisServer primary) throws Exception {
-        RedisServer replica = RedisServer.start(directory, NODE_TIMEOUT_MS);
+        RedisServer replica = RedisServer.inCluster(directory, NODE_TIMEOUT_MS);
         servers.add(replica);
         meet(replica, primary);
         until("all know it", this::everyoneSeesEveryone);

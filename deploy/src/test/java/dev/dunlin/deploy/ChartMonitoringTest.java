@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.dunlin.testkit.Programs;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
@@ -63,7 +64,7 @@ class ChartMonitoringTest {
         Path file = Files.writeString(temp.resolve("rules.yaml"), rules.toString());
 
         Process promtool =
-                new ProcessBuilder("promtool", "check", "rules", file.toString())
+                Programs.builder("promtool", "check", "rules", file.toString())
                         .redirectErrorStream(true)
                         .start();
         String output = new String(promtool.getInputStream().readAllBytes(), UTF_8);

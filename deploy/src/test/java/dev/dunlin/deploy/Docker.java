@@ -3,6 +3,7 @@ package dev.dunlin.deploy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.testkit.Programs;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ final class Docker {
     static Outcome run(List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("docker"));
         command.addAll(arguments);
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        Process process = Programs.builder(command).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         try {
             if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Authority;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.SystemTest;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The image's programs as the chart starts them: each must start, answer its probes, and do its part for the cluster.
 ///
 /// Needs the image's jars, so it runs after Maven has packaged.
+@SystemTest
 class ImageIT {
     private static final int START_SECONDS = 180;
     private static final int END_SECONDS = 60;
@@ -224,7 +227,7 @@ class ImageIT {
         List<String> command = new ArrayList<>(List.of(start.split(" ", -1)));
         command.addAll(options);
         command.addAll(List.of(words.split(" ", -1)));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        Process process = Programs.builder(command).redirectErrorStream(true).start();
         return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
     }
 

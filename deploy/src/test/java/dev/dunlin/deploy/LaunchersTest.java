@@ -3,12 +3,14 @@ package dev.dunlin.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The launchers' decisions, in a copy of a checkout whose Java and Maven only say that they were called.
+@SystemTest
 class LaunchersTest {
     private static final String START =
             "DUNLIN_NO_BUILD=1 DUNLIN_JAVA_HOME=~/jre 'a checkout/dunlin-node'";

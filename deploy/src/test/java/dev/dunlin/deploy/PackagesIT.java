@@ -4,6 +4,7 @@ package dev.dunlin.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The archive and the Debian package, unpacked and started; `bin/dev package-check` installs them.
 ///
 /// Needs the jars, so it runs after Maven has packaged. To save time, their runtime is a script that calls this Java with the same modules.
+@SystemTest
 class PackagesIT {
     @TempDir private static Path temp;
 

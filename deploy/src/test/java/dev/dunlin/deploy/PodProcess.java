@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.deploy;
 
+import dev.dunlin.testkit.Programs;
 import io.fabric8.kubernetes.api.model.Container;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,7 +77,7 @@ final class PodProcess implements AutoCloseable {
                             .replaceFirst("^/data$", data.toString()));
         }
         var builder =
-                new ProcessBuilder(command)
+                Programs.builder(command)
                         .directory(data.toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile());

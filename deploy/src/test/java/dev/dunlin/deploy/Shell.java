@@ -3,6 +3,7 @@ package dev.dunlin.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ record Shell(Path folder) {
     String run(String script) throws IOException, InterruptedException {
         Path output = Files.createTempFile(folder, "output", "");
         var builder =
-                new ProcessBuilder("bash", "-euc", script)
+                Programs.builder("bash", "-euc", script)
                         .directory(folder.toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile());

@@ -3,6 +3,7 @@ package dev.dunlin.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ class TutorialIT {
 
     @BeforeEach
     void installClusterctl() throws Exception {
+        Needs.anyVersion("redis-cli");
         controlPort = Ports.freeRun(8);
         new Shell(temp)
                 .run(
@@ -47,7 +49,9 @@ class TutorialIT {
 
     @AfterEach
     void stopTheCluster() throws Exception {
-        new Shell(temp).run("./clusterctl down");
+        if (controlPort != 0) {
+            new Shell(temp).run("./clusterctl down");
+        }
     }
 
     @Test

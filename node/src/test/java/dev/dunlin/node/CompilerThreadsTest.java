@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.ServerProcess;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ class CompilerThreadsTest {
 
     @TempDir private Path dir;
 
+    @SystemTest
     @Test
     void givenNode_whenItServes_thenItsLoopGoesBeforeTheCompilers() throws IOException {
         try (var node = new ServerProcess(ServerProcess.Kind.DUNLIN, dir, 1000)) {

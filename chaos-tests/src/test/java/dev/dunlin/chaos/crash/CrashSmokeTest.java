@@ -13,6 +13,8 @@ import dev.dunlin.chaos.run.RunPlan;
 import dev.dunlin.chaos.run.RunResult;
 import dev.dunlin.chaos.run.Runner;
 import dev.dunlin.chaos.run.Verdict;
+import dev.dunlin.testkit.Needs;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A few crashes of each kind; the long form is `bin/dev chaos crash`.
+@SystemTest
 class CrashSmokeTest {
     private static final int RUNS = 2;
     private static final long SEED = Long.getLong("seed", 20_261_126L);
@@ -119,13 +122,13 @@ class CrashSmokeTest {
         if (!redis.executes()) {
             System.err.println("NOT RUN: " + redis.executable() + " is not installed");
         }
-        assumeTrue(redis.executes(), () -> redis.executable() + " is not installed");
+        Needs.program("redis-server");
         return redis;
     }
 
     private static void assumeDisk() {
         Optional<String> obstacle = PrivateDisk.obstacle();
         obstacle.ifPresent(reason -> System.err.println("NOT RUN: " + reason));
-        assumeTrue(obstacle.isEmpty(), () -> obstacle.orElse(""));
+        Needs.without(obstacle);
     }
 }

@@ -9,6 +9,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.chaos.ChaosRun;
 import dev.dunlin.chaos.cluster.PrivateDisk;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
+import dev.dunlin.testkit.Needs;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// One fault of a disk; the long form is `bin/dev chaos disk`.
+@SystemTest
 class DiskSmokeTest {
     @TempDir Path dir;
 
@@ -24,8 +27,8 @@ class DiskSmokeTest {
     static void assumeDisk() {
         Optional<String> obstacle = PrivateDisk.obstacle();
         obstacle.ifPresent(reason -> System.err.println("NOT RUN: " + reason));
-        assumeTrue(obstacle.isEmpty(), () -> obstacle.orElse(""));
-        assumeTrue(ServerUnderTest.redis().executes(), "redis-server is not installed");
+        Needs.without(obstacle);
+        Needs.program("redis-server");
     }
 
     @Test

@@ -9,12 +9,14 @@ import dev.dunlin.chaos.run.RunPlan;
 import dev.dunlin.chaos.run.RunResult;
 import dev.dunlin.chaos.run.Runner;
 import dev.dunlin.chaos.run.Verdict;
+import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A few seconds of the crowd; the long form is `bin/dev chaos crowd`.
+@SystemTest
 class CrowdSmokeTest {
     private static final int CONNECTIONS = 300;
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.chaos.cluster.HarnessException;
+import dev.dunlin.testkit.Needs;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Skipped where the program is not built. The gate builds it, and fails on a skipped test.
+@SystemTest
 class PorcupineTest {
     private static final String HISTORY =
             """
@@ -27,7 +30,7 @@ class PorcupineTest {
 
     @BeforeEach
     void requireProgram() {
-        assumeTrue(Porcupine.obstacle().isEmpty(), () -> Porcupine.obstacle().orElseThrow());
+        Needs.without(Porcupine.obstacle());
     }
 
     @Test

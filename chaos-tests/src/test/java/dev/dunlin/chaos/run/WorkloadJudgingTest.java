@@ -9,6 +9,7 @@ import dev.dunlin.chaos.external.Porcupine;
 import dev.dunlin.chaos.history.Event;
 import dev.dunlin.chaos.history.MadeUpHistory;
 import dev.dunlin.chaos.workload.Workloads;
+import dev.dunlin.testkit.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,7 +64,7 @@ class WorkloadJudgingTest {
     @MethodSource("cases")
     void givenAGoodAndSomeBadResults_whenJudged_thenBothCheckersRejectExactlyTheBadOnes(String text)
             throws IOException {
-        assumeTrue(Porcupine.obstacle().isEmpty(), () -> Porcupine.obstacle().orElse(""));
+        Needs.without(Porcupine.obstacle());
         String workload = text.substring(0, text.indexOf(':'));
         String[] versions = text.substring(workload.length() + 1).split("!", -1);
         for (int version = 0; version < versions.length; version++) {

@@ -8,6 +8,7 @@ import dev.dunlin.controlplane.v1.ListNodesRequest;
 import dev.dunlin.controlplane.v1.ListNodesResponse;
 import dev.dunlin.controlplane.v1.Node;
 import dev.dunlin.controlplane.v1.NodeServiceGrpc;
+import dev.dunlin.testkit.Programs;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -97,7 +98,7 @@ class CompletionTest {
         Path script = temp.resolve("completion.bash");
         Files.writeString(script, new Cli(temp).run("completion", "bash").out());
         var shell =
-                new ProcessBuilder(
+                Programs.builder(
                                 "bash",
                                 "-c",
                                 ". \"$0\"; COMP_LINE=$1; COMP_POINT=${#1}; _clusterctl;"

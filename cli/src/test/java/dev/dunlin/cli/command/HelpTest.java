@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.cli.Cli;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.Golden;
+import dev.dunlin.testkit.Programs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -242,7 +243,7 @@ class HelpTest {
     private static void assertReads(Path program, Path script) throws Exception {
         String noExecution = program.endsWith("fish") ? "--no-execute" : "-n";
         Process process =
-                new ProcessBuilder(program.toString(), noExecution, script.toString())
+                Programs.builder(program.toString(), noExecution, script.toString())
                         .redirectErrorStream(true)
                         .start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.cli.Cli;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Settings, users and stored libraries in backups, and the question of `call`. The tests share a cluster, and each has names of its own.
 @SuppressWarnings("NullAway.Init")
+@SystemTest
 class BackupConfigurationTest {
     @TempDir static Path shared;
     @AutoClose static TestServers cluster;

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.store.Digests;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @SuppressWarnings("NullAway.Init")
+@SystemTest
 class BackupTest {
     @TempDir static Path shared;
     @AutoClose static TestServers three;

@@ -8,6 +8,8 @@ import dev.dunlin.cli.ClusterCtl;
 import dev.dunlin.testkit.Authority;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @SuppressWarnings("NullAway.Init")
+@SystemTest
 class ImportTest {
     @TempDir static Path shared;
     @AutoClose static TestServers target;
@@ -332,7 +335,7 @@ class ImportTest {
 
     private Process follow(TestServers source) throws Exception {
         Process process =
-                new ProcessBuilder(
+                Programs.builder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                                 "-XX:TieredStopAtLevel=1",
                                 "-cp",

@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.cli.Cli;
-import dev.dunlin.clusterbus.testkit.RespClient;
 import dev.dunlin.testkit.Await;
-import dev.dunlin.testkit.InstalledServers;
+import dev.dunlin.testkit.Judge;
+import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.NodeProgram;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.RespClient;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,18 +52,16 @@ final class TestServers implements Closeable {
     static TestServers ofRedis(Path temp, int size, String... options) throws Exception {
         var flock = new TestServers(temp, size);
         for (int node = 0; node < size; node++) {
-            flock.start(List.of("/usr/bin/redis-server"), node, List.of(options));
+            flock.start(List.of(Needs.program("redis-server").toString()), node, List.of(options));
         }
         return flock.join();
     }
 
     /// Starts one Redis 8.8, or skips the calling test.
     static TestServers ofNewestRedis(Path temp) throws Exception {
-        assumeTrue(
-                Files.isExecutable(Path.of(InstalledServers.REDIS_8_8)),
-                "Redis 8.8 is missing; run bin/dev setup");
+        
         var flock = new TestServers(temp, 1);
-        flock.start(List.of(InstalledServers.REDIS_8_8), 0, List.of());
+        flock.start(List.of(Judge.REDIS_8_8.program().toString()), 0, List.of());
         return flock.join();
     }
 
@@ -74,7 +74,7 @@ final class TestServers implements Closeable {
         command.addAll(List.of("--cluster-node-timeout", "" + DEADLINE_MS));
         command.addAll(options);
         Process process =
-                new ProcessBuilder(command)
+                Programs.builder(command)
                         .redirectErrorStream(true)
                         .redirectOutput(directory(node).resolve("log").toFile())
                         .start();

@@ -3,11 +3,13 @@ package dev.dunlin.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `clusterctl up --in-process`: all nodes in a single process.
+@SystemTest
 class InProcessClusterTest {
     @TempDir Path temp;
 

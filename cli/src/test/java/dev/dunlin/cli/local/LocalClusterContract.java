@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.dunlin.cli.ExitCode;
-import dev.dunlin.clusterbus.testkit.RespClient;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.RespClient;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// All tests share one cluster of three shards with a replica each. Each test accepts the slots and roles that it
 /// finds, and leaves the cluster healthy.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SystemTest
 abstract class LocalClusterContract {
     private static final int NODES = 6;
     private static final long WAIT_MS = 90_000;
@@ -50,8 +53,7 @@ abstract class LocalClusterContract {
     void start(@TempDir Path shared) throws IOException {
         temp = shared;
         Path binary = nodeBinary(temp);
-        Assumptions.assumeTrue(
-                Files.isExecutable(binary), () -> "SKIPPED: " + binary + " is not installed");
+        
         cluster = new TestCluster(temp, binary);
     }
 
@@ -542,15 +544,6 @@ abstract class LocalClusterContract {
 
     /// {@return what redis-cli printed; it must not have failed}
     private static String redisCli(String... args) throws Exception {
-        Path redisCli = Path.of("/usr/bin/redis-cli");
-        Assumptions.assumeTrue(
-                Files.isExecutable(redisCli), () -> "SKIPPED: redis-cli is not installed");
-        var command = new ArrayList<>(List.of(redisCli.toString()));
-        command.addAll(List.of(args));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
-        assertThat(process.exitValue()).as(output).isZero();
-        return output;
+        return Programs.run("redis-cli", List.of(args));
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.testkit.Authority;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -163,7 +164,7 @@ final class LockedCluster implements AutoCloseable {
     private void start(String name, List<String> command) throws IOException {
         Path home = Files.createDirectory(directory.resolve(name));
         processes.add(
-                new ProcessBuilder(command)
+                Programs.builder(command)
                         .directory(home.toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(home.resolve("log").toFile())
@@ -172,9 +173,9 @@ final class LockedCluster implements AutoCloseable {
 
     /// {@return what redis-cli prints for `commands`, one a line}
     String call(Node node, String commands) throws IOException {
-        var command = new ArrayList<>(List.of("redis-cli", "-c", "-p", "" + node.tlsPort()));
-        command.addAll(client.cliOptions());
-        return Programs.run(command, Map.of("REDISCLI_AUTH", PLANTED + "default"), commands + "\n");
+        var cli = Programs.builder("redis-cli", "-c", "-p", node.tlsPort(), client.cliOptions());
+        cli.environment().put("REDISCLI_AUTH", PLANTED + "default");
+        return Programs.succeed(cli, commands + "\n");
     }
 
     void callAll(String commands) throws IOException {

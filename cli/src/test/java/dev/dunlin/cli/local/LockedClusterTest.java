@@ -16,6 +16,9 @@ import dev.dunlin.controlplane.v1.RunCheckRequest;
 import dev.dunlin.controlplane.v1.StartWorkflowRequest;
 import dev.dunlin.controlplane.v1.WatchStatusRequest;
 import dev.dunlin.testkit.Authority;
+import dev.dunlin.testkit.Needs;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,8 +34,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// One cluster with mutual TLS, users and tokens, from its creation through every kind of workflow and every renewal.
+@SystemTest
 class LockedClusterTest {
-    private static final Path REDIS = Path.of("/usr/bin/redis-server");
+    
     private static final String TOKENS =
             "admin alice @admin\noperator bob @operator\nviewer eve @viewer\n"
                     .replace("@", PLANTED);
@@ -82,8 +86,8 @@ class LockedClusterTest {
         Path dunlin = DunlinNode.program(temp);
         cluster.startNode(dunlin, true);
         cluster.startNode(dunlin, true);
-        cluster.startNode(REDIS, true);
-        cluster.startNode(REDIS, false);
+        cluster.startNode(Needs.program("redis-server"), true);
+        cluster.startNode(Needs.program("redis-server"), false);
         cluster.write("tokens", TOKENS);
         cluster.startControlPlane();
         cluster.awaitMetric("cluster_reachable 0");
@@ -257,7 +261,7 @@ class LockedClusterTest {
         cluster.processes.get(2).destroyForcibly();
         cluster.awaitMetric("nodes{role=\"primary\",state=\"down\"} 1");
         String metrics = cluster.page("/metrics").body();
-        assertThat(Programs.run(List.of("promtool", "check", "metrics"), Map.of(), metrics))
+        assertThat(Programs.succeed(Programs.builder("promtool", "check", "metrics"), metrics))
                 .isEmpty();
         assertThat(metrics)
                 .doesNotContain(PLANTED)
@@ -292,7 +296,7 @@ class LockedClusterTest {
                         .hasMessageContaining("UNAUTHENTICATED");
             }
         }
-        assertThat(Programs.arguments(cluster.processes.getLast().pid())).doesNotContain(PLANTED);
+        assertThat(SecretChecks.arguments(cluster.processes.getLast().pid())).doesNotContain(PLANTED);
         cluster.close();
         assertThat(
                         cluster.log()
@@ -305,7 +309,7 @@ class LockedClusterTest {
                                 "call denied needs=operator method=PlanService/Propose caller=eve"))
                 .filteredOn(line -> line.startsWith("call denied"))
                 .hasSizeLessThan(flood);
-        Programs.assertNoFileHas(temp, PLANTED, "PRIVATE KEY");
+        SecretChecks.assertNoFileHas(temp, PLANTED, "PRIVATE KEY");
     }
 
     private void moveTo(Node target) throws IOException {

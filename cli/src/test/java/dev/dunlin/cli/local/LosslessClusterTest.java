@@ -4,11 +4,13 @@ package dev.dunlin.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The commands of clusterctl on Dunlin nodes in lossless mode.
+@SystemTest
 class LosslessClusterTest {
     @Test
     void

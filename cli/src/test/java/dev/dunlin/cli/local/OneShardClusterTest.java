@@ -4,6 +4,7 @@ package dev.dunlin.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.dunlin.testkit.SystemTest;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The commands of clusterctl on a cluster that starts with one shard.
+@SystemTest
 class OneShardClusterTest {
     @Test
     void givenOneShard_whenItFailsOverIsRestoredAndGrows_thenEveryKeyIsThere(@TempDir Path temp)

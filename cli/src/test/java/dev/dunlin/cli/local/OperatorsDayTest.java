@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.dunlin.cli.ExitCode;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.SystemTest;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.cluster.SlotHash;
@@ -27,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The tasks of docs/operations.md, one after the other, while an application writes as its own ACL user and through a function.
+@SystemTest
 class OperatorsDayTest {
     private static final String PASSWORD = "the-password-of-app";
     private static final String HOT_KEY = "price:today";
@@ -182,17 +185,7 @@ class OperatorsDayTest {
     private static void drainAndRestart(TestCluster cluster, WriteLoad load) throws Exception {
         List<String> primaries = cluster.primaries();
         for (String node : primaries.subList(0, 2)) {
-            Programs.run(
-                    List.of(
-                            "redis-cli",
-                            "-p",
-                            node.substring(node.indexOf(':') + 1),
-                            "CONFIG",
-                            "SET",
-                            "cluster-announce-location",
-                            "/db-1"),
-                    Map.of(),
-                    "");
+            Programs.run("redis-cli", "-p", node.substring(node.indexOf(':') + 1), "CONFIG", "SET", "cluster-announce-location", "/db-1");
         }
         cluster.ok("drain", "db-1", SETTLE, "--yes");
         assertThat(cluster.primaries())

@@ -3,6 +3,9 @@ package dev.dunlin.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Needs;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -12,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `clusterctl up` with a password.
+@SystemTest
 class PasswordClusterTest {
     private static final String PASSWORD = "planted \"pä\\ss\" #1";
 
@@ -34,16 +38,14 @@ class PasswordClusterTest {
         try {
             cluster.up();
             String token = new ClusterSecrets(directory).credentials().token();
-            cluster.ok("add-node", "--replica", "--node-binary", "/usr/bin/redis-server");
+            cluster.ok("add-node", "--replica", "--node-binary", Needs.program("redis-server").toString());
 
             assertThat(cluster.ok("up").out())
                     .contains("REDISCLI_AUTH")
                     .doesNotContain("planted", token);
             for (int port : cluster.state().nodePorts()) {
                 assertThat(
-                                Programs.run(
-                                        List.of("redis-cli", "-p", "" + port),
-                                        Map.of(),
+                                Programs.succeed(Programs.builder("redis-cli", "-p", port),
                                         "PING\nAUTH '" + PASSWORD + "'\n"))
                         .startsWith("NOAUTH")
                         .endsWith("OK");
@@ -54,10 +56,10 @@ class PasswordClusterTest {
             assertThat(cluster.cli().with("DUNLIN_PASSWORD", "other").run("up").err())
                     .contains("made with another password");
             for (ManagedProcess process : cluster.state().processes()) {
-                assertThat(Programs.arguments(process.pid())).doesNotContain("planted", token);
+                assertThat(SecretChecks.arguments(process.pid())).doesNotContain("planted", token);
             }
             cluster.ok("down");
-            Programs.assertNoFileHas(directory.path(), "planted", token);
+            SecretChecks.assertNoFileHas(directory.path(), "planted", token);
             try (var files = Files.list(directory.path().resolve("secrets"))) {
                 assertThat(files)
                         .hasSize(3)

@@ -3,6 +3,7 @@ package dev.dunlin.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@SystemTest
 class ProcessesTest {
     private static final int PORT = 7999;
 

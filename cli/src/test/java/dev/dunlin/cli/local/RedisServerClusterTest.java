@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.local;
 
+import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.Repetition;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class RedisServerClusterTest extends LocalClusterContract {
     @Override
     Path nodeBinary(Path directory) {
-        return Path.of("/usr/bin/redis-server");
+        return Needs.program("redis-server");
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.dunlin.cli.ClusterCtl;
 import dev.dunlin.cli.Environment;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.Terminal;
+import dev.dunlin.testkit.SystemTest;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `clusterctl down` with a node that takes its time, because it saves its data first.
+@SystemTest
 class StopTest {
     private static final int PORT = 7998;
 

@@ -4,7 +4,9 @@ package dev.dunlin.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.SystemTest;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import java.nio.file.Files;
@@ -25,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Upgrades a cluster of each release node by node, as operations.md describes it. The release is built from the git history.
 @Tag(Repetition.TAG)
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@SystemTest
 class UpgradeTest {
     private static final long WAIT_MS = 120_000;
     private static final String FIRST_WITH_LOSSLESS = "03b7e32b";
@@ -133,7 +136,7 @@ class UpgradeTest {
         Path home = Files.createDirectory(temp.resolve(release));
         Path log = temp.resolve("build.log");
         var build =
-                new ProcessBuilder(
+                Programs.builder(
                                 "sh",
                                 "-c",
                                 "git -C .. archive \"$1\" | tar -x -C \"$2\" && \"$2/dunlin-node\" --version",

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Needs;
+import dev.dunlin.testkit.Programs;
 import io.netty.channel.DefaultEventLoop;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -103,9 +105,7 @@ class NameLookupsTest {
             throws Exception {
         Path hosts = directory.resolve("hosts");
         Files.writeString(hosts, "10.0.0.1 node.example\n");
-        assumeTrue(
-                run(hosts, "true").startsWith("0"),
-                "SKIPPED: names that move need a mount namespace (unshare --map-root-user --mount)");
+        
 
         String said =
                 run(
@@ -127,10 +127,11 @@ class NameLookupsTest {
     /// {@return exit code and output of `command`, for which `hosts` is /etc/hosts}
     private static String run(Path hosts, String... command) throws Exception {
         var line = new ArrayList<String>();
-        line.addAll(List.of("unshare", "--map-root-user", "--mount", "sh", "-c"));
+        line.addAll(Needs.namespace("--mount"));
+        line.addAll(List.of("sh", "-c"));
         line.addAll(List.of("mount --bind \"$0\" /etc/hosts && exec \"$@\"", hosts.toString()));
         line.addAll(List.of(command));
-        var process = new ProcessBuilder(line).redirectErrorStream(true).start();
+        var process = Programs.builder(line).redirectErrorStream(true).start();
         String said = new String(process.getInputStream().readAllBytes(), US_ASCII);
         return process.waitFor() + "\n" + said;
     }

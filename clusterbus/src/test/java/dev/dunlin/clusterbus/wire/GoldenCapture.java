@@ -7,8 +7,8 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.testkit.FakePeer;
-import dev.dunlin.clusterbus.testkit.RedisServer;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.RedisServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ final class GoldenCapture {
                     i == 1
                             ? new String[] {"--cluster-announce-hostname", "h.example.com"}
                             : new String[0];
-            servers.add(RedisServer.start(scratch, NODE_TIMEOUT_MS, settings));
+            servers.add(RedisServer.inCluster(scratch, NODE_TIMEOUT_MS, settings));
         }
         RedisServer first = servers.get(0);
         RedisServer second = servers.get(1);

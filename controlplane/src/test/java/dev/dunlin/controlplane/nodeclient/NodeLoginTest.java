@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.secrets.Passwords;
-import dev.dunlin.clusterbus.testkit.RedisServer;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.RedisServer;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -26,7 +26,7 @@ class NodeLoginTest {
     @Test
     void givenANodeThatGetsAPasswordLater_whenItIsTheSecondOneAndNotAscii_thenTheClientLogsIn()
             throws Exception {
-        try (var node = RedisServer.start(temp, NODE_TIMEOUT_MS);
+        try (var node = RedisServer.inCluster(temp, NODE_TIMEOUT_MS);
                 var client = client("wrong", "pä€ss word")) {
             assertThat(client.info(address(node))).containsKey("role");
             byte[] hash = MessageDigest.getInstance("SHA-256").digest("pä€ss word".getBytes(UTF_8));
@@ -41,7 +41,7 @@ class NodeLoginTest {
     void givenANodeWithoutMigrate_whenItQuotesTheCommand_thenTheErrorHasNoPassword()
             throws Exception {
         try (var node =
-                        RedisServer.start(
+                        RedisServer.inCluster(
                                 temp, NODE_TIMEOUT_MS, "--rename-command", "MIGRATE", "");
                 var client = client("planted")) {
             node.call("config", "set", "requirepass", "planted");

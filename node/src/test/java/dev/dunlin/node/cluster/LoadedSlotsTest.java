@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.server.ServerProcess;
 import dev.dunlin.node.server.ServerProcess.Kind;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// A data set is loaded into a cluster whose nodes.conf disagrees about its slots. redis-server shows what should happen where
 /// both do the same.
 @Timeout(120)
+@SystemTest
 class LoadedSlotsTest {
     private static final String OTHER = "0123456789abcdef0123456789abcdef01234567";
 

@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
 import java.io.IOException;

@@ -3,6 +3,8 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Judge;
+import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,7 +69,7 @@ class CommandReferenceTest {
     private final CommandHarness harness = new CommandHarness(false);
     private final Client client = harness.client();
     private final SoftAssertions softly = new SoftAssertions();
-    private ReferenceServer server;
+    private RedisServer server;
     private RespConnection theirs;
 
     @AfterEach
@@ -114,7 +116,7 @@ class CommandReferenceTest {
             throws IOException {
         start(Judge.VALKEY_9_1, 3);
         Set<String> names = common();
-        try (ReferenceServer redis = Judge.REDIS_8_8.start(folder);
+        try (RedisServer redis = Judge.REDIS_8_8.start(folder);
                 var connection = new RespConnection(redis.port())) {
             names.removeAll(names(connection.call("COMMAND", "LIST")));
         }

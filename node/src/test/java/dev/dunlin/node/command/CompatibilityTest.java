@@ -3,6 +3,8 @@ package dev.dunlin.node.command;
 
 import dev.dunlin.node.server.Families;
 import dev.dunlin.node.testkit.GeneratedPage;
+import dev.dunlin.testkit.Judge;
+import dev.dunlin.testkit.RedisServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -213,7 +215,7 @@ class CompatibilityTest {
     /// {@return the group of each command and subcommand, by its name in lower case}
     private Map<String, String> groupsOfCommands(Judge judge) throws IOException {
         Map<String, String> groups = new TreeMap<>();
-        try (ReferenceServer server = judge.start(folder);
+        try (RedisServer server = judge.start(folder);
                 var client = new RespConnection(server.port())) {
             addGroups(client.call("COMMAND", "DOCS"), groups);
         }

@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
+import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,7 +41,7 @@ class ConnectionDifferentialTest {
     @TempDir static Path folder;
 
     private static Node node;
-    private static ReferenceServer redis;
+    private static RedisServer redis;
     private static Peer peer;
     private static KnownDifferences known;
 
@@ -286,7 +288,7 @@ class ConnectionDifferentialTest {
     void givenHelp_whenAsked_thenOnlyTheLinesOfNewerSubcommandsAreMore(@TempDir Path oldFolder)
             throws IOException {
         // Later servers have other texts.
-        try (ReferenceServer old = Judge.REDIS_7_0.start(oldFolder);
+        try (RedisServer old = Judge.REDIS_7_0.start(oldFolder);
                 var ours = new RespConnection(node.port());
                 var theirs = new RespConnection(old.port())) {
             ours.call("AUTH", ConnectionGenerator.PASSWORD);

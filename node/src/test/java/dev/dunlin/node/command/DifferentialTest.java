@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
+import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
@@ -56,7 +58,7 @@ class DifferentialTest {
     @TempDir static Path folder;
 
     private static Node node;
-    private static ReferenceServer redis;
+    private static RedisServer redis;
     private static int redisPort;
     private static Peer peer;
 
@@ -66,7 +68,7 @@ class DifferentialTest {
     static List<Judge> judges() {
         return Arrays.stream(Judge.values())
                 .filter(judge -> judge.name().matches(JUDGE))
-                .limit(ReferenceServer.isNamed() ? 1 : Long.MAX_VALUE)
+                .limit(Judge.isNamed() ? 1 : Long.MAX_VALUE)
                 .toList();
     }
 
@@ -78,8 +80,8 @@ class DifferentialTest {
     static void startJudge(Judge judge) throws IOException {
         String[] directives = {"--databases", "" + DATABASES};
         redis =
-                ReferenceServer.isNamed()
-                        ? ReferenceServer.start(folder, directives)
+                Judge.isNamed()
+                        ? Judge.startOldest(folder, directives)
                         : judge.start(folder, directives);
         redisPort = redis.port();
         try (var client = new RespConnection(redisPort)) {

@@ -9,7 +9,9 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,9 +86,8 @@ class HashExpiryReplicationTest {
     @Test
     void givenRedis70AsReplica_whenItAsksForAFullSync_thenItIsRefusedUnlessFieldTtlsMayBeDropped()
             throws Exception {
-        assumeTrue(ReferenceServer.isInstalled(), "redis-server is not installed");
         Node node = start("a");
-        try (var redis = ReferenceServer.start(folder);
+        try (var redis = Judge.startOldest(folder);
                 var primary = new RespConnection(node.port());
                 var replica = new RespConnection(redis.port())) {
             fill(primary);
@@ -132,9 +133,8 @@ class HashExpiryReplicationTest {
     @Test
     void givenADump_whenRedis70RestoresIt_thenItRefusesUnlessFieldTtlsMayBeDropped()
             throws Exception {
-        assumeTrue(ReferenceServer.isInstalled(), "redis-server is not installed");
         Node node = start("a");
-        try (var redis = ReferenceServer.start(folder);
+        try (var redis = Judge.startOldest(folder);
                 var ours = new RespConnection(node.port());
                 var theirs = new RespConnection(redis.port())) {
             fill(ours);
@@ -178,7 +178,7 @@ class HashExpiryReplicationTest {
             fill(original);
 
             Process cli =
-                    new ProcessBuilder(
+                    Programs.builder(
                                     "redis-cli",
                                     "-p",
                                     "" + node.port(),

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
+import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.RedisServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,7 +36,7 @@ class KeyWaitTest {
     @TempDir static Path folder;
 
     private static Node node;
-    private static ReferenceServer redis;
+    private static RedisServer redis;
 
     @BeforeAll
     static void start() throws Exception {

@@ -7,6 +7,8 @@ import dev.dunlin.node.command.DataSetText.Detail;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Judge;
+import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
@@ -56,14 +58,14 @@ class LaterCommandsReplicationTest {
     @EnumSource(names = {"REDIS_8_8", "VALKEY_9_1"})
     void givenAnotherServerAsPrimary_whenItRunsRandomCommands_thenItsReplicasHoldTheSame(
             Judge judge) throws Exception {
-        try (ReferenceServer primary =
+        try (RedisServer primary =
                 judge.start(primaryFolder, "--repl-diskless-sync-delay", "0")) {
             replicate(judge, primary.port(), false);
         }
     }
 
     private void replicate(Judge judge, int primaryPort, boolean primaryIsNode) throws Exception {
-        try (ReferenceServer server = judge.start(theirFolder);
+        try (RedisServer server = judge.start(theirFolder);
                 Node node = TestNodes.start(ourFolder, OURS);
                 var primary = new RespConnection(primaryPort);
                 var theirs = new RespConnection(server.port());

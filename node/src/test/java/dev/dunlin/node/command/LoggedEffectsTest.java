@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Seeds;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -218,9 +219,8 @@ public class LoggedEffectsTest {
     @Test
     void givenRandomCommands_whenRunOnBothServers_thenTheLogsAreEqual(@TempDir Path folder)
             throws IOException {
-        assumeTrue(ReferenceServer.isInstalled(), "redis-server is not installed");
         try (var redis =
-                        ReferenceServer.start(
+                        Judge.startOldest(
                                 folder,
                                 "--databases",
                                 "" + CommandHarness.DATABASES,

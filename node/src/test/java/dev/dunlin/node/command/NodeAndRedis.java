@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
+import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.RedisServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -28,9 +30,9 @@ final class NodeAndRedis implements AutoCloseable {
     final RespConnection theirs;
 
     private final Node node;
-    private final ReferenceServer redis;
+    private final RedisServer redis;
 
-    private NodeAndRedis(Node node, ReferenceServer redis) throws IOException {
+    private NodeAndRedis(Node node, RedisServer redis) throws IOException {
         this.node = node;
         this.redis = redis;
         this.ours = new RespConnection(node.port());
@@ -38,8 +40,7 @@ final class NodeAndRedis implements AutoCloseable {
     }
 
     static NodeAndRedis start(Path folder) throws Exception {
-        assumeTrue(ReferenceServer.isInstalled(), "redis-server is not installed");
-        return beside(ReferenceServer.start(folder, DIRECTIVES), folder);
+        return beside(Judge.startOldest(folder, DIRECTIVES), folder);
     }
 
     /// Starts a node beside Redis 8.8, or beside the server that `-Ddifferential.server` names.
@@ -47,7 +48,7 @@ final class NodeAndRedis implements AutoCloseable {
         return beside(Judge.startNewest(folder, DIRECTIVES), folder);
     }
 
-    private static NodeAndRedis beside(ReferenceServer redis, Path folder) throws Exception {
+    private static NodeAndRedis beside(RedisServer redis, Path folder) throws Exception {
         var settings = new Settings();
         settings.set(Directives.PORT, Ports.free());
         settings.set(Directives.BIND, List.of("127.0.0.1"));

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Judge;
+import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +32,7 @@ class PubSubDifferentialTest {
     @TempDir static Path folder;
 
     private static Node node;
-    private static ReferenceServer redis;
+    private static RedisServer redis;
 
     @BeforeAll
     static void start() throws Exception {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.formats.rdb.Mutations;
+import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
@@ -73,8 +74,7 @@ class RestoreFuzzTest {
     @Test
     void givenMutatedPayloads_whenRestored_thenEachIsSoundOrRefused(@TempDir Path folder)
             throws IOException {
-        assumeTrue(ReferenceServer.isInstalled(), "redis-server is not installed");
-        try (var redis = ReferenceServer.start(folder);
+        try (var redis = Judge.startOldest(folder);
                 var theirs = new RespConnection(redis.port())) {
             fill(theirs);
             dumpAll(theirs);

@@ -7,6 +7,8 @@ import dev.dunlin.node.command.DataSetText.Detail;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Judge;
+import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
@@ -35,7 +37,7 @@ class RoundTripTest {
     };
 
     @TempDir static Path sourceFolder;
-    private static ReferenceServer source;
+    private static RedisServer source;
     private static Map<String, String> expected;
 
     @TempDir private Path ourFolder;
@@ -146,7 +148,7 @@ class RoundTripTest {
         }
         copyAppendOnly(ourFolder, targetFolder);
         try (Node node = startNode("appendonly", "yes");
-                ReferenceServer target = Judge.REDIS_8_8.start(targetFolder, DIRECTIVES);
+                RedisServer target = Judge.REDIS_8_8.start(targetFolder, DIRECTIVES);
                 var ours = new RespConnection(node.port());
                 var theirs = new RespConnection(target.port());
                 var first = new RespConnection(source.port())) {
@@ -169,7 +171,7 @@ class RoundTripTest {
     @Test
     void givenReplication_whenTheDataPassesThroughANode_thenRedisGetsTheSame() throws Exception {
         try (Node node = startNode("repl-diskless-sync-delay", "0", "rdb-format", "redis-8.8");
-                ReferenceServer target = Judge.REDIS_8_8.start(targetFolder);
+                RedisServer target = Judge.REDIS_8_8.start(targetFolder);
                 var ours = new RespConnection(node.port());
                 var theirs = new RespConnection(target.port())) {
             follow(ours, source.port());
@@ -184,7 +186,7 @@ class RoundTripTest {
     void givenPayloads_whenTheyAreRestoredOnANodeAndDumpedAgain_thenRedisGetsTheSame()
             throws Exception {
         try (Node node = startNode("rdb-format", "redis-8.8");
-                ReferenceServer target = Judge.REDIS_8_8.start(targetFolder);
+                RedisServer target = Judge.REDIS_8_8.start(targetFolder);
                 var first = new RespConnection(source.port());
                 var ours = new RespConnection(node.port());
                 var theirs = new RespConnection(target.port())) {
@@ -228,7 +230,7 @@ class RoundTripTest {
     }
 
     private void checkTargetAfterStart(String... directives) throws IOException {
-        try (ReferenceServer target = Judge.REDIS_8_8.start(targetFolder, directives);
+        try (RedisServer target = Judge.REDIS_8_8.start(targetFolder, directives);
                 var theirs = new RespConnection(target.port())) {
             awaitLoaded(theirs);
             check("the target", theirs);

@@ -7,6 +7,7 @@ import static dev.dunlin.node.command.CommandGenerator.with;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,9 +28,8 @@ class SortTest {
     @Test
     void givenRandomCollections_whenSortedOnBothServers_thenRepliesAndListsAreEqual(
             @TempDir Path folder) throws IOException {
-        assumeTrue(ReferenceServer.isInstalled(), "redis-server is not installed");
         var random = new Random(SEED);
-        try (var redis = ReferenceServer.start(folder);
+        try (var redis = Judge.startOldest(folder);
                 var theirs = new RespConnection(redis.port());
                 var ours = new CommandHarness(false)) {
             Client client = ours.client();

@@ -3,6 +3,7 @@ package dev.dunlin.node.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.server.Freeze;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestNodes;
@@ -108,16 +109,15 @@ class HttpPortTest {
     @Test
     void givenALoopThatDoesNotTurn_whenAskedAgainAndAgain_thenItIsNotAliveForThatTime()
             throws Exception {
-        try (Node node = start("enable-debug-command", "yes");
-                var c = new RawConnection(node.port())) {
+        try (Node node = start()) {
+            TestNodes.await("alive", 20, () -> get("/live").startsWith(OK));
             long beganNs = System.nanoTime();
-            c.send("DEBUG SLEEP 7\r\n");
-            assertThat(get("/live")).startsWith(OK);
-            TestNodes.await("not alive", 7, () -> get("/live").startsWith(UNAVAILABLE));
-            assertThat(System.nanoTime() - beganNs)
-                    .isGreaterThan((NodeHealth.STALLED_MS - 500) * 1_000_000);
-            assertThat(get("/ready")).contains("busy with one thing for");
-            TestNodes.await("alive again", 10, () -> get("/live").startsWith(OK));
+            try (var _ = new Freeze(node)) {
+                TestNodes.await("not alive", 60, () -> get("/live").startsWith(UNAVAILABLE));
+                assertThat(System.nanoTime() - beganNs).isGreaterThan((NodeHealth.STALLED_MS - 500) * 1_000_000);
+ assertThat(get("/ready")).contains("busy with one thing for");
+            }
+            TestNodes.await("alive again", 20, () -> get("/live").startsWith(OK));
         }
     }
 

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
-import dev.dunlin.node.testkit.Programs;
 import dev.dunlin.testkit.Authority;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -74,7 +74,7 @@ class DashboardAndAlertsTest {
                     List.of(
                             Scrape.with(ports.get(1), "redis_master_link_up", 1),
                             Scrape.with(ports.get(0), "redis_connected_slaves", 1))) {
-                Programs.feed(page.text(), "promtool", "check", "metrics");
+                Programs.succeed(Programs.builder("promtool", "check", "metrics"), page.text());
                 exported.addAll(page.names());
                 assertThat(MANUAL).content().contains(found("# TYPE (\\w+)", page.text()));
             }

@@ -7,8 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestNodes;
-import dev.dunlin.node.testkit.Programs;
+import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -119,7 +120,7 @@ class MetricsTest {
 
     @Test
     void givenRedisExporter_whenItReadsANode_thenItHasNoErrorsAndTheSameNames() throws Exception {
-        String program = Programs.find("prometheus-redis-exporter");
+        Path program = Needs.program("prometheus-redis-exporter");
         int exporterPort = Ports.free();
         port = Ports.free();
         Path log = dir.resolve("exporter.log");
@@ -135,7 +136,7 @@ class MetricsTest {
             node.ready().get();
             ask(node, "GET", "a");
             Process exporter =
-                    new ProcessBuilder(
+                    Programs.builder(
                                     program,
                                     "-include-system-metrics",
                                     "-redis.addr=127.0.0.1:" + node.port(),

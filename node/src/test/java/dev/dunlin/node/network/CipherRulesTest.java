@@ -4,6 +4,7 @@ package dev.dunlin.node.network;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Programs;
 import java.io.IOException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,7 +25,7 @@ class CipherRulesTest {
             })
     void givenAList_whenRead_thenItAllowsThoseOfOurSuitesThatOpenSslAllows(String list)
             throws IOException {
-        Process openssl = new ProcessBuilder("openssl", "ciphers", "-stdname", list).start();
+        Process openssl = Programs.builder("openssl", "ciphers", "-stdname", list).start();
         String allowed = new String(openssl.getInputStream().readAllBytes(), UTF_8);
 
         assertThat(CipherRules.suites12(list))

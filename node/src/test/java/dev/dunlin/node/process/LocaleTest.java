@@ -3,8 +3,10 @@ package dev.dunlin.node.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.testkit.Programs;
+import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,17 +16,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `locale-collate` beside a redis-server that has the same locale from its environment.
 @Timeout(300)
+@SystemTest
 class LocaleTest {
     @TempDir private Path dir;
 
     @Test
     void givenALocale_whenSorting_thenTheOrderIsThatOfRedis() throws Exception {
-        Programs.find("locale-gen");
+        Needs.program("locale-gen");
         Programs.run("localedef", "-i", "de_DE", "-f", "ISO-8859-1", dir.resolve("de_DE"));
         int port = Ports.free();
         var builder =
-                new ProcessBuilder(
-                                Programs.find("redis-server"),
+                Programs.builder(
+                                Needs.program("redis-server"),
                                 "--bind",
                                 "127.0.0.1",
                                 "--port",

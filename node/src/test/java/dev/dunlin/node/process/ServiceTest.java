@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.SystemTest;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// A started process under a service manager, an init script, or the kernel's eye.
 @Timeout(300)
+@SystemTest
 class ServiceTest {
     @TempDir private Path dir;
 

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestNodes;
-import dev.dunlin.node.testkit.Programs;
 import dev.dunlin.testkit.NodeProgram;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -36,7 +36,7 @@ final class Started implements AutoCloseable {
                 List.of("--port", "" + port, "--bind", "127.0.0.1", "--dir", dir.toString()));
         command.addAll(List.of(options.split(" ")));
         var builder =
-                new ProcessBuilder(command)
+                Programs.builder(command)
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile());
         builder.environment().remove("NOTIFY_SOCKET");
@@ -56,9 +56,7 @@ final class Started implements AutoCloseable {
                         return false;
                     }
                 });
-        try (var client = new RawConnection(port)) {
-            return client.call(words);
-        }
+        return RawConnection.once(port, words);
     }
 
     String ask(String... words) {

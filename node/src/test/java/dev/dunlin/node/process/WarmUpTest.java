@@ -4,6 +4,7 @@ package dev.dunlin.node.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Nodes that start as they do for users. All other tests turn the warm-up off.
+@SystemTest
 class WarmUpTest {
     private static final Pattern MAIN_THREAD =
             Pattern.compile("(?s)Name:\\s+java\\n.*\\nvoluntary_ctxt_switches:\\s+(\\d+)");

@@ -4,6 +4,8 @@ package dev.dunlin.node.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.RedisServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +22,7 @@ class PrimaryFeedInteropTest {
     @TempDir private Path directory;
 
     private static void attach(RedisServer redis, FakeNode node) throws Exception {
-        redis.call("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
+        redis.ask("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
         Await.until("link is up", () -> redis.info("master_link_status").equals("up"));
     }
 
@@ -59,7 +61,7 @@ class PrimaryFeedInteropTest {
     void givenWritesDuringTheTransfer_whenAReplicaAttaches_thenEachIsAppliedOnce(
             boolean diskless, boolean sizesKnown) throws Exception {
         try (var node = new FakeNode(directory, FakeNode.config().withSnapshots(diskless, 0, 0));
-                var redis = new RedisServer(directory)) {
+                var redis = RedisServer.below(directory)) {
             node.knowSizes(sizesKnown);
             for (int i = 0; i < 2_000; i++) {
                 node.set(0, "key:" + i, "value " + i);
@@ -67,7 +69,7 @@ class PrimaryFeedInteropTest {
             node.set(4, "count", "x");
             node.holdSnapshots(1_000);
 
-            redis.call("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
+            redis.ask("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
             Await.until("snapshot is cut", () -> syncs(node)[0] == 1);
             // The snapshot was taken before these writes. They belong to the stream, and must not
             // reach the replica before its ACK.
@@ -79,12 +81,12 @@ class PrimaryFeedInteropTest {
             Await.until("link is up", () -> redis.info("master_link_status").equals("up"));
 
             assertThat(waitFor(node, 1, 15_000)).isEqualTo(1);
-            assertThat(redis.call("DBSIZE")).isEqualTo("2000");
-            assertThat(redis.call("GET", "key:5")).isEqualTo("value 5!");
-            redis.call("SELECT", "4");
-            assertThat(redis.call("GET", "count")).isEqualTo("x" + "y".repeat(50));
+            assertThat(redis.ask("DBSIZE")).isEqualTo("2000");
+            assertThat(redis.ask("GET", "key:5")).isEqualTo("value 5!");
+            redis.ask("SELECT", "4");
+            assertThat(redis.ask("GET", "count")).isEqualTo("x" + "y".repeat(50));
             sameOffset(redis, node);
-            assertThat(redis.alive()).isTrue();
+            assertThat(redis.isAlive()).isTrue();
             try (var files = Files.list(directory)) {
                 assertThat(files.filter(file -> file.toString().endsWith(".rdb"))).isEmpty();
             }
@@ -94,19 +96,19 @@ class PrimaryFeedInteropTest {
     @Test
     void givenALinkThatIsCut_whenTheReplicaComesBack_thenItGetsOnlyTheRest() throws Exception {
         try (var node = new FakeNode(directory, FakeNode.config());
-                var redis = new RedisServer(directory)) {
+                var redis = RedisServer.below(directory)) {
             attach(redis, node);
             node.append(7, "k", "a");
             sameOffset(redis, node);
 
-            redis.call("CLIENT", "KILL", "TYPE", "master");
+            redis.ask("CLIENT", "KILL", "TYPE", "master");
             node.append(7, "k", "b");
             Await.until("it is back", () -> syncs(node)[1] == 1);
             node.append(7, "k", "c");
 
             sameOffset(redis, node);
-            redis.call("SELECT", "7");
-            assertThat(redis.call("GET", "k")).isEqualTo("abc");
+            redis.ask("SELECT", "7");
+            assertThat(redis.ask("GET", "k")).isEqualTo("abc");
             assertThat(syncs(node)).containsExactly(1, 1);
         }
     }
@@ -115,12 +117,12 @@ class PrimaryFeedInteropTest {
     void givenMoreWritesThanTheBacklogHolds_whenTheReplicaComesBack_thenItGetsEverything()
             throws Exception {
         try (var node = new FakeNode(directory, FakeNode.config());
-                var redis = new RedisServer(directory)) {
+                var redis = RedisServer.below(directory)) {
             attach(redis, node);
             sameOffset(redis, node);
 
-            redis.call("CLIENT", "PAUSE", "1", "WRITE");
-            redis.call("REPLICAOF", "127.0.0.1", "1");
+            redis.ask("CLIENT", "PAUSE", "1", "WRITE");
+            redis.ask("REPLICAOF", "127.0.0.1", "1");
             node.run(replication -> {
                 for (int i = 0; i < 1_500; i++) {
                     node.propagate(0, "SET", "big", "z".repeat(1_000));
@@ -130,7 +132,7 @@ class PrimaryFeedInteropTest {
             attach(redis, node);
 
             assertThat(syncs(node)).containsExactly(2, 0);
-            assertThat(redis.call("GET", "big")).isEqualTo("last");
+            assertThat(redis.ask("GET", "big")).isEqualTo("last");
             sameOffset(redis, node);
         }
     }
@@ -139,7 +141,7 @@ class PrimaryFeedInteropTest {
     void givenUnitsAndPings_whenStreamed_thenRedisCountsEveryByteAsWeDo() throws Exception {
         ReplicationConfig pings = FakeNode.config().withTimes(60_000, 1_000);
         try (var node = new FakeNode(directory, pings);
-                var redis = new RedisServer(directory)) {
+                var redis = RedisServer.below(directory)) {
             attach(redis, node);
             node.run(replication -> {
                 replication.log().beginUnit(1);
@@ -153,9 +155,9 @@ class PrimaryFeedInteropTest {
 
             assertThat(waitFor(node, 1, 15_000)).isEqualTo(1);
             sameOffset(redis, node);
-            redis.call("SELECT", "2");
-            assertThat(redis.call("GET", "b")).isEqualTo("2");
-            assertThat(redis.call("EXISTS", "c")).isEqualTo("0");
+            redis.ask("SELECT", "2");
+            assertThat(redis.ask("GET", "b")).isEqualTo("2");
+            assertThat(redis.ask("EXISTS", "c")).isEqualTo("0");
             assertThat(waitFor(node, 2, 50)).isEqualTo(1);
             assertThat(redis.info("sync_full")).isEqualTo("0");
         }
@@ -165,19 +167,19 @@ class PrimaryFeedInteropTest {
     void givenTwoReplicas_whenTheyComeTogether_thenTheyShareOneSnapshot() throws Exception {
         ReplicationConfig patient = FakeNode.config().withSnapshots(true, 20_000, 2);
         try (var node = new FakeNode(directory, patient);
-                var one = new RedisServer(directory);
-                var two = new RedisServer(directory)) {
+                var one = RedisServer.below(directory);
+                var two = RedisServer.below(directory)) {
             node.set(0, "k", "v");
-            one.call("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
+            one.ask("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
             Await.until("the first waits", () -> syncs(node)[0] == 1);
-            two.call("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
+            two.ask("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
 
             Await.until("first is up", () -> one.info("master_link_status").equals("up"));
             Await.until("second is up", () -> two.info("master_link_status").equals("up"));
             node.set(0, "k", "w");
             assertThat(waitFor(node, 2, 15_000)).isEqualTo(2);
-            assertThat(one.call("GET", "k")).isEqualTo("w");
-            assertThat(two.call("GET", "k")).isEqualTo("w");
+            assertThat(one.ask("GET", "k")).isEqualTo("w");
+            assertThat(two.ask("GET", "k")).isEqualTo("w");
         }
     }
 
@@ -185,8 +187,8 @@ class PrimaryFeedInteropTest {
     void givenAStreamInSomeDatabase_whenAnotherReplicaAttaches_thenTheNextWriteSelectsAgain()
             throws Exception {
         try (var node = new FakeNode(directory, FakeNode.config());
-                var one = new RedisServer(directory);
-                var two = new RedisServer(directory)) {
+                var one = RedisServer.below(directory);
+                var two = RedisServer.below(directory)) {
             attach(one, node);
             node.set(4, "k", "v");
             attach(two, node);
@@ -196,8 +198,8 @@ class PrimaryFeedInteropTest {
                     assertThat(replication.log().streamDb()).isEqualTo(ReplicationLog.NO_DB));
             node.append(4, "k", "w");
             sameOffset(two, node);
-            two.call("SELECT", "4");
-            assertThat(two.call("GET", "k")).isEqualTo("vw");
+            two.ask("SELECT", "4");
+            assertThat(two.ask("GET", "k")).isEqualTo("vw");
         }
     }
 
@@ -205,13 +207,13 @@ class PrimaryFeedInteropTest {
     void givenARedisReplicaIsPromoted_whenWeFollowIt_thenItIsAPartialSyncAndBack()
             throws Exception {
         try (var node = new FakeNode(directory, FakeNode.config());
-                var redis = new RedisServer(directory)) {
+                var redis = RedisServer.below(directory)) {
             attach(redis, node);
             node.set(0, "a", "1");
             sameOffset(redis, node);
 
-            redis.call("REPLICAOF", "NO", "ONE");
-            redis.call("SET", "b", "2");
+            redis.ask("REPLICAOF", "NO", "ONE");
+            redis.ask("SET", "b", "2");
             node.run(replication -> replication.follow("127.0.0.1", redis.port()));
             Await.until("we have its write", () -> node.get(0, "b").equals("2"));
             assertThat(redis.info("sync_partial_ok")).isEqualTo("1");
@@ -222,7 +224,7 @@ class PrimaryFeedInteropTest {
             node.run(Replication::promote);
             attach(redis, node);
             node.set(0, "c", "3");
-            Await.until("it has ours", () -> redis.call("GET", "c").equals("3"));
+            Await.until("it has ours", () -> redis.ask("GET", "c").equals("3"));
             assertThat(syncs(node)).containsExactly(1, 1);
         }
     }
@@ -234,8 +236,8 @@ class PrimaryFeedInteropTest {
             Path file = directory.resolve("got.file");
 
             Process cli =
-                    new ProcessBuilder(
-                                    "/usr/bin/redis-cli",
+                    Programs.builder(
+                                    "redis-cli",
                                     "-p",
                                     Integer.toString(node.port()),
                                     "--rdb",

@@ -4,6 +4,7 @@ package dev.dunlin.node.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.RedisServer;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -18,11 +19,11 @@ class ReplicaLinkInteropTest {
     @TempDir private Path directory;
 
     private static void fill(RedisServer redis, int db, int keys) throws Exception {
-        redis.call("SELECT", Integer.toString(db));
+        redis.ask("SELECT", Integer.toString(db));
         for (int i = 0; i < keys; i++) {
-            redis.call("SET", "key:" + i, i % 3 == 0 ? Integer.toString(i) : "value " + i);
+            redis.ask("SET", "key:" + i, i % 3 == 0 ? Integer.toString(i) : "value " + i);
         }
-        redis.call("SELECT", "0");
+        redis.ask("SELECT", "0");
     }
 
     private static void follow(FakeNode node, RedisServer redis) throws Exception {
@@ -40,7 +41,7 @@ class ReplicaLinkInteropTest {
     @ValueSource(strings = {"yes", "no"})
     void givenARealPrimary_whenFollowed_thenDataStreamAndOffsetAreItsOwn(String diskless)
             throws Exception {
-        try (var redis = new RedisServer(directory, "--repl-diskless-sync", diskless);
+        try (var redis = RedisServer.below(directory, "--repl-diskless-sync", diskless);
                 var node = new FakeNode(directory, FakeNode.config())) {
             fill(redis, 0, 3_000);
             fill(redis, 3, 10);
@@ -50,14 +51,14 @@ class ReplicaLinkInteropTest {
             assertThat(node.get(0, "key:999")).isEqualTo("999");
             assertThat(node.get(3, "key:7")).isEqualTo("value 7");
 
-            redis.call("SET", "a", "1");
-            redis.call("SELECT", "3");
-            redis.call("DEL", "key:7");
-            redis.call("MULTI");
-            redis.call("HSET", "h", "f", "v");
-            redis.call("SET", "b", "2");
-            redis.call("EXEC");
-            assertThat(redis.call("WAIT", "1", "10000")).isEqualTo("1");
+            redis.ask("SET", "a", "1");
+            redis.ask("SELECT", "3");
+            redis.ask("DEL", "key:7");
+            redis.ask("MULTI");
+            redis.ask("HSET", "h", "f", "v");
+            redis.ask("SET", "b", "2");
+            redis.ask("EXEC");
+            assertThat(redis.ask("WAIT", "1", "10000")).isEqualTo("1");
 
             assertThat(node.applied())
                     .containsExactly(
@@ -80,20 +81,20 @@ class ReplicaLinkInteropTest {
 
     @Test
     void givenALinkThatIsCut_whenItComesBack_thenOnlyTheMissingBytesAreSent() throws Exception {
-        try (var redis = new RedisServer(directory);
+        try (var redis = RedisServer.below(directory);
                 var node = new FakeNode(directory, FakeNode.config())) {
             follow(node, redis);
-            redis.call("SELECT", "5");
-            redis.call("APPEND", "k", "a");
+            redis.ask("SELECT", "5");
+            redis.ask("APPEND", "k", "a");
             sameOffset(node, redis);
 
             // The kill and the write are one turn of redis: the replica cannot be back in between.
-            redis.call("MULTI");
-            redis.call("CLIENT", "KILL", "TYPE", "replica");
-            redis.call("APPEND", "k", "b");
-            redis.call("EXEC");
+            redis.ask("MULTI");
+            redis.ask("CLIENT", "KILL", "TYPE", "replica");
+            redis.ask("APPEND", "k", "b");
+            redis.ask("EXEC");
             Await.until("it is back", () -> redis.info("sync_partial_ok").equals("1"));
-            redis.call("APPEND", "k", "c");
+            redis.ask("APPEND", "k", "c");
             Await.until("stream goes on", () -> node.get(5, "k").equals("abc"));
 
             assertThat(redis.info("sync_full")).isEqualTo("1");
@@ -104,7 +105,7 @@ class ReplicaLinkInteropTest {
 
     @Test
     void givenAPassword_whenFollowed_thenTheLinkComesUpOnlyWithIt() throws Exception {
-        try (var redis = new RedisServer(directory, "--requirepass", "secret")) {
+        try (var redis = RedisServer.below(directory, "--requirepass", "secret")) {
             ReplicationConfig plain = FakeNode.config();
             ReplicationConfig withPassword =
                     new ReplicationConfig(
@@ -123,7 +124,7 @@ class ReplicaLinkInteropTest {
                             false);
             try (var node = new FakeNode(directory, withPassword)) {
                 follow(node, redis);
-                redis.call("AUTH", "secret");
+                redis.ask("AUTH", "secret");
                 assertThat(redis.info("slave0")).contains("ip=10.1.2.3,port=7777");
             }
         }
@@ -131,7 +132,7 @@ class ReplicaLinkInteropTest {
 
     @Test
     void givenAFullSyncInPieces_whenRedisPings_thenTheyAreCountedAndNotApplied() throws Exception {
-        try (var redis = new RedisServer(directory, "--repl-ping-replica-period", "1");
+        try (var redis = RedisServer.below(directory, "--repl-ping-replica-period", "1");
                 var node = new FakeNode(directory, FakeNode.config())) {
             follow(node, redis);
             long before = node.offset();
@@ -146,44 +147,44 @@ class ReplicaLinkInteropTest {
     @Test
     void givenAReplicaOfOurReplica_whenThePrimaryWrites_thenTheBytesGoThroughUnchanged()
             throws Exception {
-        try (var redis = new RedisServer(directory);
+        try (var redis = RedisServer.below(directory);
                 var node = new FakeNode(directory, FakeNode.config());
-                var sub = new RedisServer(directory)) {
+                var sub = RedisServer.below(directory)) {
             fill(redis, 2, 5);
             follow(node, redis);
             // Database 2 is selected in the stream when the sub-replica's snapshot is taken.
-            redis.call("SELECT", "2");
-            redis.call("SET", "x", "1");
+            redis.ask("SELECT", "2");
+            redis.ask("SET", "x", "1");
             sameOffset(node, redis);
 
-            sub.call("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
+            sub.ask("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
             Await.until("sub is up", () -> sub.info("master_link_status").equals("up"));
-            redis.call("SET", "y", "2");
-            redis.call("MULTI");
-            redis.call("SET", "z", "3");
-            redis.call("DEL", "x");
-            redis.call("EXEC");
+            redis.ask("SET", "y", "2");
+            redis.ask("MULTI");
+            redis.ask("SET", "z", "3");
+            redis.ask("DEL", "x");
+            redis.ask("EXEC");
 
             Await.until(
                     "same offset",
                     () -> sub.info("slave_repl_offset").equals(redis.info("master_repl_offset")));
-            sub.call("SELECT", "2");
-            assertThat(sub.call("GET", "y")).isEqualTo("2");
-            assertThat(sub.call("GET", "z")).isEqualTo("3");
-            assertThat(sub.call("EXISTS", "x")).isEqualTo("0");
+            sub.ask("SELECT", "2");
+            assertThat(sub.ask("GET", "y")).isEqualTo("2");
+            assertThat(sub.ask("GET", "z")).isEqualTo("3");
+            assertThat(sub.ask("EXISTS", "x")).isEqualTo("0");
             assertThat(sub.info("master_replid")).isEqualTo(redis.info("master_replid"));
         }
     }
 
     @Test
     void givenASibling_whenOurReplicaIsPromoted_thenItGoesOnUnderTheNewName() throws Exception {
-        try (var redis = new RedisServer(directory);
+        try (var redis = RedisServer.below(directory);
                 var node = new FakeNode(directory, FakeNode.config());
-                var sibling = new RedisServer(directory)) {
-            sibling.call("REPLICAOF", "127.0.0.1", Integer.toString(redis.port()));
+                var sibling = RedisServer.below(directory)) {
+            sibling.ask("REPLICAOF", "127.0.0.1", Integer.toString(redis.port()));
             follow(node, redis);
             Await.until("sibling is up", () -> sibling.info("master_link_status").equals("up"));
-            redis.call("SET", "a", "1");
+            redis.ask("SET", "a", "1");
             sameOffset(node, redis);
             Await.until(
                     "sibling has it",
@@ -195,10 +196,10 @@ class ReplicaLinkInteropTest {
             node.run(Replication::promote);
             assertThat(history(node).previous().hex()).isEqualTo(oldId);
             assertThat(history(node).forkOffset()).isEqualTo(fork + 1);
-            sibling.call("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
+            sibling.ask("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
             Await.until("sibling is up", () -> sibling.info("master_link_status").equals("up"));
             node.set(0, "b", "2");
-            Await.until("stream goes on", () -> sibling.call("GET", "b").equals("2"));
+            Await.until("stream goes on", () -> sibling.ask("GET", "b").equals("2"));
 
             assertThat(node.on(() -> sibling.info("master_replid2"))).isEqualTo(oldId);
             var counts = new long[2];
@@ -213,7 +214,7 @@ class ReplicaLinkInteropTest {
     @Test
     void givenAPrimaryThatIsDown_whenFollowed_thenTheLinkRetriesUntilItIsUp() throws Exception {
         try (var node = new FakeNode(directory, FakeNode.config());
-                var redis = new RedisServer(directory)) {
+                var redis = RedisServer.below(directory)) {
             node.run(replication -> replication.follow("127.0.0.1", 1));
             Await.until("refused", () -> node.linkState() == LinkState.CONNECT);
             node.run(replication -> replication.follow("no-such-host.invalid", 1));

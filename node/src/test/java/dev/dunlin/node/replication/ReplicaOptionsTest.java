@@ -3,6 +3,7 @@ package dev.dunlin.node.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.RedisServer;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +89,7 @@ class ReplicaOptionsTest {
 
     @Test
     void givenMistakes_whenAnswered_thenTheErrorsAreRediss() throws Exception {
-        try (var redis = new RedisServer(directory)) {
+        try (var redis = RedisServer.below(directory)) {
             for (List<String> wrong :
                     List.of(
                             List.of("listening-port"),
@@ -106,7 +107,7 @@ class ReplicaOptionsTest {
                 }
                 assertThat(options.accept(wrong).map(error -> "-" + error))
                         .as(wrong.toString())
-                        .contains(redis.call(words));
+                        .contains(redis.ask(words));
             }
         }
     }

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.RespClient;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -433,17 +434,17 @@ class ReplicationFaultTest {
     void givenAReplicaWithoutALink_whenSomebodyWantsToFollowIt_thenItSaysSo() throws Exception {
         try (var primary = new ScriptedPrimary();
                 var node = new FakeNode(directory, FakeNode.config());
-                var client = new RedisClient(node.port())) {
+                var client = new RespClient(node.port())) {
             follow(node, primary.port());
 
-            assertThat(client.call("PSYNC", "?", "-1"))
+            assertThat(client.ask("PSYNC", "?", "-1"))
                     .isEqualTo("-NOMASTERLINK Can't SYNC while not connected with my master");
-            assertThat(client.call("PSYNC", "?", "-1", "FAILOVER"))
+            assertThat(client.ask("PSYNC", "?", "-1", "FAILOVER"))
                     .isEqualTo("-ERR PSYNC FAILOVER replid must match my replid.");
             node.run(Replication::promote);
-            assertThat(client.call("PSYNC", "?", "-1", "FAILOVER"))
+            assertThat(client.ask("PSYNC", "?", "-1", "FAILOVER"))
                     .isEqualTo("-ERR PSYNC FAILOVER can't be sent to a master.");
-            assertThat(client.call("PSYNC", "?", "x"))
+            assertThat(client.ask("PSYNC", "?", "x"))
                     .isEqualTo("-ERR value is not an integer or out of range");
         }
     }

@@ -4,6 +4,7 @@ package dev.dunlin.node.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.RedisServer;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -35,35 +36,35 @@ class ReplicationInfoTest {
     @Test
     void givenBothAsPrimary_whenAsked_thenTheFieldsAreTheSame() throws Exception {
         try (var node = new FakeNode(directory, FakeNode.config());
-                var redis = new RedisServer(directory)) {
-            assertThat(names(info(node))).isEqualTo(names(redis.call("INFO", "replication")));
+                var redis = RedisServer.below(directory)) {
+            assertThat(names(info(node))).isEqualTo(names(redis.ask("INFO", "replication")));
         }
     }
 
     @Test
     void givenBothAsReplica_whenTheLinkIsUpOrDown_thenTheFieldsAreTheSame() throws Exception {
-        try (var primary = new RedisServer(directory);
+        try (var primary = RedisServer.below(directory);
                 var node = new FakeNode(directory, FakeNode.config());
-                var redis = new RedisServer(directory)) {
+                var redis = RedisServer.below(directory)) {
             node.run(replication -> replication.follow("127.0.0.1", primary.port()));
-            redis.call("REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
+            redis.ask("REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
             Await.until("redis is up", () -> redis.info("master_link_status").equals("up"));
             Await.until("node is up", () -> node.linkState() == LinkState.CONNECTED);
-            assertThat(names(info(node))).isEqualTo(names(redis.call("INFO", "replication")));
+            assertThat(names(info(node))).isEqualTo(names(redis.ask("INFO", "replication")));
             assertThat(info(node)).contains("role:slave", "master_link_status:up");
 
             primary.kill();
             Await.until("redis is down", () -> redis.info("master_link_status").equals("down"));
             Await.until("node is down", () -> node.linkState() == LinkState.CONNECT);
-            assertThat(names(info(node))).isEqualTo(names(redis.call("INFO", "replication")));
+            assertThat(names(info(node))).isEqualTo(names(redis.ask("INFO", "replication")));
         }
     }
 
     @Test
     void givenAReplica_whenAsked_thenItsLineIsRediss() throws Exception {
         try (var node = new FakeNode(directory, FakeNode.config());
-                var redis = new RedisServer(directory)) {
-            redis.call("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
+                var redis = RedisServer.below(directory)) {
+            redis.ask("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
             Await.until("it is online", () -> info(node).contains("state=online"));
 
             assertThat(info(node))

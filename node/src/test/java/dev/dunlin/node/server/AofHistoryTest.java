@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes with an append-only file know after a restart which part of the replication stream they have.
 @Timeout(120)
+@SystemTest
 class AofHistoryTest {
     @TempDir private Path dir;
 
@@ -26,9 +28,8 @@ class AofHistoryTest {
         replica = alone("--replicaof", "127.0.0.1 " + primary.port());
         awaitLink();
         for (int i = 0; i < 20; i++) {
-            primary.ask("SET", "before" + i, "1");
-            // Each WAIT adds a record to the stream that the file does not have.
-            assertThat(primary.ask("WAIT", "1", "20000")).isEqualTo(":1");
+                        // Each WAIT adds a record to the stream that the file does not have.
+primary.writeAndWait("SET", "before" + i, "1");
         }
     }
 
@@ -91,8 +92,7 @@ class AofHistoryTest {
             assertThat(primary.info("sync_full")).isEqualTo("0");
             assertThat(primary.info("sync_partial_ok")).isEqualTo("1");
 
-            primary.ask("SET", "after", "3");
-            assertThat(primary.ask("WAIT", "1", "20000")).isEqualTo(":1");
+            primary.writeAndWait("SET", "after", "3");
             assertThat(replica.ask("DBSIZE")).isEqualTo(":22");
         } finally {
             stopAll();
@@ -104,8 +104,7 @@ class AofHistoryTest {
     void givenACommandThatWasTakenOutOfTheFile_whenThePrimaryStarts_thenItsReplicaGetsAllData()
             throws Exception {
         try {
-            primary.ask("FLUSHALL");
-            assertThat(primary.ask("WAIT", "1", "20000")).isEqualTo(":1");
+            primary.writeAndWait("FLUSHALL");
             primary.terminate();
             TestNodes.await("it has ended", 30, primary::hasEnded);
             takeOut("*1\r\n$8\r\nFLUSHALL\r\n");

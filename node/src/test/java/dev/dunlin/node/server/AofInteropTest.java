@@ -5,9 +5,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.RandomCommands;
+import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.RedisServer;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -29,48 +33,21 @@ class AofInteropTest {
 
     @TempDir private Path dir;
 
-    /// A redis-server that uses a directory.
-    private static final class Redis implements AutoCloseable {
-        private final Process process;
-        final int port;
-
-        Redis(Path dir, String... more) throws Exception {
-            port = Ports.free();
-            var command = new ArrayList<>(List.of("redis-server", "--port", "" + port));
-            command.addAll(List.of("--dir", dir.toString(), "--bind", "127.0.0.1", "--save", ""));
-            command.addAll(List.of("--appendonly", "yes", "--enable-debug-command", "yes"));
-            command.addAll(List.of("--auto-aof-rewrite-percentage", "0"));
-            command.addAll(List.of(more));
-            process =
-                    new ProcessBuilder(command)
-                            .redirectErrorStream(true)
-                            .redirectOutput(dir.resolve("redis.log").toFile())
-                            .start();
-            TestNodes.await(
-                    "redis-server serves",
-                    20,
-                    () -> {
-                        assertThat(process.isAlive()).as(() -> log(dir)).isTrue();
-                        try (var c = new RawConnection(port)) {
-                            return c.call("PING").equals("+PONG");
-                        } catch (java.io.UncheckedIOException notYet) {
-                            return false;
-                        }
-                    });
+    /// A redis-server that has written its whole file when it is closed.
+    private record Redis(RedisServer server) implements AutoCloseable {
+        Redis(Path dir, String... more) throws IOException {
+            this(Judge.REDIS_7_0.start(dir, Programs.words("--appendonly", "yes", "--auto-aof-rewrite-percentage", 0, List.of(more))));
         }
 
-        private static String log(Path dir) {
-            try {
-                return Files.readString(dir.resolve("redis.log"));
-            } catch (java.io.IOException e) {
-                return e.toString();
-            }
+        int port() {
+            return server.port();
         }
 
         @Override
         public void close() {
-            process.destroy();
-            TestNodes.await("redis-server has ended", 20, () -> !process.isAlive());
+            try (server) {
+                server.stop();
+            }
         }
     }
 
@@ -119,7 +96,7 @@ class AofInteropTest {
         }
         assertThat(check(dir)).contains("All AOF files and manifest are valid");
         try (var redis = new Redis(dir)) {
-            assertThat(RandomCommands.contents(redis.port)).isEqualTo(ours);
+            assertThat(RandomCommands.contents(redis.port())).isEqualTo(ours);
         }
     }
 
@@ -144,14 +121,14 @@ class AofInteropTest {
                 .content(ISO_8859_1)
                 .contains("#REPL:", "#SKIP:");
         Process check =
-                new ProcessBuilder("redis-check-aof", "appendonlydir/appendonly.aof.manifest")
+                Programs.builder("redis-check-aof", "appendonlydir/appendonly.aof.manifest")
                         .directory(dir.toFile())
                         .redirectErrorStream(true)
                         .start();
         assertThat(new String(check.getInputStream().readAllBytes(), ISO_8859_1))
                 .contains("All AOF files and manifest are valid");
         try (var redis = new Redis(dir)) {
-            assertThat(RandomCommands.contents(redis.port)).isEqualTo(ours);
+            assertThat(RandomCommands.contents(redis.port())).isEqualTo(ours);
         }
     }
 
@@ -167,12 +144,12 @@ class AofInteropTest {
                         preamble,
                         "--aof-timestamp-enabled",
                         timestamps)) {
-            write(redis.port, seed, COMMANDS);
+            write(redis.port(), seed, COMMANDS);
             if (rewritten) {
-                rewrite(redis.port);
-                write(redis.port, seed + 100, COMMANDS / 2);
+                rewrite(redis.port());
+                write(redis.port(), seed + 100, COMMANDS / 2);
             }
-            its = RandomCommands.contents(redis.port);
+            its = RandomCommands.contents(redis.port());
         }
         Map<String, String> ours;
         try (Node node = dunlin(dir)) {
@@ -183,7 +160,7 @@ class AofInteropTest {
             ours = RandomCommands.contents(node.port());
         }
         try (var redis = new Redis(dir)) {
-            assertThat(RandomCommands.contents(redis.port)).isEqualTo(ours);
+            assertThat(RandomCommands.contents(redis.port())).isEqualTo(ours);
         }
     }
 
@@ -191,7 +168,7 @@ class AofInteropTest {
     void givenSingleFileOfOldRedis_whenLoaded_thenItIsTheBaseOfADirectory() throws Exception {
         Path other = Files.createDirectory(dir.resolve("other"));
         try (var redis = new Redis(other)) {
-            write(redis.port, 21, 500);
+            write(redis.port(), 21, 500);
         }
         Path increment = other.resolve("appendonlydir/appendonly.aof.1.incr.aof");
         Files.move(increment, dir.resolve("appendonly.aof"), StandardCopyOption.REPLACE_EXISTING);
@@ -208,7 +185,7 @@ class AofInteropTest {
                         file appendonly.aof.1.incr.aof seq 1 type i
                         """);
         try (var redis = new Redis(dir)) {
-            assertThat(RandomCommands.contents(redis.port)).isEqualTo(ours);
+            assertThat(RandomCommands.contents(redis.port())).isEqualTo(ours);
         }
     }
 

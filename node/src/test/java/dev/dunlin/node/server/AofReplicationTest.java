@@ -4,7 +4,7 @@ package dev.dunlin.node.server;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.replication.RedisServer;
+import dev.dunlin.testkit.RedisServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -64,8 +64,10 @@ class AofReplicationTest {
             // In a transaction WAITAOF does not wait, so the counts
             // depend on how far both nodes are.
             assertThat(c.call("EXEC")).startsWith("[[:");
-            assertThat(TestNodes.ask(replica, "WAITAOF", "0", "0", "0"))
-                    .startsWith("-ERR WAITAOF cannot be used with replica instances.");
+            try (var atReplica = new RawConnection(replica.port())) {
+                assertThat(atReplica.call("WAITAOF", "0", "0", "0"))
+                        .startsWith("-ERR WAITAOF cannot be used with replica instances.");
+            }
         }
         try (Node alone = start("r", "appendonly", "yes")) {
             assertThat(TestNodes.ask(alone, "MGET", "old", "a")).isEqualTo("[$1 $1]");
@@ -94,19 +96,19 @@ class AofReplicationTest {
     @Test
     void givenRedisAsPrimary_whenItPingsAndAsks_thenOurFileHoldsItsWritesAndNothingElse()
             throws Exception {
-        try (var redis = new RedisServer(dir);
+        try (var redis = RedisServer.below(dir);
                 Node replica = start("r", "appendonly", "yes", "appendfsync", "always")) {
-            redis.call("CONFIG", "SET", "repl-ping-replica-period", "1");
-            redis.call("CONFIG", "SET", "repl-diskless-sync-delay", "0");
-            redis.call("SET", "old", "1");
+            redis.ask("CONFIG", "SET", "repl-ping-replica-period", "1");
+            redis.ask("CONFIG", "SET", "repl-diskless-sync-delay", "0");
+            redis.ask("SET", "old", "1");
             follow(replica, redis.port());
             awaitOn(replica);
-            redis.call("SELECT", "3");
+            redis.ask("SELECT", "3");
             for (int i = 0; i < 20; i++) {
-                redis.call("SET", "k" + i, "1");
-                redis.call("WAIT", "1", "100");
+                redis.ask("SET", "k" + i, "1");
+                redis.ask("WAIT", "1", "100");
             }
-            redis.call("EVAL", "redis.call('incr','n') redis.call('incr','n')", "0");
+            redis.ask("EVAL", "redis.ask('incr','n') redis.ask('incr','n')", "0");
             long offset = Long.parseLong(redis.info("master_repl_offset"));
             TestNodes.await(
                     "a ping has come", 20, () -> Long.parseLong(offsetOf(replica)) > offset);

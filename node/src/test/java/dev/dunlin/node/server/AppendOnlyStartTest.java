@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -82,6 +83,7 @@ class AppendOnlyStartTest {
     }
 
     /// The dump is newer than a file that was given up, and must count after a crash.
+    @SystemTest
     @Test
     void givenAnOlderFile_whenTheNodeEndsBeforeTheFirstBaseIsComplete_thenTheDumpIsLoaded()
             throws Exception {

@@ -256,7 +256,10 @@ class AppendOnlyTest {
                 thread.join();
             }
             assertThat(wrong).isEmpty();
-            assertThat(TestNodes.ask(node, "WAITAOF", "1", "0", "0")).isEqualTo("[:1 :0]");
+            try (var c = new RawConnection(node.port())) {
+                assertThat(c.call("SET", "last", "1")).isEqualTo("+OK");
+                assertThat(c.call("WAITAOF", "1", "0", "0")).isEqualTo("[:1 :0]");
+            }
         }
     }
 

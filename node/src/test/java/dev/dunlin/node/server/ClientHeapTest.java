@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What clients keep in the Java heap is counted, limited and given back. The node has a heap of 32 MB, so an eighth of what ends a node with 256 MB is enough.
+@SystemTest
 class ClientHeapTest {
     private static final int KEYS = 150_000;
 

@@ -11,10 +11,13 @@ import static dev.dunlin.node.server.JudgedCluster.size;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.dunlin.node.command.Judge;
+import dev.dunlin.testkit.Judge;
+import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -24,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What operators and their tools do to a cluster.
+@SystemTest
 class ClusterAdminTest {
     @TempDir private Path dir;
     private JudgedCluster cluster;
@@ -168,9 +172,6 @@ class ClusterAdminTest {
     }
 
     private static String cli(String words) throws Exception {
-        assumeTrue(
-                Files.isExecutable(Path.of(Judge.REDIS_8_8.cli())),
-                "redis-cli 8.8 is missing; run bin/dev setup");
-        return MixedCluster.run(Judge.REDIS_8_8.cli(), ("--cluster " + words).split(" ", -1));
+        return Programs.run(Judge.REDIS_8_8.tool("redis-cli"), List.of(("--cluster " + words).split(" ", -1)));
     }
 }

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.testkit.Needs;
+import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// only until the takeover. No acknowledged write may be lost: a command is written to the replica's socket before its reply is
 /// written to the client's, and the kernel delivers both even after the process is gone.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SystemTest
 class ClusterClientsTest {
     private static final int NODE_TIMEOUT_MS = 2000;
     private static final int BENCHMARK_REQUESTS = 5000;
@@ -51,10 +55,8 @@ class ClusterClientsTest {
 
     @BeforeAll
     void killOnePrimaryUnderAllClients() throws Exception {
-        assumeTrue(
-                ScriptClient.isInstalled("redis-cli")
-                        && ScriptClient.isInstalled("redis-benchmark"),
-                "SKIPPED: redis-cli and redis-benchmark are not installed (bin/dev setup)");
+        Needs.program("redis-cli");
+        Needs.program("redis-benchmark");
         // When both native transports are on the class path, as in this module, Lettuce combines
         // the channels of one with the event loops of the other.
         System.setProperty("io.lettuce.core.iouring", "false");
@@ -116,7 +118,7 @@ class ClusterClientsTest {
     }
 
     private static boolean hasNode() {
-        return ScriptClient.isInstalled("node") && ScriptClient.isInstalled("npm");
+        return Needs.has("node") && Needs.has("npm");
     }
 
     /// {@return a key for every n-th slot, ordered by slot, so that redis-cli is seldom redirected: it
@@ -163,16 +165,16 @@ class ClusterClientsTest {
     @Test
     void givenIoredis_whenAPrimaryHandsOverAndAnotherIsKilled_thenItGoesOnAndNothingIsLost()
             throws Exception {
-        assumeTrue(hasNode(), "SKIPPED: node and npm are not installed (bin/dev setup)");
+        Needs.that(hasNode(), "node and npm (sudo bin/dev setup)");
         assertWentOn("ioredis");
     }
 
     @Test
     void givenRedisPy_whenAPrimaryHandsOverAndAnotherIsKilled_thenItGoesOnAndNothingIsLost()
             throws Exception {
-        assumeTrue(
+        Needs.that(
                 ScriptClient.hasModule(PYTHON, "redis.cluster"),
-                "SKIPPED: python3-redis is not installed (bin/dev setup)");
+                "python3-redis (sudo bin/dev setup)");
         assertWentOn("redis-py");
     }
 
@@ -218,7 +220,7 @@ class ClusterClientsTest {
     private static Benchmark benchmark(int port) throws Exception {
         String requests = Integer.toString(BENCHMARK_REQUESTS);
         Process process =
-                new ProcessBuilder(
+                Programs.builder(
                                 "redis-benchmark",
                                 "--cluster",
                                 "-p",

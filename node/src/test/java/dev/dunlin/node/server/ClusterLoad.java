@@ -33,7 +33,6 @@ final class ClusterLoad implements AutoCloseable {
     private final Thread thread;
     private volatile boolean ended;
     private final AtomicLong written = new AtomicLong();
-    private final AtomicLong longestGapNs = new AtomicLong();
     private volatile String lastTrouble = "";
 
     ClusterLoad(List<ServerProcess> nodes) {
@@ -51,15 +50,7 @@ final class ClusterLoad implements AutoCloseable {
         return written.get();
     }
 
-    /// {@return the longest time between two acknowledged writes since the last call}
-    long takeLongestGapMs() {
-        return longestGapNs.getAndSet(0) / 1_000_000;
-    }
 
-    /// {@return the last error that was not a redirection}
-    String lastTrouble() {
-        return lastTrouble;
-    }
 
     /// Waits until this many more writes are acknowledged.
     void awaitWrites(int count) {
@@ -68,15 +59,13 @@ final class ClusterLoad implements AutoCloseable {
     }
 
     private void run() {
-        long lastNs = System.nanoTime();
+        
         for (long number = 1; !ended; number++) {
             String key = key((int) (number % KEYS));
             if (write(key, number)) {
                 acknowledged.put(key, number);
                 written.incrementAndGet();
-                long nowNs = System.nanoTime();
-                longestGapNs.accumulateAndGet(nowNs - lastNs, Math::max);
-                lastNs = nowNs;
+                
                 LockSupport.parkNanos(PAUSE_NS);
             } else {
                 LockSupport.parkNanos(AFTER_ERROR_NS);

@@ -15,7 +15,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.model.InternalSecret;
-import dev.dunlin.node.command.Judge;
+import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Repetition;
 import java.io.BufferedReader;
 import java.io.IOException;

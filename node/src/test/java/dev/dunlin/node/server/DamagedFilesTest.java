@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.node.testkit.InfoField;
 import dev.dunlin.node.tools.CheckAof;
+import dev.dunlin.testkit.InfoField;
 import dev.dunlin.testkit.Ports;
 import java.io.BufferedReader;
 import java.io.OutputStream;

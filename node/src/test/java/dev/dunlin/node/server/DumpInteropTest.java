@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.RandomCommands;
 import dev.dunlin.node.tools.CheckRdb;
+import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,44 +32,6 @@ class DumpInteropTest {
 
     @TempDir private Path dir;
 
-    /// A redis-server that uses the test's directory.
-    private static final class Redis implements AutoCloseable {
-        private final Process process;
-        private final int port;
-
-        Redis(Path dir) throws Exception {
-            port = Ports.free();
-            var command = new ArrayList<>(List.of("redis-server", "--port", "" + port));
-            command.addAll(List.of("--dir", dir.toString(), "--bind", "127.0.0.1", "--save", ""));
-            command.addAll(List.of("--enable-debug-command", "yes"));
-            Path log = dir.resolve("redis.log");
-            process =
-                    new ProcessBuilder(command)
-                            .redirectErrorStream(true)
-                            .redirectOutput(log.toFile())
-                            .start();
-            TestNodes.await(
-                    "redis-server serves",
-                    20,
-                    () -> {
-                        assertThat(process.isAlive()).as("see %s", log).isTrue();
-                        try (var c = new RawConnection(port)) {
-                            return c.call("PING").equals("+PONG");
-                        } catch (java.io.UncheckedIOException notYet) {
-                            return false;
-                        }
-                    });
-        }
-
-        @Override
-        public void close() {
-            process.destroy();
-            process.onExit()
-                    .completeOnTimeout(process, 20, TimeUnit.SECONDS)
-                    .thenAccept(Process::destroyForcibly)
-                    .join();
-        }
-    }
 
     private static Node dunlin(Path dir) throws Exception {
         Node node = TestNodes.start(dir, "save", "", "enable-debug-command", "yes");
@@ -93,14 +57,14 @@ class DumpInteropTest {
             long seed) throws Exception {
         Map<String, String> theirs;
         String theirDigest;
-        try (var redis = new Redis(dir);
-                var c = new RawConnection(redis.port)) {
-            RandomCommands.write(redis.port, seed, COMMANDS);
-            large(redis.port);
+        try (var redis = Judge.REDIS_7_0.start(dir);
+                var c = new RawConnection(redis.port())) {
+            RandomCommands.write(redis.port(), seed, COMMANDS);
+            large(redis.port());
             assertThat(c.call("FUNCTION", "LOAD", LIBRARY)).isEqualTo("$mylib");
-            save(redis.port);
-            theirs = RandomCommands.contents(redis.port);
-            theirDigest = digest(redis.port);
+            save(redis.port());
+            theirs = RandomCommands.contents(redis.port());
+            theirDigest = digest(redis.port());
         }
         try (Node node = dunlin(dir)) {
             assertThat(RandomCommands.contents(node.port())).isEqualTo(theirs);
@@ -109,11 +73,11 @@ class DumpInteropTest {
             save(node.port());
         }
         check();
-        try (var redis = new Redis(dir);
-                var c = new RawConnection(redis.port)) {
-            assertThat(digest(redis.port)).isEqualTo(theirDigest);
+        try (var redis = Judge.REDIS_7_0.start(dir);
+                var c = new RawConnection(redis.port())) {
+            assertThat(digest(redis.port())).isEqualTo(theirDigest);
             assertThat(c.call("FUNCTION", "LIST")).contains("$mylib");
-            assertThat(RandomCommands.contents(redis.port)).isEqualTo(theirs);
+            assertThat(RandomCommands.contents(redis.port())).isEqualTo(theirs);
         }
     }
 
@@ -133,8 +97,8 @@ class DumpInteropTest {
                     () -> c.call("INFO", "persistence").contains("rdb_bgsave_in_progress:0"));
         }
         check();
-        try (var redis = new Redis(dir)) {
-            assertThat(digest(redis.port)).isEqualTo(before);
+        try (var redis = Judge.REDIS_7_0.start(dir)) {
+            assertThat(digest(redis.port())).isEqualTo(before);
         }
     }
 
@@ -166,7 +130,7 @@ class DumpInteropTest {
             assertThat(status).as("see check.log").isZero();
         }
         Process theirs =
-                new ProcessBuilder("redis-check-rdb", dir.resolve("dump.rdb").toString())
+                Programs.builder("redis-check-rdb", dir.resolve("dump.rdb").toString())
                         .redirectErrorStream(true)
                         .redirectOutput(dir.resolve("redis-check.log").toFile())
                         .start();
@@ -185,16 +149,16 @@ class DumpInteropTest {
     void givenLongStringsThatRedisHasCompressed_whenLoaded_thenTheyAreTheSame() throws Exception {
         var random = new Random(1);
         String theirDigest;
-        try (var redis = new Redis(dir);
-                var c = new RawConnection(redis.port)) {
+        try (var redis = Judge.REDIS_7_0.start(dir);
+                var c = new RawConnection(redis.port())) {
             var text = new StringBuilder();
             while (text.length() < 3_000_000) {
                 text.repeat("word" + random.nextInt(2000), 1 + random.nextInt(3));
             }
             c.call("SET", "text", text.toString(), "EX", "10000");
             c.call("SETBIT", "zeros", "20000000", "1");
-            theirDigest = digest(redis.port);
-            save(redis.port);
+            theirDigest = digest(redis.port());
+            save(redis.port());
         }
         assertThat(Files.size(dir.resolve("dump.rdb"))).isLessThan(2_000_000);
 

@@ -3,7 +3,7 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.replication.RedisServer;
+import dev.dunlin.testkit.RedisServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -154,8 +154,8 @@ class FailoverTest {
     @Test
     void givenRedisServer_whenTheRoleGoesThereAndBack_thenBothHaveAllData() throws Exception {
         try (Node ours = node("ours");
-                var redis = new RedisServer(dir)) {
-            redis.call("REPLICAOF", "127.0.0.1", Integer.toString(ours.port()));
+                var redis = RedisServer.below(dir)) {
+            redis.ask("REPLICAOF", "127.0.0.1", Integer.toString(ours.port()));
             TestNodes.await("link is up", 20, () -> info(redis, "master_link_status").equals("up"));
             for (int i = 0; i < 500; i++) {
                 TestNodes.ask(ours, "SET", "k" + i, "v");
@@ -174,12 +174,12 @@ class FailoverTest {
                     () ->
                             info(redis, "role").equals("master")
                                     && TestNodes.info(ours, "master_link_status").equals("up"));
-            assertThat(redis.call("DBSIZE")).isEqualTo("500");
+            assertThat(redis.ask("DBSIZE")).isEqualTo("500");
             assertThat(info(redis, "sync_full")).isEqualTo("0");
             assertThat(info(redis, "sync_partial_ok")).isEqualTo("1");
-            redis.call("SET", "there", "1");
+            redis.ask("SET", "there", "1");
 
-            assertThat(redis.call("FAILOVER")).isEqualTo("OK");
+            assertThat(redis.ask("FAILOVER")).isEqualTo("OK");
             TestNodes.await(
                     "we are the primary again",
                     20,
@@ -208,12 +208,12 @@ class FailoverTest {
             "FAILOVER FORCE FORCE"
         };
         try (Node ours = node("ours");
-                var redis = new RedisServer(dir);
+                var redis = RedisServer.below(dir);
                 var c = new RawConnection(ours.port())) {
             for (String command : commands) {
                 assertThat(c.call(command.split(" ")))
                         .as(command)
-                        .isEqualTo(redis.call(command.split(" ")));
+                        .isEqualTo(redis.ask(command.split(" ")));
             }
         }
         try (Node clustered = TestNodes.start(dir.resolve("cluster"), "cluster-enabled", "yes")) {

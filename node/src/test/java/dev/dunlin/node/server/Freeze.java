@@ -5,11 +5,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// Stops the loop of a node in this process until the test ends the freeze. Unlike DEBUG SLEEP, it cannot end too early.
-final class Freeze implements AutoCloseable {
+public final class Freeze implements AutoCloseable {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     /// Returns when the loop has stopped.
-    Freeze(Node node) throws Exception {
+    public Freeze(Node node) throws Exception {
         var begun = new CompletableFuture<Void>();
         node.offer(() -> {
             begun.complete(null);
@@ -18,7 +18,7 @@ final class Freeze implements AutoCloseable {
         begun.get(60, TimeUnit.SECONDS);
     }
 
-    void end() {
+    public void end() {
         ended.complete(null);
     }
 

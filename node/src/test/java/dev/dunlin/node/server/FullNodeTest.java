@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.SystemTest;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A node in its own process, with as little memory as a small container. One client uses more than there is,
 /// and the others must not notice.
+@SystemTest
 class FullNodeTest {
     private static final List<String> SMALL = List.of("-Xmx64m", "-XX:MaxDirectMemorySize=32m");
     private static final String DATA_MAX = "100mb";

@@ -9,6 +9,7 @@ import dev.dunlin.formats.rdb.RdbReader;
 import dev.dunlin.formats.rdb.RdbRecord;
 import dev.dunlin.formats.rdb.RdbSource;
 import dev.dunlin.formats.rdb.RdbValue;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Values of which a single piece is too large for the Java heap, through everything that reads RDB data.
+@SystemTest
 class HugeElementsTest {
     private static final int ELEMENT_BYTES = 12 << 20;
     private static final int PENDING = 250_000;

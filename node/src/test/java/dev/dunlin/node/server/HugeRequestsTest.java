@@ -9,6 +9,7 @@ import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.server.HugeRequests.Size;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// on a node with a heap of 64 MB, notifications, tracking, the append-only file and a replica.
 ///
 /// `-Xmx5g -Dhuge.seconds=1800 -Dseed=N` makes another, longer run. `-Dhuge.only=REGEX` chooses commands and crowds by name, `-Dhuge.verbose=true` prints each step.
+@SystemTest
 class HugeRequestsTest {
     private static final long SECONDS = Repetition.of("huge.seconds", 1, 60);
     private static final String ONLY = System.getProperty("huge.only", ".*");

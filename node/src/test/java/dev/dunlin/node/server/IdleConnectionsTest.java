@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// How much memory idle connections take in a node that runs in its own process.
+@SystemTest
 class IdleConnectionsTest {
     private static final int WANTED = 10_000;
     private static final int SPARE_DESCRIPTORS = 500;

@@ -3,9 +3,9 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.command.Judge;
-import dev.dunlin.node.command.ReferenceServer;
-import dev.dunlin.node.testkit.InfoField;
+import dev.dunlin.testkit.InfoField;
+import dev.dunlin.testkit.Judge;
+import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,7 +76,7 @@ final class JudgedCluster implements AutoCloseable {
                                 "0"));
         all.addAll(List.of(options));
         Path home = newHome();
-        ReferenceServer server = judge.start(home, all.toArray(String[]::new));
+        RedisServer server = judge.start(home, all.toArray(String[]::new));
         stops.put(server.port(), server::close);
         homes.put(server.port(), home);
         return server.port();

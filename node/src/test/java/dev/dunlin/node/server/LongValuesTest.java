@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.formats.rdb.DumpPayload;
 import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.formats.rdb.RdbType;
+import dev.dunlin.testkit.SystemTest;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
@@ -177,6 +178,7 @@ class LongValuesTest {
         }
     }
 
+    @SystemTest
     @Test
     void givenASmallHeap_whenCompressedStringsAreLonger_thenTheyAreStoredUpToTheBulkLimit()
             throws Exception {
@@ -211,6 +213,7 @@ class LongValuesTest {
         }
     }
 
+    @SystemTest
     @Test
     void givenASmallHeap_whenAScriptGetsMoreArgumentsThanFit_thenItIsRefusedAndTheClientStays()
             throws Exception {

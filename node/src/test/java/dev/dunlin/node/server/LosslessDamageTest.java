@@ -3,7 +3,7 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.testkit.InfoField;
+import dev.dunlin.testkit.InfoField;
 import dev.dunlin.testkit.Repetition;
 import java.nio.file.Files;
 import java.nio.file.Path;

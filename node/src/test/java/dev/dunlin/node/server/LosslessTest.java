@@ -6,6 +6,7 @@ import static dev.dunlin.node.server.LosslessCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.Repetition;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -270,7 +271,7 @@ class LosslessTest {
         cluster.ask(3, "CONFIG", "SET", "no-appendfsync-on-rewrite", "yes");
         // The rewrite cannot open a named pipe, and so cannot end, until the pipe has a reader.
         Path pipe = cluster.temporaryBase(3);
-        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+        assertThat(Programs.builder("mkfifo", pipe.toString()).start().waitFor()).isZero();
         try (var writer = cluster.connect(0)) {
             cluster.run(List.of(3), "BGREWRITEAOF");
 

@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -161,21 +162,9 @@ final class MixedCluster implements AutoCloseable {
 
     /// Runs redis-cli, and fails if it fails.
     static String redisCli(String... words) throws IOException, InterruptedException {
-        return run("redis-cli", words);
+        return Programs.run("redis-cli", List.of(words));
     }
 
-    static String run(String program, String... words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(program));
-        command.addAll(List.of(words));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        process.getOutputStream().close();
-        String text = new String(process.getInputStream().readAllBytes(), UTF_8);
-        if (!process.waitFor(60, TimeUnit.SECONDS)) {
-            process.destroyForcibly();
-        }
-        assertThat(process.exitValue()).describedAs("%s%n%s", command, text).isZero();
-        return text;
-    }
 
     /// {@return the logs of all nodes, to be shown when a test fails}
     String logs() {

@@ -4,7 +4,10 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 ///
 /// `-Dmixed.stableSeconds=60` watches a quiet cluster for a minute.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SystemTest
 class MixedClusterTest {
     private static final int NODE_TIMEOUT_MS = 3000;
     private static final int STABLE_SECONDS = Repetition.of("mixed.stableSeconds", 5, 10);
@@ -40,9 +44,7 @@ class MixedClusterTest {
 
     @BeforeAll
     void form() throws Exception {
-        Assumptions.assumeTrue(
-                Files.isExecutable(ServerProcess.REDIS_SERVER),
-                "redis-server is not installed: skipped");
+        Needs.program("redis-server");
         formed = MixedCluster.form(dir, NODE_TIMEOUT_MS);
     }
 
@@ -71,20 +73,14 @@ class MixedClusterTest {
             for (ServerProcess node : cluster().nodes()) {
                 before.put(node, epochAnd(node));
             }
-            long deadlineNs = System.nanoTime() + STABLE_SECONDS * 1_000_000_000L;
-            int[] polls = {0};
-
-            TestNodes.await(
-                    "the time of watching has passed",
-                    STABLE_SECONDS + 60,
+            Await.holds(
+                    "nothing changes",
+                    STABLE_SECONDS * 1000L,
                     () -> {
                         before.forEach((node, seen) ->
                                 assertThat(epochAnd(node)).describedAs("%s", node).isEqualTo(seen));
-                        polls[0]++;
-                        return System.nanoTime() > deadlineNs;
+                        return true;
                     });
-
-            assertThat(polls[0]).isGreaterThan(STABLE_SECONDS);
             load.awaitWrites(100);
         }
         assertSameData();
@@ -115,7 +111,7 @@ class MixedClusterTest {
         MixedCluster.Shard shard = cluster().shardUnder(kind);
         try (var load = new ClusterLoad(cluster().nodes())) {
             load.awaitWrites(1500);
-            assertThat(shard.primary().ask("WAIT", "1", "10000")).isEqualTo(":1");
+            shard.primary().awaitReplicated(shard.replica());
 
             shard.primary().kill();
 

@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// A primary comes back with less data than its replica has. It is the only primary, so no election can happen while it is down.
 @Timeout(600)
+@SystemTest
 class NewestDataWinsTest {
     private static final int KEYS = 100;
 

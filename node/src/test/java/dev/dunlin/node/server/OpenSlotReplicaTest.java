@@ -10,7 +10,7 @@ import static dev.dunlin.node.server.JudgedCluster.ok;
 import static dev.dunlin.node.server.JudgedCluster.replicate;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.command.Judge;
+import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Repetition;
 import java.nio.file.Path;
 import java.util.List;

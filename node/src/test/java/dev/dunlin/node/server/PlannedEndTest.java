@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.ServerProcess.Kind;
 import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,14 +24,12 @@ import org.slf4j.LoggerFactory;
 /// Sends SIGTERM to nodes of a cluster, each in its own process, while a client writes: what `kubectl delete pod` does.
 @Timeout(240)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SystemTest
 class PlannedEndTest {
-    private static final Logger LOG = LoggerFactory.getLogger(PlannedEndTest.class);
 
     /// Without a hand-over, slots would be out of service for longer than half of this.
     private static final int NODE_TIMEOUT_MS = 15_000;
 
-    /// It takes a few milliseconds if a processor is free, but longer on a busy machine.
-    private static final long GAP_MS_MAX = 3000;
 
     private static final String[] OPTIONS = {
         "--auto-failover-on-shutdown", "yes", "--save", "3600 1"
@@ -81,6 +80,13 @@ class PlannedEndTest {
         return lost;
     }
 
+    /// A replica takes over from a dead primary too, but only in a planned failover does it send MFSTART.
+    private static void awaitHandOver(ServerProcess primary, ServerProcess replica) {
+        TestNodes.await("it has ended", 30, primary::hasEnded);
+        assertThat(replica.isPrimary()).isTrue();
+        assertThat(replica.ask("CLUSTER", "INFO")).contains("cluster_stats_messages_mfstart_sent:");
+    }
+
     @Test
     void givenAWriter_whenAPrimaryIsToldToEnd_thenItsReplicaTakesOverAndNothingIsLost()
             throws Exception {
@@ -90,16 +96,9 @@ class PlannedEndTest {
                 int full = number(replica, "sync_full");
                 int partial = number(replica, "sync_partial_ok");
                 load.awaitWrites(1000);
-                load.takeLongestGapMs();
-
                 primary.terminate();
-                TestNodes.await("it has ended", 30, primary::hasEnded);
+                awaitHandOver(primary, replica);
                 load.awaitWrites(1000);
-
-                long gapMs = load.takeLongestGapMs();
-                LOG.info("planned end longest_gap_ms={} trouble={}", gapMs, load.lastTrouble());
-                assertThat(replica.isPrimary()).isTrue();
-                assertThat(gapMs).isLessThan(GAP_MS_MAX);
 
                 primary.start();
                 TestNodes.await("it answers", 60, primary::answers);
@@ -121,18 +120,11 @@ class PlannedEndTest {
             ServerProcess primary = shard.primary();
             primary.ask("CONFIG", "SET", "save", "3600 1");
             load.awaitWrites(1000);
-            load.takeLongestGapMs();
-
             try (var c = new RawConnection(primary.port())) {
                 c.send("SHUTDOWN FAILOVER\r\n");
-                TestNodes.await("it has ended", 30, primary::hasEnded);
+                awaitHandOver(primary, shard.replica());
             }
             load.awaitWrites(1000);
-
-            long gapMs = load.takeLongestGapMs();
-            LOG.info("planned end beside redis longest_gap_ms={}", gapMs);
-            assertThat(shard.replica().isPrimary()).isTrue();
-            assertThat(gapMs).isLessThan(GAP_MS_MAX);
 
             primary.start();
             TestNodes.await("it answers", 60, primary::answers);

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Authority;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Needs;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A process in a network namespace of its own, reached at an address that is not loopback.
+@SystemTest
 class ProtectedModeTest {
     private static final String OUTSIDE = "192.0.2.1";
 
@@ -23,8 +27,7 @@ class ProtectedModeTest {
         return Programs.output(
                 input,
                 "nsenter",
-                "--preserve-credentials",
-                "-U",
+                Needs.isRoot() ? List.of() : List.of("--preserve-credentials", "-U"),
                 "-n",
                 "-t",
                 process.pid(),
@@ -32,14 +35,12 @@ class ProtectedModeTest {
     }
 
     private static String cli(Process process, Object... words) throws IOException {
-        return inside(process, "", "redis-cli", List.of(Programs.words(words)));
+        return inside(process, "", Needs.program("redis-cli"), List.of(Programs.words(words)));
     }
 
     private Process start(Path log) throws IOException {
-        return new ProcessBuilder(
-                        Programs.words(
-                                "unshare",
-                                "-rn",
+        return Programs.builder(
+                        Needs.namespace("--net"),
                                 "sh",
                                 "-c",
                                 "PATH=$PATH:/usr/sbin:/sbin; ip link set lo up && ip address add "
@@ -57,7 +58,7 @@ class ProtectedModeTest {
                                 "--tls-port 7379",
                                 "--tls-cert-file node.crt",
                                 "--tls-key-file node.key",
-                                "--tls-ca-cert-file ca.crt"))
+                                "--tls-ca-cert-file ca.crt")
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

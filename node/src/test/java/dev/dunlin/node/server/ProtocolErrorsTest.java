@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,24 +18,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ProtocolErrorsTest {
     @TempDir private static Path dir;
-    private Node node;
-    private ServerProcess redis;
+    @AutoClose private Node node;
+    @AutoClose private ServerProcess redis;
 
     @BeforeAll
     void start() throws Exception {
-        Assumptions.assumeTrue(
-                Files.isExecutable(ServerProcess.REDIS_SERVER),
-                "redis-server is not installed: skipped");
+        
         redis = new ServerProcess(ServerProcess.Kind.REDIS, dir, 1000);
         node = TestNodes.start(dir);
         TestNodes.await("redis-server answers", 20, redis::answers);
     }
 
-    @AfterAll
-    void stop() {
-        redis.close();
-        node.close();
-    }
 
     /// `~` is a line end, `x{n}` the character `x` repeated n times.
     @ParameterizedTest

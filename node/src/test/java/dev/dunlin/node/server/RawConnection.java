@@ -39,6 +39,16 @@ public final class RawConnection implements AutoCloseable {
         }
     }
 
+    /// Sends one command on a new connection. It refuses WAIT and WAITAOF, which wait only for the writes of their own connection.
+    public static String once(int port, String... words) {
+        if (words[0].matches("(?i)WAIT(AOF)?")) {
+            throw new AssertionError(words[0] + " on a new connection waits for nothing");
+        }
+        try (var c = new RawConnection(port)) {
+            return c.call(words);
+        }
+    }
+
     /// Sends text, one byte per char.
     public RawConnection send(String text) {
         return send(text.getBytes(ISO_8859_1));

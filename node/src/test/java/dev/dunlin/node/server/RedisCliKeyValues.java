@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.testkit.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -89,7 +90,7 @@ final class RedisCliKeyValues implements KeyValues {
         Files.write(input, commands);
         ServerProcess node = nodes.get(calls++ % nodes.size());
         Process process =
-                new ProcessBuilder("redis-cli", "-c", "-p", Integer.toString(node.port()))
+                Programs.builder("redis-cli", "-c", "-p", Integer.toString(node.port()))
                         .redirectInput(input.toFile())
                         .redirectErrorStream(true)
                         .start();

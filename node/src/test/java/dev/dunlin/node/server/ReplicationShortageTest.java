@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.command.CommandGenerator;
 import dev.dunlin.node.testkit.Shortage;
 import dev.dunlin.testkit.Seeds;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// there is memory again, nothing stands still, and both hold the same data as their files.
 ///
 /// `-Dshortage.rounds=100` is the long form.
+@SystemTest
 class ReplicationShortageTest {
     private static final int ROUNDS = Integer.getInteger("shortage.rounds", 1);
     private static final int COMMANDS = 150;

@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.SystemTest;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// A primary or a replica that is restarted continues the replication stream where it was, so no data set is sent a second time.
 @Timeout(120)
+@SystemTest
 class RestartSyncTest {
     /// A test that runs with each combination of Dunlin and redis-server as primary and replica.
     @Retention(RetentionPolicy.RUNTIME)
@@ -40,7 +42,7 @@ class RestartSyncTest {
             for (int i = 0; i < 100; i++) {
                 primary.ask("SET", "before" + i, "1");
             }
-            assertThat(primary.ask("WAIT", "1", "20000")).isEqualTo(":1");
+            primary.awaitReplicated(replica);
 
             primary.shutDown();
             primary.start();
@@ -49,7 +51,7 @@ class RestartSyncTest {
 
             assertPartial(primary, 1);
             primary.ask("SET", "between", "2");
-            assertThat(primary.ask("WAIT", "1", "20000")).isEqualTo(":1");
+            primary.awaitReplicated(replica);
 
             replica.shutDown();
             primary.ask("SET", "missed", "3");
@@ -58,7 +60,7 @@ class RestartSyncTest {
             awaitLink(replica);
 
             assertPartial(primary, 2);
-            assertThat(primary.ask("WAIT", "1", "20000")).isEqualTo(":1");
+            primary.awaitReplicated(replica);
             assertThat(replica.ask("MGET", "before99", "between", "missed"))
                     .isEqualTo("[$1 $2 $3]");
             assertThat(replica.ask("DBSIZE")).isEqualTo(":102");
@@ -72,7 +74,7 @@ class RestartSyncTest {
                 var replica = alone(Kind.DUNLIN, "--replicaof", "127.0.0.1 " + primary.port())) {
             awaitLink(replica);
             primary.ask("SET", "before", "1");
-            assertThat(primary.ask("WAIT", "1", "20000")).isEqualTo(":1");
+            primary.awaitReplicated(replica);
 
             primary.terminate();
             TestNodes.await("it has ended", 30, primary::hasEnded);

@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.dunlin.testkit.Programs;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -26,18 +27,11 @@ final class ScriptClient {
 
     private ScriptClient() {}
 
-    /// {@return whether a program can be started by its name}
-    static boolean isInstalled(String program) {
-        String path = System.getenv("PATH");
-        return path != null
-                && Stream.of(path.split(File.pathSeparator))
-                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
-    }
 
     /// {@return whether Python can import a module}
     static boolean hasModule(String python, String module) throws Exception {
         return Files.isExecutable(Path.of(python))
-                && new ProcessBuilder(python, "-c", "import " + module)
+                && Programs.builder(python, "-c", "import " + module)
                                 .redirectErrorStream(true)
                                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                                 .start()
@@ -67,7 +61,7 @@ final class ScriptClient {
         }
         if (!done) {
             Process npm =
-                    new ProcessBuilder(
+                    Programs.builder(
                                     "npm",
                                     "install",
                                     "--no-package-lock",
@@ -99,7 +93,7 @@ final class ScriptClient {
                     List<String> words = new ArrayList<>(command.call());
                     words.addAll(arguments);
                     Process process =
-                            new ProcessBuilder(words).redirectError(errors.toFile()).start();
+                            Programs.builder(words).redirectError(errors.toFile()).start();
                     try {
                         return play(story, process, errors);
                     } finally {

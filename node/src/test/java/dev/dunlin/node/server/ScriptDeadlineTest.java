@@ -4,11 +4,14 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,6 +86,7 @@ class ScriptDeadlineTest {
         return node;
     }
 
+    @SystemTest
     @Test
     void givenScriptsThatDoNotEnd_whenKilled_thenEachEnds() throws Exception {
         try (var node = process();
@@ -98,6 +102,7 @@ class ScriptDeadlineTest {
         }
     }
 
+    @SystemTest
     @Test
     void givenALibraryThatDoesNotEnd_whenLoaded_thenItTimesOut() throws Exception {
         try (var node = process()) {
@@ -146,6 +151,10 @@ class ScriptDeadlineTest {
         }
     }
 
+    private static long loopCpuNs(Node node) {
+        return CompletableFuture.supplyAsync(ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime, node::offer).join();
+    }
+
     @Test
     void givenThousandsOfLibraries_whenMoreAreLoaded_thenALoadTakesNoLonger() throws Exception {
         try (Node node = TestNodes.start(dir);
@@ -155,10 +164,10 @@ class ScriptDeadlineTest {
                 Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE
             };
             for (int i = 0; i < 1500; i++) {
-                long startNs = System.nanoTime();
-                assertThat(client.call("FUNCTION", "LOAD", library("f" + i, "")))
+                long startNs = loopCpuNs(node);
+ assertThat(client.call("FUNCTION", "LOAD", library("f" + i, "")))
                         .isEqualTo("$f" + i);
-                fastestNs[i / 300] = Math.min(fastestNs[i / 300], System.nanoTime() - startNs);
+                fastestNs[i / 300] = Math.min(fastestNs[i / 300], loopCpuNs(node) - startNs);
             }
 
             assertThat(fastestNs[4]).isLessThan(4 * fastestNs[0]);
@@ -189,6 +198,7 @@ class ScriptDeadlineTest {
         }
     }
 
+    @SystemTest
     @Test
     void givenAScriptThatOnlyReads_whenSigtermComes_thenTheNodeSavesAndEnds() throws Exception {
         try (var node = process("--save", "3600 1");
@@ -204,6 +214,7 @@ class ScriptDeadlineTest {
         }
     }
 
+    @SystemTest
     @Test
     void givenATransactionOfScriptsThatEndInTime_whenSigtermComes_thenAllOfItIsSaved()
             throws Exception {
@@ -225,6 +236,7 @@ class ScriptDeadlineTest {
         }
     }
 
+    @SystemTest
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void givenAScriptThatHasWritten_whenTheNodeIsStopped_thenNoneOfItsWritesIsKept(boolean bySignal)
@@ -268,6 +280,7 @@ class ScriptDeadlineTest {
         }
     }
 
+    @SystemTest
     @Test
     void givenALoopThatCannotBeInterrupted_whenSigtermComes_thenTheProcessEnds() throws Exception {
         try (var node = process("--enable-debug-command", "yes");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.ServerProcess.Kind;
 import dev.dunlin.testkit.Seeds;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Scripts and libraries that want more than a heap of 64 MB has. Each gets its answer or an error, and the node goes on.
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SystemTest
 class ScriptMemoryTest {
     private static final String NO_MEMORY = "-ERR not enough memory";
 

@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.SystemTest;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
@@ -72,6 +73,7 @@ class ScriptTest {
         }
     }
 
+    @SystemTest
     @Test
     void givenAScriptThatHasWritten_whenItNeverEnds_thenOnlyShutdownEndsIt() throws Exception {
         var node =
@@ -101,6 +103,7 @@ class ScriptTest {
         }
     }
 
+    @SystemTest
     @Test
     void givenAScriptThatTakesAllMemory_whenRun_thenItFailsAndTheNodeGoesOn() throws Exception {
         try (var node = new ServerProcess(Kind.DUNLIN, dir, 1000, "--cluster-enabled", "no")) {

@@ -9,6 +9,8 @@ import dev.dunlin.node.command.AclGenerator;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandTable;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.SystemTest;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node is given passwords in every way there is, and runs every command. None of them may show where operators and their tools look.
+@SystemTest
 class SecretsTourTest {
     private static final String PLANTED = "planted";
 

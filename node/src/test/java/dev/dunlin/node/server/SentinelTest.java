@@ -4,10 +4,11 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.dunlin.node.command.ReferenceServer;
 import dev.dunlin.node.command.RespConnection;
 import dev.dunlin.node.server.ServerProcess.Kind;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Lets a Redis Sentinel watch a pair of nodes, as people do who have no cluster.
 @Timeout(120)
+@SystemTest
 class SentinelTest {
     @TempDir private Path dir;
 
@@ -41,7 +43,7 @@ class SentinelTest {
                 sentinel failover-timeout pair 12000
                 """
                         .formatted(port, dir, primary));
-        return new ProcessBuilder("redis-server", file.toString(), "--sentinel")
+        return Programs.builder("redis-server", file.toString(), "--sentinel")
                 .redirectErrorStream(true)
                 .redirectOutput(dir.resolve("sentinel.log").toFile())
                 .start();
@@ -58,7 +60,6 @@ class SentinelTest {
     @Test
     void givenASentinel_whenThePrimaryIsKilled_thenTheReplicaTakesOverAndTheOldOneFollows()
             throws Exception {
-        assumeTrue(ReferenceServer.isInstalled(), "redis-server is not installed");
         try (var primary = node();
                 var replica = node()) {
             TestNodes.await("both answer", 60, () -> primary.answers() && replica.answers());

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import dev.dunlin.node.testkit.InfoField;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.InfoField;
 import dev.dunlin.testkit.NodeProgram;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -27,7 +31,6 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-    static final Path REDIS_SERVER = Path.of("/usr/bin/redis-server");
 
     private static final int FORMING_NODE_TIMEOUT_MS = 4000;
 
@@ -72,7 +75,7 @@ public final class ServerProcess implements AutoCloseable {
         command.addAll(options);
         try {
             process =
-                    new ProcessBuilder(command)
+                    Programs.builder(command)
                             .redirectErrorStream(true)
                             .redirectOutput(
                                     ProcessBuilder.Redirect.appendTo(home.resolve("log").toFile()))
@@ -83,7 +86,7 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     private List<String> program() {
-        return kind == Kind.REDIS ? List.of(REDIS_SERVER.toString()) : dunlin(jvmOptions);
+        return kind == Kind.REDIS ? List.of("redis-server") : dunlin(jvmOptions);
     }
 
     /// {@return the command that starts a Dunlin from the compiled classes}
@@ -118,11 +121,7 @@ public final class ServerProcess implements AutoCloseable {
     /// Changes the process's `ulimit -n`.
     void limitFileDescriptors(int most) throws IOException, InterruptedException {
         String pid = Long.toString(Objects.requireNonNull(process).pid());
-        int status =
-                new ProcessBuilder("prlimit", "--pid", pid, "--nofile=" + most).start().waitFor();
-        if (status != 0) {
-            throw new IOException("prlimit ended with " + status);
-        }
+        Programs.run("prlimit", "--pid", pid, "--nofile=" + most);
     }
 
     /// {@return the nice values of the threads whose names begin like this; empty when there are none}
@@ -162,9 +161,23 @@ public final class ServerProcess implements AutoCloseable {
 
     /// Sends one command on a new connection.
     public String ask(String... words) {
+        return RawConnection.once(port, words);
+    }
+
+    /// Sends a write, and then WAIT for one replica.
+    void writeAndWait(String... words) {
         try (var c = new RawConnection(port)) {
-            return c.call(words);
+            assertThat(c.call(words)).doesNotStartWith("-");
+            assertThat(c.call("WAIT", "1", "20000")).isEqualTo(":1");
         }
+    }
+
+    /// Waits until `replica` has applied all that this primary has written so far.
+    void awaitReplicated(ServerProcess replica) {
+        long written = Long.parseLong(info("master_repl_offset"));
+        Await.until(
+                replica + " has reached offset " + written,
+                () -> Long.parseLong(replica.info("slave_repl_offset")) >= written);
     }
 
     public boolean answers() {
@@ -208,10 +221,7 @@ public final class ServerProcess implements AutoCloseable {
     /// Suspends the process, or resumes it.
     void freeze(boolean stopped) throws IOException, InterruptedException {
         String pid = Long.toString(Objects.requireNonNull(process).pid());
-        int status = new ProcessBuilder("kill", stopped ? "-STOP" : "-CONT", pid).start().waitFor();
-        if (status != 0) {
-            throw new IOException("kill ended with " + status);
-        }
+        Programs.run("kill", stopped ? "-STOP" : "-CONT", pid);
     }
 
     /// Kills the process with SIGKILL.

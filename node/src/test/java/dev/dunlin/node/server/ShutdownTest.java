@@ -4,7 +4,7 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.config.Directives;
-import dev.dunlin.node.replication.RedisServer;
+import dev.dunlin.testkit.RedisServer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -60,9 +60,9 @@ class ShutdownTest {
     void givenWritesUnderWay_whenShutDown_thenTheReplicaHasEachAcknowledgedOne() throws Exception {
         Node primary = TestNodes.start(dir.resolve("p"), "repl-diskless-sync-delay", "0");
         try (Node replica = TestNodes.start(dir.resolve("r"));
-                var redis = new RedisServer(dir)) {
+                var redis = RedisServer.below(dir)) {
             follow(replica, primary.port());
-            redis.call("REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
+            redis.ask("REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
             TestNodes.await("redis is synced", 20, () -> upAtRedis(redis));
             try (var c = new RawConnection(primary.port())) {
                 for (int i = 0; i < 2000; i++) {
@@ -73,7 +73,7 @@ class ShutdownTest {
                 primary.close();
             }
             assertThat(TestNodes.ask(replica, "DBSIZE")).isEqualTo(":2000");
-            assertThat(redis.call("DBSIZE")).isEqualTo("2000");
+            assertThat(redis.ask("DBSIZE")).isEqualTo("2000");
         } finally {
             primary.close();
         }

@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Values and arguments that are larger than the Java heap. A command may refuse them, but none may end the node.
+@SystemTest
 class SmallHeapTest {
     private static final String LONG = "y".repeat(36 << 20);
     private static final List<String> REFUSED =

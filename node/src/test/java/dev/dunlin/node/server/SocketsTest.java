@@ -4,7 +4,10 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -14,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,12 +26,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Where a node listens, and how long it keeps connections.
 class SocketsTest {
+    @BeforeAll
+    static void needsFurtherLoopbackAddresses() {
+        Needs.linux();
+    }
+
     @TempDir private Path dir;
 
     private static boolean answers(String host, int port) throws IOException {
         return Programs.output("", "redis-cli", "-h", host, "-p", port, "PING").equals("PONG");
     }
 
+    @SystemTest
     @ParameterizedTest
     @ValueSource(strings = {"auto", "epoll", "nio"})
     void givenConfigSet_whenAddressesAndPortsChange_thenTheNodeMovesOrStaysAsItWas(String transport)

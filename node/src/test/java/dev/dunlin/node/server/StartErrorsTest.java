@@ -4,6 +4,8 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a person reads when the program cannot start. docs/troubleshooting.md lists these messages.
+@SystemTest
 final class StartErrorsTest {
     private static final int SECONDS_MAX = 60;
 
@@ -79,7 +82,7 @@ final class StartErrorsTest {
         command.addAll(List.of(options));
         Path output = dir.resolve("output");
         Process process =
-                new ProcessBuilder(command)
+                Programs.builder(command)
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile())
                         .start();

@@ -3,8 +3,8 @@ package dev.dunlin.node.server;
 
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.persistence.aof.SystemDisk;
-import dev.dunlin.node.testkit.InfoField;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.InfoField;
 import dev.dunlin.testkit.Ports;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -186,8 +186,6 @@ public final class TestNodes {
     }
 
     public static String ask(Node node, String... words) {
-        try (var c = new RawConnection(node.port())) {
-            return c.call(words);
-        }
+        return RawConnection.once(node.port(), words);
     }
 }

@@ -4,6 +4,8 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Connections between nodes, and between nodes and redis-servers, with TLS or a shared secret.
+@SystemTest
 class TlsPeersTest {
     private static final List<String> CLUSTER =
             List.of(

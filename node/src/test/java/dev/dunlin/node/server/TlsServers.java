@@ -7,6 +7,7 @@ import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.testkit.Authority;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.SystemTest;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.SslOptions;
 import java.io.IOException;
@@ -25,6 +27,7 @@ import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
 
 /// Clients with TLS.
+@SystemTest
 class TlsTest {
     /// Only the JDK can do this.
     private static final String JDK_ENGINE = "--tls-ciphersuites TLS_AES_256_GCM_SHA384";

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Authority;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.SystemTest;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Many connections that never authenticate, at a node with little memory. `-Dunauthenticated.clients=10000` runs the long form.
+@SystemTest
 class UnauthenticatedClientsTest {
     private static final int COUNT = Integer.getInteger("unauthenticated.clients", 400);
 

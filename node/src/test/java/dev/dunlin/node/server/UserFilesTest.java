@@ -4,9 +4,11 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.node.command.ReferenceServer;
 import dev.dunlin.node.config.CommandLine;
+import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
@@ -22,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Users, passwords and renamed commands from the files that people bring.
+@SystemTest
 class UserFilesTest {
     @TempDir private Path dir;
 
@@ -76,7 +79,7 @@ class UserFilesTest {
             assertThat(TestNodes.ask(node, "SET", "a", "1")).startsWith("-NOAUTH");
             assertThat(as(node.port(), "ann", "pw", "ACL", "SAVE")).isEqualTo("+OK");
 
-            try (var redis = ReferenceServer.start(dir, "--aclfile", file.toString())) {
+            try (var redis = Judge.startOldest(dir, "--aclfile", file.toString())) {
                 for (int port : List.of(node.port(), redis.port())) {
                     assertThat(as(port, "ann", "pw", "GET", "a")).isEqualTo("$-1");
                     assertThat(as(port, "ann", "pw", "GET", "b")).startsWith("-NOPERM");

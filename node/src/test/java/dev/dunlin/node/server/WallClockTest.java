@@ -55,13 +55,14 @@ class WallClockTest {
     }
 
     private static void assertNothingIsDisturbed(Node primary) {
-        assertThat(ask(primary, "SET", "before", "1")).isEqualTo("+OK");
-        // There is one replica, so the second waits until its time is over. Several ticks pass
-        // meanwhile.
-        assertThat(ask(primary, "WAIT", "1", "20000")).isEqualTo(":1");
-        assertThat(ask(primary, "WAIT", "2", "250")).isEqualTo(":1");
-        assertThat(ask(primary, "WAITAOF", "1", "0", "20000")).isEqualTo("[:1 :0]");
-        assertThat(Long.parseLong(info(primary, "uptime_in_seconds"))).isBetween(0L, 60L);
+        try (var c = new RawConnection(primary.port())) {
+            assertThat(c.call("SET", "before", "1")).isEqualTo("+OK");
+            assertThat(c.call("WAIT", "1", "20000")).isEqualTo(":1");
+            // There is one replica, so this waits until its time is over. Several ticks pass meanwhile.
+            assertThat(c.call("WAIT", "2", "250")).isEqualTo(":1");
+            assertThat(c.call("WAITAOF", "1", "0", "20000")).isEqualTo("[:1 :0]");
+        }
+        assertThat(Long.parseLong(info(primary, "uptime_in_seconds"))).isBetween(0L, HOUR_MS / 2000);
         assertThat(info(primary, "slave0")).contains("state=online").contains("lag=");
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.dunlin.testkit.Programs;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Compares `check-aof` with redis-check-aof: the same verdicts, the same files afterwards, and the lines that people look for.
 class CheckAofTest {
-    private static final Path REDIS_TOOL = Path.of("/usr/bin/redis-check-aof");
     private static final String GOOD = "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\n";
 
     @TempDir private Path dir;
@@ -39,9 +39,9 @@ class CheckAofTest {
     }
 
     private static Run theirs(String answer, String... words) throws Exception {
-        List<String> command = new ArrayList<>(List.of(REDIS_TOOL.toString()));
+        List<String> command = new ArrayList<>(List.of("redis-check-aof"));
         command.addAll(List.of(words));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        Process process = Programs.builder(command).redirectErrorStream(true).start();
         try (var out = process.getOutputStream()) {
             out.write(answer.getBytes(ISO_8859_1));
         } catch (IOException notAsked) {
@@ -57,7 +57,7 @@ class CheckAofTest {
 
     @Test
     void givenFilesOfAllKinds_whenChecked_thenVerdictAndPlaceAreThoseOfRedis() throws Exception {
-        assumeTrue(Files.isExecutable(REDIS_TOOL), "redis-check-aof is not installed");
+        
         List<String> contents =
                 List.of(
                         GOOD,
@@ -89,7 +89,7 @@ class CheckAofTest {
 
     @Test
     void givenRandomDamage_whenFixedByBoth_thenWhatIsLeftIsTheSame() throws Exception {
-        assumeTrue(Files.isExecutable(REDIS_TOOL), "redis-check-aof is not installed");
+        
         String text = GOOD + "*1\r\n$5\r\nMULTI\r\n" + GOOD + GOOD + "*1\r\n$4\r\nEXEC\r\n" + GOOD;
         for (int seed = 0; seed < 60; seed++) {
             var random = new SplittableRandom(seed);

@@ -3,6 +3,8 @@ package dev.dunlin.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.SystemTest;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 
 /// Tries the jar that users get, in JVMs that have none of this build's flags and libraries.
+@SystemTest
 class JarIT {
     private static final String JAR = System.getProperty("dunlin.test.jar", "");
 
@@ -92,7 +95,7 @@ class JarIT {
         command.addAll(List.of("-Djava.io.tmpdir=" + dir, "-cp", classPath, User.class.getName()));
         Path output = dir.resolve("output");
         Process process =
-                new ProcessBuilder(command)
+                Programs.builder(command)
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile())
                         .start();

@@ -9,6 +9,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.benchmarks.run.DataSet;
 import dev.dunlin.benchmarks.run.Effort;
+import dev.dunlin.testkit.Needs;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -20,8 +22,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@SystemTest
 class SideBySideTest {
-    private static final Path REDIS = Path.of("/usr/bin/redis-server");
+    
 
     /// Short measurements, because these tests check the tables and not the figures. For the same reason they pass `--tolerate 1000`,
     /// so that no round is repeated when the machine is busy.
@@ -62,7 +65,7 @@ class SideBySideTest {
                                         Stream.of(options.split(" ", -1)),
                                         Stream.of(
                                                 "--server",
-                                                "one=" + REDIS,
+                                                "one=" + Needs.program("redis-server"),
                                                 "--results",
                                                 results.toString()))
                                 .toArray(String[]::new));
@@ -91,7 +94,7 @@ class SideBySideTest {
                         "--beside",
                         "redis-server",
                         "--server",
-                        "other=" + REDIS,
+                        "other=" + Needs.program("redis-server"),
                         "--results",
                         results.toString(),
                         "--keep",
@@ -114,7 +117,7 @@ class SideBySideTest {
             throws IOException {
         String options =
                 "--deployed --quick --pin none --wait 0 --rounds 1 --keys 20000 --keep deployed --server one="
-                        + REDIS
+                        + Needs.program("redis-server")
                         + " --results "
                         + results;
 
@@ -143,7 +146,7 @@ class SideBySideTest {
 
     @Test
     void givenTwoRedisServers_whenMeasured_thenTablesAndFileHaveBoth() throws IOException {
-        assumeTrue(Files.isExecutable(REDIS), "redis-server is not installed");
+        Needs.that(Files.isExecutable(Needs.program("redis-server")), "redis-server is not installed");
 
         Run run =
                 run(
@@ -169,9 +172,9 @@ class SideBySideTest {
                         "--keep",
                         "a run",
                         "--server",
-                        "one=" + REDIS,
+                        "one=" + Needs.program("redis-server"),
                         "--server",
-                        "two=" + REDIS);
+                        "two=" + Needs.program("redis-server"));
 
         assertThat(run.exitCode).as(run.output).isZero();
         assertThat(run.output)
@@ -195,7 +198,7 @@ class SideBySideTest {
 
     @Test
     void givenTwoRedisServers_whenKeepingDataIsMeasured_thenEachTestHasBoth() throws IOException {
-        assumeTrue(Files.isExecutable(REDIS), "redis-server is not installed");
+        Needs.that(Files.isExecutable(Needs.program("redis-server")), "redis-server is not installed");
 
         Run run =
                 run(
@@ -221,9 +224,9 @@ class SideBySideTest {
                         "--keep",
                         "kept",
                         "--server",
-                        "one=" + REDIS,
+                        "one=" + Needs.program("redis-server"),
                         "--server",
-                        "two=" + REDIS);
+                        "two=" + Needs.program("redis-server"));
 
         assertThat(run.exitCode).as(run.output).isZero();
         JsonNode json =

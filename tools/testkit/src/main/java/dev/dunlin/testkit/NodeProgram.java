@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class NodeProgram {
     private static final String MAIN = "dev.dunlin.node.Main";
 
-    /// What Maven has built, seen from any module.
-    private static final Path TARGET = Path.of("..", "node", "target").toAbsolutePath().normalize();
+    
+    private static final Path TARGET = Checkout.path("node/target");
 
     /// How a node runs in a test: it starts fast rather than runs fast.
     private static final List<String> FLAGS =
@@ -57,6 +57,7 @@ public final class NodeProgram {
 
     /// {@return the command, to which the node's own arguments are added}
     public static List<String> command(List<String> jvmOptions) throws IOException {
+        NodeLogs.requireSystemTest();
         String libraries = Files.readString(TARGET.resolve("class-path.txt")).strip();
         List<Path> entries =
                 Stream.concat(

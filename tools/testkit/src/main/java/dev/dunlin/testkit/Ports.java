@@ -10,8 +10,8 @@ import java.util.List;
 /// Ports for the servers that tests start. Each was free a moment ago, and is not given out again soon.
 ///
 /// They are below the range that the kernel uses for outgoing connections, and test processes that run at the same time
-/// have separate ranges. So nobody else takes a port between the check and the bind. Each Maven process numbers its test processes
-/// from 1 (`test.fork`), so a second one that runs at the same time sets `test.fork.offset`.
+/// have separate ranges. So nobody else takes a port between the check and the bind. Maven numbers its test processes
+/// from 1 (`test.fork`).
 ///
 /// All ranges end at 18000. The chaos suite's `ProcessTarget` takes the ports above.
 public final class Ports {
@@ -21,7 +21,7 @@ public final class Ports {
     private static final int RANGES = 8;
     private static final int PER_FORK = 1_000;
     private static final int FORK =
-            Integer.getInteger("test.fork.offset", 0) + Integer.getInteger("test.fork", 1);
+             Integer.getInteger("test.fork", 1);
     private static final int FIRST = 10_001 + (FORK - 1) % RANGES * PER_FORK;
 
     /// Where to look next. Each process begins at another place, to avoid ports that the last one left in TIME_WAIT.

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandHarness;
-import dev.dunlin.node.command.ReferenceServer;
 import dev.dunlin.node.command.Reply;
 import dev.dunlin.node.command.RespConnection;
+import dev.dunlin.testkit.Judge;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -182,8 +182,7 @@ class SetCommandsTest {
     @Test
     void givenSetsOfAllKinds_whenDumpedToAnotherServer_thenBothHaveTheSame(@TempDir Path folder)
             throws IOException {
-        assumeTrue(ReferenceServer.isInstalled(), "redis-server is not installed");
-        try (var redis = ReferenceServer.start(folder);
+        try (var redis = Judge.startOldest(folder);
                 var theirs = new RespConnection(redis.port())) {
             call("SADD", "short", "3", "-1", "7");
             call("SADD", "wide", "3", "70000", "-1");

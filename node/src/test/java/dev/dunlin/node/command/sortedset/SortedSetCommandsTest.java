@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandHarness;
-import dev.dunlin.node.command.ReferenceServer;
 import dev.dunlin.node.command.RespConnection;
+import dev.dunlin.testkit.Judge;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,8 +21,7 @@ class SortedSetCommandsTest {
     @Test
     void givenMinusZeroes_whenARangeIsStored_thenTheyAreKeptWhereRedisKeepsThem(
             @TempDir Path folder) throws IOException {
-        assumeTrue(ReferenceServer.isInstalled(), "redis-server is not installed");
-        try (var redis = ReferenceServer.start(folder);
+        try (var redis = Judge.startOldest(folder);
                 var theirs = new RespConnection(redis.port());
                 var ours = new CommandHarness(false)) {
             Client client = ours.client();

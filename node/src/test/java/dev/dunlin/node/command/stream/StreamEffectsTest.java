@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandHarness;
 import dev.dunlin.node.command.LoggedEffectsTest;
-import dev.dunlin.node.command.ReferenceServer;
 import dev.dunlin.node.command.RespConnection;
 import dev.dunlin.node.command.StreamGenerator;
+import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -162,9 +162,8 @@ class StreamEffectsTest {
     @Test
     void givenRandomCommands_whenRunOnBothServers_thenTheLogsAreEqual(@TempDir Path folder)
             throws IOException {
-        assumeTrue(ReferenceServer.isInstalled(), "redis-server is not installed");
         try (var redis =
-                        ReferenceServer.start(
+                        Judge.startOldest(
                                 folder,
                                 "--appendonly",
                                 "yes",

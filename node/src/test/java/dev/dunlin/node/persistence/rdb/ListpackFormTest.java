@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -115,13 +116,13 @@ class ListpackFormTest {
                                 "enable-debug-command",
                                 "yes");
                 var ours = new Jedis("127.0.0.1", node.port(), 60_000);
-                var redis = RealRedis.start(dir, "--rdbcompression", "no")) {
+                var server = Judge.REDIS_7_0.start(dir, "--rdbcompression", "no"); var redis = new Jedis("127.0.0.1", server.port(), 10_000)) {
             for (int i = 0; i < commands.size(); i++) {
                 assertThat(call(ours, commands.get(i)))
                         .as("command %d, -Dseed=%d", i, Seeds.LONG_RUN)
-                        .isEqualTo(call(redis.client(), commands.get(i)));
+                        .isEqualTo(call(redis, commands.get(i)));
                 if (i % 100 == 0) {
-                    byte[] expected = redis.client().dump(KEY);
+                    byte[] expected = redis.dump(KEY);
                     assertThat(ours.dump(KEY)).as("-Dseed=%d", Seeds.LONG_RUN).isEqualTo(expected);
                     call(ours, List.of("DEBUG", "RELOAD"));
                     assertThat(ours.dump(KEY))

@@ -19,6 +19,9 @@ import dev.dunlin.formats.rdb.RdbType;
 import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.store.value.encoding.Listpack;
 import dev.dunlin.store.value.encoding.ListpackElement;
+import dev.dunlin.testkit.Judge;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Seeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -35,6 +38,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,24 +49,18 @@ import redis.clients.jedis.exceptions.JedisDataException;
 class RdbInteropTest {
     @TempDir private static Path folder;
 
-    private static @Nullable RealRedis server;
+    @AutoClose private static @Nullable RedisServer server;
+    @AutoClose private static @Nullable Jedis client;
 
     @BeforeAll
     static void start() throws Exception {
-        assumeTrue(RealRedis.isInstalled("redis-server"), "redis-server is not installed");
-        assumeTrue(RealRedis.isInstalled("redis-check-rdb"), "redis-check-rdb is not installed");
-        server = RealRedis.start(folder);
+        server = Judge.REDIS_7_0.start(folder);
+        client = new Jedis("127.0.0.1", server.port(), 10_000);
     }
 
-    @AfterAll
-    static void stop() {
-        if (server != null) {
-            server.close();
-        }
-    }
 
     private static Jedis redis() {
-        return requireNonNull(server).client();
+        return requireNonNull(client);
     }
 
     /// Texts that take different paths through the encoder.
@@ -230,22 +228,22 @@ class RdbInteropTest {
         write(file, random, expected);
 
         check(file);
-        try (RealRedis loaded = RealRedis.start(home)) {
+        try (RedisServer second = Judge.REDIS_7_0.start(home); var loaded = new Jedis("127.0.0.1", second.port(), 10_000)) {
             List<String> found = new ArrayList<>();
             for (int db : new int[] {0, 1, 15}) {
-                loaded.client().select(db);
-                for (byte[] key : loaded.client().keys(bytes("*"))) {
+                loaded.select(db);
+                for (byte[] key : loaded.keys(bytes("*"))) {
                     String head =
                             db
                                     + " "
                                     + hex(key)
                                     + " "
-                                    + Math.max(0, loaded.client().pexpireTime(key))
+                                    + Math.max(0, loaded.pexpireTime(key))
                                     + " ";
                     found.add(
-                            loaded.client().type(key).equals("hash")
-                                    ? head + "hash " + text(pairs(loaded.client().hgetAll(key)))
-                                    : head + "string " + hex(loaded.client().get(key)));
+                            loaded.type(key).equals("hash")
+                                    ? head + "hash " + text(pairs(loaded.hgetAll(key)))
+                                    : head + "string " + hex(loaded.get(key)));
                 }
             }
             assertThat(found).containsExactlyInAnyOrderElementsOf(expected);
@@ -357,7 +355,7 @@ class RdbInteropTest {
 
     private static void check(Path file) throws Exception {
         Process check =
-                new ProcessBuilder("redis-check-rdb", file.toString())
+                Programs.builder("redis-check-rdb", file.toString())
                         .redirectErrorStream(true)
                         .start();
         String output = new String(check.getInputStream().readAllBytes(), ISO_8859_1);

@@ -4,7 +4,8 @@ package dev.dunlin.node.persistence.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.dunlin.node.persistence.rdb.RealRedis;
+import dev.dunlin.testkit.Judge;
+import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import redis.clients.jedis.Jedis;
 
 /// Snapshots in slices while everything changes, with an allocator that detects damage and leaks.
 class KeyspaceSnapshotTest {
@@ -456,7 +458,6 @@ class KeyspaceSnapshotTest {
     @Test
     void givenAFileThatWasCutWhileAllChanged_whenRedisStartsWithIt_thenTheCutIsThere(
             @TempDir Path home) throws Exception {
-        assumeTrue(RealRedis.isInstalled("redis-server"), "redis-server is not installed");
         try (var box = withLargeHash()) {
             box.set(1, "string", "old");
             box.expire(0, "large", 4_000_000_000_000L);
@@ -481,18 +482,18 @@ class KeyspaceSnapshotTest {
             Files.write(home.resolve("dump.rdb"), box.file.toByteArray());
         }
 
-        try (RealRedis redis = RealRedis.start(home)) {
-            assertThat(redis.client().hlen("large")).isEqualTo(LARGE);
+        try (RedisServer server = Judge.REDIS_7_0.start(home); var redis = new Jedis("127.0.0.1", server.port(), 10_000)) {
+            assertThat(redis.hlen("large")).isEqualTo(LARGE);
             for (int i = 0; i < LARGE; i += 97) {
-                assertThat(redis.client().hget("large", "f" + i)).isEqualTo("value " + i);
+                assertThat(redis.hget("large", "f" + i)).isEqualTo("value " + i);
             }
-            assertThat(redis.client().pexpireTime("large")).isEqualTo(4_000_000_000_000L);
-            redis.client().select(1);
-            assertThat(redis.client().get("string")).isEqualTo("old");
-            redis.client().select(2);
-            assertThat(redis.client().dbSize()).isEqualTo(2);
-            assertThat(redis.client().lrange("short", 0, -1)).containsExactly("one");
-            List<String> list = redis.client().lrange("list", 0, -1);
+            assertThat(redis.pexpireTime("large")).isEqualTo(4_000_000_000_000L);
+            redis.select(1);
+            assertThat(redis.get("string")).isEqualTo("old");
+            redis.select(2);
+            assertThat(redis.dbSize()).isEqualTo(2);
+            assertThat(redis.lrange("short", 0, -1)).containsExactly("one");
+            List<String> list = redis.lrange("list", 0, -1);
             assertThat(list).hasSize(LARGE);
             for (int i = 0; i < LARGE; i++) {
                 assertThat(list.get(i)).isEqualTo(i % 1000 == 0 ? "l".repeat(9000) : "element" + i);

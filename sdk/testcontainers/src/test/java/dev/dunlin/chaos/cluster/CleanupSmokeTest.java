@@ -4,6 +4,9 @@ package dev.dunlin.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.dunlin.testkit.Needs;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.SystemTest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Whatever happens to the harness, nothing that it created stays on the machine.
+@SystemTest
 class CleanupSmokeTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
@@ -98,13 +102,13 @@ class CleanupSmokeTest {
     }
 
     private static void assumePossible(String environment) {
-        assumeTrue(ServerUnderTest.redis().executes(), "redis-server is not installed");
+        Needs.program("redis-server");
         Optional<String> obstacle = Targets.obstacle(environment);
-        assumeTrue(obstacle.isEmpty(), () -> environment + ": " + obstacle.orElse(""));
+        Needs.without(obstacle);
     }
 
     private static Process orphanMaker(String environment) throws IOException {
-        return new ProcessBuilder(
+        return Programs.builder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx64m",
                         "-XX:+UseSerialGC",

@@ -4,14 +4,17 @@ package dev.dunlin.benchmarks.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.benchmarks.os.Pinning;
+import dev.dunlin.testkit.Needs;
+import dev.dunlin.testkit.SystemTest;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+@SystemTest
 class ShardTest {
     @Test
     void givenRedis_whenAShardIsFormed_thenItsReplicaConfirmsWrites() throws Exception {
         try (var shard = new Shard()) {
-            shard.form(ServerSpec.parse("redis=/usr/bin/redis-server"), Pinning.none(), Map.of());
+            shard.form(ServerSpec.parse("redis=" + Needs.program("redis-server")), Pinning.none(), Map.of());
 
             ControlClient primary = shard.primary().control();
             assertThat(primary.ask("SET", "key", "value")).isEqualTo("OK");

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.node.testkit;
+package dev.dunlin.testkit;
 
 /// Reads one field of INFO.
 public final class InfoField {

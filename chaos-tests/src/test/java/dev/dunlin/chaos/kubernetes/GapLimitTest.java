@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class BarTest {
+class GapLimitTest {
     private static final LostWrite OLD = new LostWrite(1, 1, 5_000, 0);
     private static final LostWrite FRESH = new LostWrite(2, 2, 9_500, 0);
 

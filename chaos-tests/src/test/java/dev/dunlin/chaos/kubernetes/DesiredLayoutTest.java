@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class ClusterWishTest {
+class DesiredLayoutTest {
     private static final DesiredLayout WISH = new DesiredLayout(3, 1);
     private static final String WHOLE =
             """

@@ -11,25 +11,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// Other programs as tests use and inspect them.
-final class Programs {
-    private Programs() {}
+/// The places where a secret must not show.
+final class SecretChecks {
+    private SecretChecks() {}
 
-    /// {@return what the program prints for `input`; it must succeed}
-    static String run(List<String> command, Map<String, String> variables, String input)
-            throws IOException {
-        var builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().putAll(variables);
-        Process process = builder.start();
-        try (var in = process.getOutputStream()) {
-            in.write(input.getBytes(UTF_8));
-        }
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        if (process.onExit().join().exitValue() != 0) {
-            throw new IOException(command + ": " + output);
-        }
-        return output.strip();
-    }
 
     /// {@return the command line that everybody on the machine can see}
     static String arguments(long pid) throws IOException {

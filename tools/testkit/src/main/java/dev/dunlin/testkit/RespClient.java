@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.clusterbus.testkit;
+package dev.dunlin.testkit;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedInputStream;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// As much of RESP2 as tests need to talk to a real server. Thread: one.
 public final class RespClient implements AutoCloseable {
-    private static final int TIMEOUT_MS = 10_000;
+    private static final int TIMEOUT_MS = 20_000;
 
     private final Socket socket = new Socket();
     private final InputStream in;
@@ -27,42 +28,61 @@ public final class RespClient implements AutoCloseable {
         in = new BufferedInputStream(socket.getInputStream());
     }
 
-    /// {@return the reply as text, arrays as one line per element; an error throws `IOException`}
-    public String call(Object... arguments) throws IOException {
-        var request = new StringBuilder("*" + arguments.length + "\r\n");
-        for (Object argument : arguments) {
-            String text = argument.toString();
-            request.append('$').append(text.length()).append("\r\n").append(text).append("\r\n");
-        }
-        socket.getOutputStream().write(request.toString().getBytes(UTF_8));
-        Object reply = reply();
-        return reply == null ? "" : reply.toString();
+    /// {@return the reply as UTF-8 text} An array has one line for each element, and nil is empty. An error throws [IOException].
+    public String call(Object... words) throws IOException {
+        send(words);
+        return new String(reply(true).getBytes(ISO_8859_1), UTF_8);
     }
 
-    private @Nullable Object reply() throws IOException {
+    /// {@return the reply, one character for each byte} An array is joined by spaces, nil is `(nil)`, and an error keeps its `-`.
+    public String ask(String... words) throws IOException {
+        send((Object[]) words);
+        return reply(false);
+    }
+
+    /// {@return one field of INFO}
+    public String info(String field) throws IOException {
+        return InfoField.value(ask("INFO", InfoField.section(field)), field);
+    }
+
+    private void send(Object... words) throws IOException {
+        var request = new StringBuilder("*" + words.length + "\r\n");
+        for (Object word : words) {
+            String text = word.toString();
+            request.append('$').append(text.length()).append("\r\n").append(text).append("\r\n");
+        }
+        socket.getOutputStream().write(request.toString().getBytes(ISO_8859_1));
+    }
+
+    private String reply(boolean strict) throws IOException {
         String line = line();
         String rest = line.substring(1);
         return switch (line.charAt(0)) {
             case '+', ':' -> rest;
-            case '-' -> throw new IOException(rest);
-            case '$' -> bulk(Integer.parseInt(rest));
+            case '-' -> {
+                if (strict) {
+                    throw new IOException(rest);
+                }
+                yield line;
+            }
+            case '$' -> {
+                int length = Integer.parseInt(rest);
+                if (length < 0) {
+                    yield strict ? "" : "(nil)";
+                }
+                String text = new String(in.readNBytes(length), ISO_8859_1);
+                line();
+                yield text;
+            }
             case '*' -> {
                 List<String> elements = new ArrayList<>();
                 for (int i = Integer.parseInt(rest); i > 0; i--) {
-                    elements.add(String.valueOf(reply()));
+                    elements.add(reply(strict));
                 }
-                yield String.join("\n", elements);
+                yield String.join(strict ? "\n" : " ", elements);
             }
             default -> throw new IOException("not RESP: " + line);
         };
-    }
-
-    private @Nullable String bulk(int length) throws IOException {
-        if (length < 0) {
-            return null;
-        }
-        byte[] bytes = in.readNBytes(length + 2);
-        return new String(bytes, 0, length, UTF_8);
     }
 
     private String line() throws IOException {
