@@ -67,7 +67,7 @@
     <!-- Classes of tests that run at a time, each in a process of its own that has `test.fork` 1, 2, 3. -->
     <test.forks>1</test.forks>
 
-    <!-- Tests that repeat another one in a further variant; -Dtest.long runs them too. See Repetition in clusterbus's testkit. -->
+    <!-- Tests that repeat another one in a further variant; -Dtest.long runs them too. See Repetition in the test kit. -->
     <test.excludedGroups>repetition</test.excludedGroups>
   </properties>
 

@@ -58,6 +58,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- The experiments share a disk and a range of ports. -->
+          <forkCount>1</forkCount>
           <systemPropertyVariables>
             <dunlin.node>${project.basedir}/../dunlin-node</dunlin.node>
           </systemPropertyVariables>

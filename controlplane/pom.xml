@@ -11,6 +11,10 @@
   <name>Dunlin controlplane</name>
   <description>The gRPC service that plans and runs changes to the cluster.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.dunlin</groupId>

@@ -88,7 +88,7 @@ jobs:
       - uses: ./.github/actions/toolchain
       - run: sudo bin/dev setup && sudo bin/lib/porcupine
       - run: sudo bin/dev planted-bugs
-        timeout-minutes: 115
+        timeout-minutes: 180
       - if: always()
         uses: ./.github/actions/upload-reports
         with:

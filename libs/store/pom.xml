@@ -12,6 +12,10 @@
   <name>Dunlin store</name>
   <description>Keys and values in native memory.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.dunlin</groupId>

@@ -18,3 +18,4 @@ runs:
         sudo ln -sfn "$JAVA_HOME" /usr/lib/jvm/dunlin-25
         sudo ln -sf "$(go env GOROOT)"/bin/{go,gofmt} /usr/local/bin/
         sudo git config --system --add safe.directory "$GITHUB_WORKSPACE"
+        sudo ln -sf "$CONDA/bin/conda" /usr/local/bin/conda

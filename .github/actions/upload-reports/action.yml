@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 name: Upload reports
-description: Uploads the chaos reports and the JUnit XML that root wrote.
+description: Uploads the reports that root wrote, and the nodes' logs of failed tests.
 inputs:
   name:
     description: The name of the artifact.
@@ -9,11 +9,16 @@ runs:
   using: composite
   steps:
     - shell: bash
-      run: sudo chown -R "$USER" .
+      run: |
+        sudo mkdir -p target/logs
+        sudo find /tmp -path '/tmp/dunlin-test*' -type f -name '*log' -exec cp --parents -t target/logs {} +
+        sudo chown -R "$USER" .
     - uses: actions/upload-artifact@v4
       with:
         name: ${{ inputs.name }}
         path: |
-          target/chaos
-          */target/*-reports/TEST-*.xml
+          target/chaos*
+          target/logs
+          target/planted-bugs
+          **/target/surefire-reports
         retention-days: 14

@@ -1,14 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
-name: Pull request
+name: Gate
 
 on:
   pull_request:
+  push:
+    branches: [main]
 
 permissions:
   contents: read
 
 concurrency:
-  group: pull-request-${{ github.ref }}
+  group: gate-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
@@ -27,3 +29,18 @@ jobs:
         uses: ./.github/actions/upload-reports
         with:
           name: reports
+
+  kubernetes:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/toolchain
+      - run: sudo KUBE="$PWD/.github/kind" .ci/run kubernetes
+        timeout-minutes: 35
+      - if: failure()
+        uses: ./.github/actions/upload-reports
+        with:
+          name: kubernetes
