@@ -40,7 +40,8 @@ class ArchitectureTest {
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage(
-                            "dev.dunlin.base..", "dev.dunlin.node..",
+                            "dev.dunlin.base..",
+                            "dev.dunlin.node..",
                             "dev.dunlin.formats..",
                             "dev.dunlin.clusterbus..",
                             "dev.dunlin.controlplane..",

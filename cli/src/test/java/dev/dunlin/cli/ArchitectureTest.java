@@ -25,8 +25,8 @@ class ArchitectureTest {
                                     // Data goes from and to the nodes without a control plane.
                                     .and(not(resideInAPackage("dev.dunlin.backup..")))
                                     // Both ends read their files of secrets in the same way.
-                                    .and(not(resideInAPackage("dev.dunlin.base.secrets"))).and(not(resideInAPackage("dev.dunlin.base.file")))
-                                    
+                                    .and(not(resideInAPackage("dev.dunlin.base.secrets")))
+                                    .and(not(resideInAPackage("dev.dunlin.base.file")))
                                     .and(not(name("dev.dunlin.controlplane.access.Tokens")))
                                     .and(
                                             not(

@@ -24,7 +24,6 @@ class ArchitectureTest {
     private static final String STORE = ROOT + ".store..";
     private static final String TRANSPORT = ROOT + ".transport..";
 
-
     @ArchTest
     static final ArchRule MODEL_IS_THE_GROUND =
             classes()
@@ -33,7 +32,14 @@ class ArchitectureTest {
                     .should()
                     .onlyDependOnClassesThat()
                     .resideInAnyPackage(
-                            BASE, BASE + ".cluster", BASE + ".config", MODEL, "java.lang..", "java.util..", "java.nio..", "org.jspecify..")
+                            BASE,
+                            BASE + ".cluster",
+                            BASE + ".config",
+                            MODEL,
+                            "java.lang..",
+                            "java.util..",
+                            "java.nio..",
+                            "org.jspecify..")
                     .because("words that every module shares must not drag anything along");
 
     @ArchTest
@@ -58,7 +64,15 @@ class ArchitectureTest {
                     .should()
                     .onlyDependOnClassesThat()
                     .resideInAnyPackage(
-                            BASE, BASE + ".cluster", BASE + ".config", ENGINE, MODEL, WIRE, "java.lang..", "java.util..", "org.jspecify..")
+                            BASE,
+                            BASE + ".cluster",
+                            BASE + ".config",
+                            ENGINE,
+                            MODEL,
+                            WIRE,
+                            "java.lang..",
+                            "java.util..",
+                            "org.jspecify..")
                     .because(
                             "the rules run in production and in the simulator, so they must not reach for anything");
 

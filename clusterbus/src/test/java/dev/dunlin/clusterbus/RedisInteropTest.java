@@ -2,7 +2,6 @@
 package dev.dunlin.clusterbus;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotRange;
@@ -47,7 +46,7 @@ class RedisInteropTest {
 
     @BeforeEach
     void createCluster() throws Exception {
-        
+
         for (int i = 0; i < 3; i++) {
             servers.add(RedisServer.inCluster(directory, NODE_TIMEOUT_MS));
         }

@@ -21,7 +21,9 @@ class ArchitectureTest {
                     .should()
                     .onlyDependOnClassesThat()
                     .resideInAnyPackage(
-                            "dev.dunlin.base", "dev.dunlin.base.cluster", "dev.dunlin.base.config",
+                            "dev.dunlin.base",
+                            "dev.dunlin.base.cluster",
+                            "dev.dunlin.base.config",
                             "dev.dunlin.controlplane.configuration..",
                             "dev.dunlin.controlplane.planner..",
                             "dev.dunlin.controlplane.topology..",

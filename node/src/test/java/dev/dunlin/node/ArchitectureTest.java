@@ -28,7 +28,9 @@ import java.util.concurrent.TimeUnit;
 
 /// Which package may depend on which. Think hard before you change a rule here: each one keeps a part of the node readable, and
 /// testable, without the rest.
-@AnalyzeClasses(packages = {"dev.dunlin.node", "dev.dunlin.store", "dev.dunlin.lua"}, importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(
+        packages = {"dev.dunlin.node", "dev.dunlin.store", "dev.dunlin.lua"},
+        importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
     private static final String ROOT = "dev.dunlin.node";
     private static final String STORE = "dev.dunlin.store";
@@ -93,7 +95,6 @@ class ArchitectureTest {
             noClasses()
                     .that()
                     .resideInAnyPackage(
-                            
                             ROOT + ".resp..",
                             ROOT + ".persistence..",
                             ROOT + ".replication..",
@@ -212,7 +213,6 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule ONLY_THE_BUDGET_MEASURES_THE_HEAP =
             noClasses()
-                    
                     .should()
                     .accessTargetWhere(
                             describe(

@@ -17,7 +17,8 @@ record Step(
         Function<Trial, String> obstacle,
         Function<Trial, GapLimit> action) {
     /// {@return a step that needs nothing but Kubernetes}
-    static Step possible(String name, String title, boolean brief, Function<Trial, GapLimit> action) {
+    static Step possible(
+            String name, String title, boolean brief, Function<Trial, GapLimit> action) {
         return new Step(name, title, brief, _ -> "", action);
     }
 }

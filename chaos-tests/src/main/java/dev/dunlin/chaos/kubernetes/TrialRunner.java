@@ -169,7 +169,11 @@ public final class TrialRunner {
     ///
     /// @param then the client's figures when the step ended
     private ClientCost cost(
-            ClientProgram client, ClientJournal.View then, long endNs, GapLimit bar, long faultAtMs) {
+            ClientProgram client,
+            ClientJournal.View then,
+            long endNs,
+            GapLimit bar,
+            long faultAtMs) {
         List<LostWrite> lost = newlyLost(client);
         return cost(client.name(), then, endNs, lost, bar.unexcused(lost, faultAtMs));
     }

@@ -2,7 +2,6 @@
 package dev.dunlin.chaos.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.chaos.Smoke;
 import dev.dunlin.chaos.cluster.PrivateDisk;

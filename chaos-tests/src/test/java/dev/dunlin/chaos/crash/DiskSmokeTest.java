@@ -2,13 +2,11 @@
 package dev.dunlin.chaos.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.chaos.ChaosRun;
 import dev.dunlin.chaos.cluster.PrivateDisk;
-import dev.dunlin.chaos.cluster.ServerUnderTest;
 import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;

@@ -3,7 +3,6 @@ package dev.dunlin.chaos.external;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.testkit.Needs;

@@ -14,7 +14,6 @@ import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Optional;
@@ -74,7 +73,7 @@ public final class ClusterDirectory {
         try {
             Files.createDirectories(path);
             AtomicFile.rewrite(
- path.resolve(STATE_FILE), mapper.writeValueAsBytes(state), AtomicFile.SHARED);
+                    path.resolve(STATE_FILE), mapper.writeValueAsBytes(state), AtomicFile.SHARED);
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.FAILED,

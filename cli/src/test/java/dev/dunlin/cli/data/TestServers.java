@@ -2,7 +2,6 @@
 package dev.dunlin.cli.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.base.cluster.Slot;
@@ -59,7 +58,7 @@ final class TestServers implements Closeable {
 
     /// Starts one Redis 8.8, or skips the calling test.
     static TestServers ofNewestRedis(Path temp) throws Exception {
-        
+
         var flock = new TestServers(temp, 1);
         flock.start(List.of(Judge.REDIS_8_8.program().toString()), 0, List.of());
         return flock.join();

@@ -23,7 +23,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -36,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// One cluster with mutual TLS, users and tokens, from its creation through every kind of workflow and every renewal.
 @SystemTest
 class LockedClusterTest {
-    
+
     private static final String TOKENS =
             "admin alice @admin\noperator bob @operator\nviewer eve @viewer\n"
                     .replace("@", PLANTED);
@@ -296,7 +295,8 @@ class LockedClusterTest {
                         .hasMessageContaining("UNAUTHENTICATED");
             }
         }
-        assertThat(SecretChecks.arguments(cluster.processes.getLast().pid())).doesNotContain(PLANTED);
+        assertThat(SecretChecks.arguments(cluster.processes.getLast().pid()))
+                .doesNotContain(PLANTED);
         cluster.close();
         assertThat(
                         cluster.log()

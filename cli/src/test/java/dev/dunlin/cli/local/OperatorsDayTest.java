@@ -18,7 +18,6 @@ import java.security.MessageDigest;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -185,7 +184,14 @@ class OperatorsDayTest {
     private static void drainAndRestart(TestCluster cluster, WriteLoad load) throws Exception {
         List<String> primaries = cluster.primaries();
         for (String node : primaries.subList(0, 2)) {
-            Programs.run("redis-cli", "-p", node.substring(node.indexOf(':') + 1), "CONFIG", "SET", "cluster-announce-location", "/db-1");
+            Programs.run(
+                    "redis-cli",
+                    "-p",
+                    node.substring(node.indexOf(':') + 1),
+                    "CONFIG",
+                    "SET",
+                    "cluster-announce-location",
+                    "/db-1");
         }
         cluster.ok("drain", "db-1", SETTLE, "--yes");
         assertThat(cluster.primaries())

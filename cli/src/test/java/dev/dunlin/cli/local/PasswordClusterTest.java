@@ -9,8 +9,6 @@ import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,14 +36,19 @@ class PasswordClusterTest {
         try {
             cluster.up();
             String token = new ClusterSecrets(directory).credentials().token();
-            cluster.ok("add-node", "--replica", "--node-binary", Needs.program("redis-server").toString());
+            cluster.ok(
+                    "add-node",
+                    "--replica",
+                    "--node-binary",
+                    Needs.program("redis-server").toString());
 
             assertThat(cluster.ok("up").out())
                     .contains("REDISCLI_AUTH")
                     .doesNotContain("planted", token);
             for (int port : cluster.state().nodePorts()) {
                 assertThat(
-                                Programs.succeed(Programs.builder("redis-cli", "-p", port),
+                                Programs.succeed(
+                                        Programs.builder("redis-cli", "-p", port),
                                         "PING\nAUTH '" + PASSWORD + "'\n"))
                         .startsWith("NOAUTH")
                         .endsWith("OK");

@@ -1,20 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.local;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 
 /// The places where a secret must not show.
 final class SecretChecks {
     private SecretChecks() {}
-
 
     /// {@return the command line that everybody on the machine can see}
     static String arguments(long pid) throws IOException {

@@ -241,7 +241,8 @@ final class AdminCommands {
         String ip = announced.ip().isEmpty() ? myself.address.ip() : announced.ip();
         NodeAddress address = announced.withIp(ip);
         if (!address.equals(myself.address)
-                || !java.util.Objects.equals(config.humanNodename(), myself.details.humanNodename())) {
+                || !java.util.Objects.equals(
+                        config.humanNodename(), myself.details.humanNodename())) {
             myself.address = address;
             myself.details.name(config.humanNodename());
             core.outbox.save();

@@ -237,13 +237,12 @@ final class Inbox {
             sender.touch();
             core.outbox.saveAndSync();
         }
-        
+
         recovering(sender, header.messageFlags().has(MessageFlags.RECOVERING));
         if (header.messageFlags().isPaused()) {
             manualFailover.pausedHeader(sender, header.offset());
         }
     }
-
 
     private void recovering(Node sender, boolean recovering) {
         if (recovering) {

@@ -26,7 +26,8 @@ class MutantTest {
                         "engine/state/RecordStore.java",
                         "&& mine.members().contains(core.asMember())",
                         "");
-        var noCheck = new Edit("engine/lossless/Terms.java", "!newest.members().contains(me) ||", "");
+        var noCheck =
+                new Edit("engine/lossless/Terms.java", "!newest.members().contains(me) ||", "");
         return List.of(
                 Mutant.of("any replica may stand", anyMember, noCheck),
                 Mutant.of(
@@ -39,7 +40,10 @@ class MutantTest {
                         new Edit("engine/CommitTracker.java", "&& term >= leadership.term()", "")),
                 Mutant.of(
                         "the primary stops waiting before the drop is written",
-                        new Edit("engine/lossless/InSyncViews.java", "held.members().stream(),", "")),
+                        new Edit(
+                                "engine/lossless/InSyncViews.java",
+                                "held.members().stream(),",
+                                "")),
                 Mutant.of(
                         "a replica joins before it has caught up",
                         new Edit(

@@ -3,7 +3,6 @@ package dev.dunlin.clusterbus.transport;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Needs;
@@ -105,7 +104,6 @@ class NameLookupsTest {
             throws Exception {
         Path hosts = directory.resolve("hosts");
         Files.writeString(hosts, "10.0.0.1 node.example\n");
-        
 
         String said =
                 run(

@@ -13,8 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +27,6 @@ public final class ConfigurationBackup {
     public record Restore(Map<ConfigItem, String> set, List<String> warnings) {}
 
     private ConfigurationBackup() {}
-
 
     /// {@return what to store, so that the cluster has the items of a backup} Items that the backup lacks stay.
     ///

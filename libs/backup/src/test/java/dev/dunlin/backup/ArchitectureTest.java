@@ -15,7 +15,6 @@ class ArchitectureTest {
     static final ArchRule NO_CYCLES =
             slices().matching("dev.dunlin.(**)").should().beFreeOfCycles();
 
-
     @ArchTest
     static final ArchRule S3_STAYS_IN_ITS_CLASSES =
             noClasses()

@@ -67,7 +67,8 @@ public final class SlotHandOver {
         if (member == null || !rules.isUnderWay()) {
             return End.KEPT;
         }
-        return switch (rules.next(member.view(), replication.asPrimary().acks().connections(), steadyMs)) {
+        return switch (rules.next(
+                member.view(), replication.asPrimary().acks().connections(), steadyMs)) {
             case HandOver.Step.Wait _ -> End.UNDER_WAY;
             case HandOver.Step.Ask(NodeView replica) -> {
                 ask(replica);

@@ -6,14 +6,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.dunlin.base.file.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /// Reads and replaces the files that people edit: redis.conf, the ACL file, passwords. A text has one character for each byte.
 public final class TextFiles {

@@ -281,10 +281,12 @@ final class IncomingMigrations {
     /// Calls `onEnd` with whether `goal` was reached in time.
     void await(AckWaits.Goal goal, long msMax, Consumer<Boolean> onEnd) {
         cluster.inSync().get().afterCommit(replication.asPrimary()::checkWaits);
-        replication.asPrimary().waitForAcks(
-                goal,
-                loop.steadyMs() + msMax,
-                () -> onEnd.accept(goal.isReached(replication.asPrimary().acks())));
+        replication
+                .asPrimary()
+                .waitForAcks(
+                        goal,
+                        loop.steadyMs() + msMax,
+                        () -> onEnd.accept(goal.isReached(replication.asPrimary().acks())));
     }
 
     /// {@return the goal that all replicas have what this node has now} A replica whose link is down counts too. In lossless mode the

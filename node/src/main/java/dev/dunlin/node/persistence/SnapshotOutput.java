@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
@@ -82,7 +81,6 @@ public final class SnapshotOutput implements AutoCloseable {
         AtomicFile.syncDirectory(target.directory());
         return bytes + Long.BYTES;
     }
-
 
     private void writeFully(ByteBuffer from) throws IOException {
         while (from.hasRemaining()) {

@@ -1,21 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
-import dev.dunlin.base.cluster.NodeId;
-import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.HistoryStamp;
-import dev.dunlin.formats.replication.SnapshotSink;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFactory;
-import io.netty.channel.EventLoop;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// A node as the source of its replicas: their commands, their acknowledgements, and the clients that wait for those. A replica has this
 /// role too, towards its sub-replicas.
@@ -161,7 +149,8 @@ public final class PrimaryRole {
             feed.options().identity(identity);
             host.inSync()
                     .acknowledged(
-                            identity, Math.min(parseOffset(arguments.getLast()), state.log().offset()));
+                            identity,
+                            Math.min(parseOffset(arguments.getLast()), state.log().offset()));
         }
         waits.check(acks(), host.steadyMs());
         replication.checkFailover();
@@ -199,7 +188,9 @@ public final class PrimaryRole {
         var request = new PsyncRequest(ReplicationId.parse(id), nextByte, failover);
         refusal = notAdmitted(session).or(() -> notInSync(session.options(), request));
         if (refusal.isEmpty()) {
-            session.attach(feeds.psync(session.channel(), session.options(), request, replication.config()));
+            session.attach(
+                    feeds.psync(
+                            session.channel(), session.options(), request, replication.config()));
         }
         return refusal;
     }
@@ -225,7 +216,8 @@ public final class PrimaryRole {
                     "-NOMASTERLINK Can't SYNC until both nodes know the term of this lossless shard");
         }
         if (identity != null
-                && PsyncDecision.decide(request, state.history(), state.log()) instanceof PsyncDecision.Full
+                && PsyncDecision.decide(request, state.history(), state.log())
+                        instanceof PsyncDecision.Full
                 && !host.inSync().mayReplaceData(identity)) {
             return Optional.of(
                     "-NOMASTERLINK Can't replace the data of a member until it is dropped from the in-sync set");

@@ -2,17 +2,12 @@
 package dev.dunlin.node.replication;
 
 import dev.dunlin.base.cluster.NodeId;
-import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.formats.replication.SnapshotSink;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -247,7 +242,15 @@ public final class ReplicaRole {
             request = request.handingOver();
         }
         ReplicaLink next =
-                new ReplicaLink(state, replication.config(), host, loop, linkOwner, ownId, primaryId, request);
+                new ReplicaLink(
+                        state,
+                        replication.config(),
+                        host,
+                        loop,
+                        linkOwner,
+                        ownId,
+                        primaryId,
+                        request);
         link = next;
         next.throttle(throttled);
         host.linkChanged(LinkState.CONNECTING);

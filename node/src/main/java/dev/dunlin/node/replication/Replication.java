@@ -4,16 +4,11 @@ package dev.dunlin.node.replication;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.HistoryStamp;
-import dev.dunlin.formats.replication.SnapshotSink;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;
-import java.net.InetSocketAddress;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,8 +18,6 @@ import org.slf4j.LoggerFactory;
 /// done, before replies are sent.
 public final class Replication implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replication.class);
-
-
 
     /// A primary's address as REPLICAOF names it.
     public record Primary(String host, int port) {}
@@ -52,7 +45,7 @@ public final class Replication implements AutoCloseable {
             RandomGenerator random) {
         this.config = config;
         this.host = host;
-        
+
         this.state = new ReplicationState(log, random);
         this.feeds = new ReplicaFeeds(state, host, loop);
         this.asPrimary = new PrimaryRole(this, state, host, feeds);
@@ -118,24 +111,6 @@ public final class Replication implements AutoCloseable {
         return asReplica.primary() != null;
     }
 
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
     /// {@return how many syncs there were, and how many bytes they took}
     public ReplicationStats stats() {
         return state.stats();
@@ -153,7 +128,6 @@ public final class Replication implements AutoCloseable {
         asReplica.retrySoon();
         log().resizeBacklog(changed.backlogBytes());
     }
-
 
     /// During a failover, holds back the records that this class adds to the stream by itself
     /// (PING, REPLCONF GETACK), so that the offset does not advance.
@@ -201,7 +175,6 @@ public final class Replication implements AutoCloseable {
         feeds.clusterChanged(view);
     }
 
-
     /// The cluster makes this node a primary, or lets it go on as one. Either way it begins a history with this stamp.
     public void lead(HistoryStamp stamp) {
         state.stamp(stamp);
@@ -219,7 +192,6 @@ public final class Replication implements AutoCloseable {
         feeds.closeAll();
     }
 
-
     /// REPLICAOF host port. The data is kept until the primary has decided between a partial and a full sync.
     public void follow(String primaryHost, int primaryPort) {
         follow(new Primary(primaryHost, primaryPort), Optional.empty(), true);
@@ -233,7 +205,6 @@ public final class Replication implements AutoCloseable {
             asReplica.restored();
         }
     }
-
 
     /// Follows the primary that the cluster names, and no other node that answers at its address.
     ///
@@ -282,13 +253,6 @@ public final class Replication implements AutoCloseable {
         host.linkChanged(LinkState.NONE);
         host.roleChanged(true);
     }
-
-
-
-
-
-
-
 
     // ---- FAILOVER ----
 
@@ -340,21 +304,6 @@ public final class Replication implements AutoCloseable {
             host.pauseWrites(false);
         }
     }
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
 
     // ---- Time ----
 
@@ -413,8 +362,6 @@ public final class Replication implements AutoCloseable {
         }
     }
 
-
-
     /// Closes link, feeds and log.
     @Override
     public void close() {
@@ -422,5 +369,4 @@ public final class Replication implements AutoCloseable {
         feeds.closeAll();
         log().close();
     }
-
 }

@@ -162,8 +162,11 @@ final class ClusterOrders implements ClusterMember.Orders {
             if (keysToReport) {
                 reportKeys(joined);
             }
-            replication.asPrimary().keepBacklog(
-                    joined.view().inSync().record() != null || hasShardPeers(joined.view()));
+            replication
+                    .asPrimary()
+                    .keepBacklog(
+                            joined.view().inSync().record() != null
+                                    || hasShardPeers(joined.view()));
             joined.report(
                     HostStatus.primary(
                             replication.log().offset(), replication.historyId().stamp()));

@@ -55,7 +55,6 @@ import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.sentinel.Sentinel;
 import dev.dunlin.node.stored.ConfigurationStore;
 import dev.dunlin.node.stored.ConfigurationSync;
-import dev.dunlin.node.stored.StoredLibraries;
 import dev.dunlin.node.tracking.Tracking;
 import dev.dunlin.node.upkeep.Defragmentation;
 import dev.dunlin.node.upkeep.ExpiryAndReclaim;
@@ -309,7 +308,7 @@ final class NodeParts {
     }
 
     private Keyspace newKeyspace() {
-        
+
         return new Keyspace(
                 allocator(),
                 settings.get(clustered ? Directives.CLUSTER_DATABASES : Directives.DATABASES),
@@ -550,8 +549,6 @@ final class NodeParts {
             task.run();
         });
     }
-
-
 
     private void beforeReplies() {
         replication.endOfTurn();

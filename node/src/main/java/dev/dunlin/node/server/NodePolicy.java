@@ -96,7 +96,8 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
     public boolean enoughReplicas() {
         return isReplica()
                 || parts.replication
-                        .asPrimary().acks()
+                        .asPrimary()
+                        .acks()
                         .enoughForWrite(
                                 parts.hotSettings.replicasToWriteMin(),
                                 parts.hotSettings.replicasLagMaxSeconds(),

@@ -2,7 +2,6 @@
 package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;

@@ -58,8 +58,7 @@ class LaterCommandsReplicationTest {
     @EnumSource(names = {"REDIS_8_8", "VALKEY_9_1"})
     void givenAnotherServerAsPrimary_whenItRunsRandomCommands_thenItsReplicasHoldTheSame(
             Judge judge) throws Exception {
-        try (RedisServer primary =
-                judge.start(primaryFolder, "--repl-diskless-sync-delay", "0")) {
+        try (RedisServer primary = judge.start(primaryFolder, "--repl-diskless-sync-delay", "0")) {
             replicate(judge, primary.port(), false);
         }
     }

@@ -5,7 +5,6 @@ import static dev.dunlin.node.command.CommandGenerator.options;
 import static dev.dunlin.node.command.CommandGenerator.pick;
 import static dev.dunlin.node.command.CommandGenerator.with;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Seeds;

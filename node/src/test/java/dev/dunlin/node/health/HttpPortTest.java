@@ -114,8 +114,9 @@ class HttpPortTest {
             long beganNs = System.nanoTime();
             try (var _ = new Freeze(node)) {
                 TestNodes.await("not alive", 60, () -> get("/live").startsWith(UNAVAILABLE));
-                assertThat(System.nanoTime() - beganNs).isGreaterThan((NodeHealth.STALLED_MS - 500) * 1_000_000);
- assertThat(get("/ready")).contains("busy with one thing for");
+                assertThat(System.nanoTime() - beganNs)
+                        .isGreaterThan((NodeHealth.STALLED_MS - 500) * 1_000_000);
+                assertThat(get("/ready")).contains("busy with one thing for");
             }
             TestNodes.await("alive again", 20, () -> get("/live").startsWith(OK));
         }

@@ -36,9 +36,7 @@ final class Started implements AutoCloseable {
                 List.of("--port", "" + port, "--bind", "127.0.0.1", "--dir", dir.toString()));
         command.addAll(List.of(options.split(" ")));
         var builder =
-                Programs.builder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(output.toFile());
+                Programs.builder(command).redirectErrorStream(true).redirectOutput(output.toFile());
         builder.environment().remove("NOTIFY_SOCKET");
         builder.environment().putAll(environment);
         process = builder.start();

@@ -61,7 +61,8 @@ class DataAgeTest {
             primary.accept().close();
 
             assertThat(sinceMs).isPositive().isLessThanOrEqualTo(node.steadyMs());
-            assertThat(node.on(() -> node.replication().asReplica().linkDownSinceMs())).isEqualTo(sinceMs);
+            assertThat(node.on(() -> node.replication().asReplica().linkDownSinceMs()))
+                    .isEqualTo(sinceMs);
             assertThat(node.on(() -> node.replication().asReplica().dataOffset())).isEqualTo(100);
         }
     }
@@ -77,7 +78,9 @@ class DataAgeTest {
                 connection.send(fullSync);
                 connection.expect("REPLCONF ACK 100");
                 connection.send(RespText.resp("SELECT", "16"));
-                Await.until("diverged", () -> node.on(() -> node.replication().asReplica().isDiverged()));
+                Await.until(
+                        "diverged",
+                        () -> node.on(() -> node.replication().asReplica().isDiverged()));
             }
             assertThat(node.on(() -> node.replication().asReplica().hasData())).isFalse();
             assertThat(node.on(() -> node.replication().asReplica().dataOffset())).isZero();
@@ -119,14 +122,16 @@ class DataAgeTest {
             try (var connection = primary.acceptPsync()) {
                 assertThat(connection.next()).isEqualTo("PSYNC " + A + " 51");
                 connection.send(fullSync);
-                Await.until("loading", () -> !node.on(() -> node.replication().asReplica().hasData()));
+                Await.until(
+                        "loading", () -> !node.on(() -> node.replication().asReplica().hasData()));
                 assertThat(node.on(() -> node.replication().asReplica().dataOffset())).isZero();
             }
             node.releaseLoad();
 
             Await.until("loaded", () -> node.on(() -> node.replication().asReplica().hasData()));
             assertThat(node.on(() -> node.replication().asReplica().dataOffset())).isEqualTo(100);
-            assertThat(node.on(() -> node.replication().asReplica().linkDownSinceMs())).isPositive();
+            assertThat(node.on(() -> node.replication().asReplica().linkDownSinceMs()))
+                    .isPositive();
         }
     }
 }

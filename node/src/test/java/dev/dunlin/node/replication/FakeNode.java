@@ -450,7 +450,10 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
             } else if (command.is(0, "replconf")) {
                 reply(replication.asPrimary().replconf(session, words));
             } else if (command.is(0, "psync")) {
-                reply(replication.asPrimary().psync(session, words.get(0), words.get(1), words.size() > 2));
+                reply(
+                        replication
+                                .asPrimary()
+                                .psync(session, words.get(0), words.get(1), words.size() > 2));
             } else {
                 reply(Optional.of("-ERR unknown command"));
             }

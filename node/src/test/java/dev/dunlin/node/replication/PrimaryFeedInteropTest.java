@@ -46,10 +46,17 @@ class PrimaryFeedInteropTest {
         node.run(replication -> {
             long offset = replication.log().offset();
             var wait =
-                    replication.asPrimary().waitForAcks(
-                            acks -> acks.countAcked(offset) >= replicas,
-                            node.steadyMs() + timeoutMs,
-                            () -> answer.set(replication.asPrimary().acks().countAcked(offset)));
+                    replication
+                            .asPrimary()
+                            .waitForAcks(
+                                    acks -> acks.countAcked(offset) >= replicas,
+                                    node.steadyMs() + timeoutMs,
+                                    () ->
+                                            answer.set(
+                                                    replication
+                                                            .asPrimary()
+                                                            .acks()
+                                                            .countAcked(offset)));
             assertThat(wait.isPresent()).isEqualTo(answer.get() < 0);
         });
         Await.until("WAIT is answered", () -> answer.get() >= 0);

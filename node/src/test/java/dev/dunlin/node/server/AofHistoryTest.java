@@ -28,8 +28,8 @@ class AofHistoryTest {
         replica = alone("--replicaof", "127.0.0.1 " + primary.port());
         awaitLink();
         for (int i = 0; i < 20; i++) {
-                        // Each WAIT adds a record to the stream that the file does not have.
-primary.writeAndWait("SET", "before" + i, "1");
+            // Each WAIT adds a record to the stream that the file does not have.
+            primary.writeAndWait("SET", "before" + i, "1");
         }
     }
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.RandomCommands;
 import dev.dunlin.testkit.Judge;
-import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.RedisServer;
 import java.io.BufferedReader;
@@ -36,7 +35,15 @@ class AofInteropTest {
     /// A redis-server that has written its whole file when it is closed.
     private record Redis(RedisServer server) implements AutoCloseable {
         Redis(Path dir, String... more) throws IOException {
-            this(Judge.REDIS_7_0.start(dir, Programs.words("--appendonly", "yes", "--auto-aof-rewrite-percentage", 0, List.of(more))));
+            this(
+                    Judge.REDIS_7_0.start(
+                            dir,
+                            Programs.words(
+                                    "--appendonly",
+                                    "yes",
+                                    "--auto-aof-rewrite-percentage",
+                                    0,
+                                    List.of(more))));
         }
 
         int port() {

@@ -9,13 +9,11 @@ import static dev.dunlin.node.server.JudgedCluster.ok;
 import static dev.dunlin.node.server.JudgedCluster.replicate;
 import static dev.dunlin.node.server.JudgedCluster.size;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -172,6 +170,7 @@ class ClusterAdminTest {
     }
 
     private static String cli(String words) throws Exception {
-        return Programs.run(Judge.REDIS_8_8.tool("redis-cli"), List.of(("--cluster " + words).split(" ", -1)));
+        return Programs.run(
+                Judge.REDIS_8_8.tool("redis-cli"), List.of(("--cluster " + words).split(" ", -1)));
     }
 }

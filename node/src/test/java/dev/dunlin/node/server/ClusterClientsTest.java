@@ -3,7 +3,6 @@ package dev.dunlin.node.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.testkit.Needs;

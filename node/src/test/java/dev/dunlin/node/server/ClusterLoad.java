@@ -50,8 +50,6 @@ final class ClusterLoad implements AutoCloseable {
         return written.get();
     }
 
-
-
     /// Waits until this many more writes are acknowledged.
     void awaitWrites(int count) {
         long goal = written.get() + count;
@@ -59,13 +57,13 @@ final class ClusterLoad implements AutoCloseable {
     }
 
     private void run() {
-        
+
         for (long number = 1; !ended; number++) {
             String key = key((int) (number % KEYS));
             if (write(key, number)) {
                 acknowledged.put(key, number);
                 written.incrementAndGet();
-                
+
                 LockSupport.parkNanos(PAUSE_NS);
             } else {
                 LockSupport.parkNanos(AFTER_ERROR_NS);

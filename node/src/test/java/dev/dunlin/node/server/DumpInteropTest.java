@@ -6,12 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.command.RandomCommands;
 import dev.dunlin.node.tools.CheckRdb;
 import dev.dunlin.testkit.Judge;
-import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -31,7 +29,6 @@ class DumpInteropTest {
             "#!lua name=mylib\nredis.register_function('f', function(keys, args) return 1 end)";
 
     @TempDir private Path dir;
-
 
     private static Node dunlin(Path dir) throws Exception {
         Node node = TestNodes.start(dir, "save", "", "enable-debug-command", "yes");

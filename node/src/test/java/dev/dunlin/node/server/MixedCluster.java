@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Programs;
@@ -10,7 +9,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// Three shards, each with one Dunlin and one redis-server, formed by an unmodified redis-cli. Two have a Dunlin as primary and a
@@ -164,7 +162,6 @@ final class MixedCluster implements AutoCloseable {
     static String redisCli(String... words) throws IOException, InterruptedException {
         return Programs.run("redis-cli", List.of(words));
     }
-
 
     /// {@return the logs of all nodes, to be shown when a test fails}
     String logs() {

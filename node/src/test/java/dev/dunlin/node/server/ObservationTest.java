@@ -93,7 +93,10 @@ class ObservationTest {
                     () -> {
                         c.call("SLOWLOG", "RESET");
                         c.call("LATENCY", "RESET");
-                        c.send("SET a 1\r\n".repeat(20) + "DEBUG SLEEP 0.15\r\n" + "GET a\r\n".repeat(20));
+                        c.send(
+                                "SET a 1\r\n".repeat(20)
+                                        + "DEBUG SLEEP 0.15\r\n"
+                                        + "GET a\r\n".repeat(20));
                         for (int i = 0; i < 41; i++) {
                             c.reply();
                         }

@@ -18,8 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Sends SIGTERM to nodes of a cluster, each in its own process, while a client writes: what `kubectl delete pod` does.
 @Timeout(240)
@@ -29,7 +27,6 @@ class PlannedEndTest {
 
     /// Without a hand-over, slots would be out of service for longer than half of this.
     private static final int NODE_TIMEOUT_MS = 15_000;
-
 
     private static final String[] OPTIONS = {
         "--auto-failover-on-shutdown", "yes", "--save", "3600 1"

@@ -41,24 +41,24 @@ class ProtectedModeTest {
     private Process start(Path log) throws IOException {
         return Programs.builder(
                         Needs.namespace("--net"),
-                                "sh",
-                                "-c",
-                                "PATH=$PATH:/usr/sbin:/sbin; ip link set lo up && ip address add "
-                                        + OUTSIDE
-                                        + " dev lo && exec \"$@\"",
-                                "sh",
-                                ServerProcess.dunlin(List.of("-Xmx128m")),
-                                "--nodes",
-                                2,
-                                "--dir",
-                                dir,
-                                "--cluster-enabled yes",
-                                "--unixsocket s",
-                                "--primary-port 8379",
-                                "--tls-port 7379",
-                                "--tls-cert-file node.crt",
-                                "--tls-key-file node.key",
-                                "--tls-ca-cert-file ca.crt")
+                        "sh",
+                        "-c",
+                        "PATH=$PATH:/usr/sbin:/sbin; ip link set lo up && ip address add "
+                                + OUTSIDE
+                                + " dev lo && exec \"$@\"",
+                        "sh",
+                        ServerProcess.dunlin(List.of("-Xmx128m")),
+                        "--nodes",
+                        2,
+                        "--dir",
+                        dir,
+                        "--cluster-enabled yes",
+                        "--unixsocket s",
+                        "--primary-port 8379",
+                        "--tls-port 7379",
+                        "--tls-cert-file node.crt",
+                        "--tls-key-file node.key",
+                        "--tls-ca-cert-file ca.crt")
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

@@ -3,10 +3,7 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
@@ -23,12 +20,11 @@ class ProtocolErrorsTest {
 
     @BeforeAll
     void start() throws Exception {
-        
+
         redis = new ServerProcess(ServerProcess.Kind.REDIS, dir, 1000);
         node = TestNodes.start(dir);
         TestNodes.await("redis-server answers", 20, redis::answers);
     }
-
 
     /// `~` is a line end, `x{n}` the character `x` repeated n times.
     @ParameterizedTest

@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.dunlin.testkit.Programs;
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A client library of another language, in a script that goes through the [FailoverStory] by itself. It prints `writing`, is
@@ -26,7 +24,6 @@ final class ScriptClient {
     private static final int INSTALL_SECONDS = 120;
 
     private ScriptClient() {}
-
 
     /// {@return whether Python can import a module}
     static boolean hasModule(String python, String module) throws Exception {

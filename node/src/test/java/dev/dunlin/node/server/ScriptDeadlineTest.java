@@ -152,7 +152,9 @@ class ScriptDeadlineTest {
     }
 
     private static long loopCpuNs(Node node) {
-        return CompletableFuture.supplyAsync(ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime, node::offer).join();
+        return CompletableFuture.supplyAsync(
+                        ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime, node::offer)
+                .join();
     }
 
     @Test
@@ -165,7 +167,7 @@ class ScriptDeadlineTest {
             };
             for (int i = 0; i < 1500; i++) {
                 long startNs = loopCpuNs(node);
- assertThat(client.call("FUNCTION", "LOAD", library("f" + i, "")))
+                assertThat(client.call("FUNCTION", "LOAD", library("f" + i, "")))
                         .isEqualTo("$f" + i);
                 fastestNs[i / 300] = Math.min(fastestNs[i / 300], loopCpuNs(node) - startNs);
             }

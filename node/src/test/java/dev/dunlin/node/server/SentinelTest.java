@@ -2,7 +2,6 @@
 package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.node.command.RespConnection;
 import dev.dunlin.node.server.ServerProcess.Kind;

@@ -31,7 +31,6 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-
     private static final int FORMING_NODE_TIMEOUT_MS = 4000;
 
     private final Kind kind;

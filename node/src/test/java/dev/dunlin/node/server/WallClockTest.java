@@ -58,11 +58,13 @@ class WallClockTest {
         try (var c = new RawConnection(primary.port())) {
             assertThat(c.call("SET", "before", "1")).isEqualTo("+OK");
             assertThat(c.call("WAIT", "1", "20000")).isEqualTo(":1");
-            // There is one replica, so this waits until its time is over. Several ticks pass meanwhile.
+            // There is one replica, so this waits until its time is over. Several ticks pass
+            // meanwhile.
             assertThat(c.call("WAIT", "2", "250")).isEqualTo(":1");
             assertThat(c.call("WAITAOF", "1", "0", "20000")).isEqualTo("[:1 :0]");
         }
-        assertThat(Long.parseLong(info(primary, "uptime_in_seconds"))).isBetween(0L, HOUR_MS / 2000);
+        assertThat(Long.parseLong(info(primary, "uptime_in_seconds")))
+                .isBetween(0L, HOUR_MS / 2000);
         assertThat(info(primary, "slave0")).contains("state=online").contains("lag=");
     }
 }

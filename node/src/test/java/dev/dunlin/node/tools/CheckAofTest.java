@@ -3,7 +3,6 @@ package dev.dunlin.node.tools;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.testkit.Programs;
 import java.io.BufferedReader;
@@ -57,7 +56,7 @@ class CheckAofTest {
 
     @Test
     void givenFilesOfAllKinds_whenChecked_thenVerdictAndPlaceAreThoseOfRedis() throws Exception {
-        
+
         List<String> contents =
                 List.of(
                         GOOD,
@@ -89,7 +88,7 @@ class CheckAofTest {
 
     @Test
     void givenRandomDamage_whenFixedByBoth_thenWhatIsLeftIsTheSame() throws Exception {
-        
+
         String text = GOOD + "*1\r\n$5\r\nMULTI\r\n" + GOOD + GOOD + "*1\r\n$4\r\nEXEC\r\n" + GOOD;
         for (int seed = 0; seed < 60; seed++) {
             var random = new SplittableRandom(seed);

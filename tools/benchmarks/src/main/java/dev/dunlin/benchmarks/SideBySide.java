@@ -8,32 +8,32 @@ import dev.dunlin.benchmarks.load.Command;
 import dev.dunlin.benchmarks.load.Workload;
 import dev.dunlin.benchmarks.os.Machine;
 import dev.dunlin.benchmarks.os.Pinning;
-import dev.dunlin.benchmarks.run.ChurnResult;
 import dev.dunlin.benchmarks.run.ChurnBenchmark;
-import dev.dunlin.benchmarks.run.ColdStartResult;
+import dev.dunlin.benchmarks.run.ChurnResult;
 import dev.dunlin.benchmarks.run.ColdStartBenchmark;
+import dev.dunlin.benchmarks.run.ColdStartResult;
 import dev.dunlin.benchmarks.run.DataSet;
 import dev.dunlin.benchmarks.run.DeployedBenchmark;
 import dev.dunlin.benchmarks.run.Effort;
-import dev.dunlin.benchmarks.run.EvictionResult;
 import dev.dunlin.benchmarks.run.EvictionBenchmark;
-import dev.dunlin.benchmarks.run.FailoverResult;
+import dev.dunlin.benchmarks.run.EvictionResult;
 import dev.dunlin.benchmarks.run.FailoverBenchmark;
+import dev.dunlin.benchmarks.run.FailoverResult;
 import dev.dunlin.benchmarks.run.Grid;
 import dev.dunlin.benchmarks.run.LongOperation;
-import dev.dunlin.benchmarks.run.LongOperationResult;
 import dev.dunlin.benchmarks.run.LongOperationBenchmark;
-import dev.dunlin.benchmarks.run.MemoryResult;
+import dev.dunlin.benchmarks.run.LongOperationResult;
 import dev.dunlin.benchmarks.run.MemoryBenchmark;
+import dev.dunlin.benchmarks.run.MemoryResult;
 import dev.dunlin.benchmarks.run.PersistenceResult;
 import dev.dunlin.benchmarks.run.PersistenceTests;
 import dev.dunlin.benchmarks.run.RelayBenchmark;
 import dev.dunlin.benchmarks.run.Report;
 import dev.dunlin.benchmarks.run.RunResult;
-import dev.dunlin.benchmarks.run.StallResult;
 import dev.dunlin.benchmarks.run.StallBenchmark;
-import dev.dunlin.benchmarks.run.ThroughputResult;
+import dev.dunlin.benchmarks.run.StallResult;
 import dev.dunlin.benchmarks.run.ThroughputBenchmark;
+import dev.dunlin.benchmarks.run.ThroughputResult;
 import dev.dunlin.benchmarks.server.ServerProcess;
 import dev.dunlin.benchmarks.server.ServerSpec;
 import java.io.IOException;
@@ -400,7 +400,8 @@ public final class SideBySide implements Callable<Integer> {
         }
         if (deployed) {
             throughput.addAll(
-                    new DeployedBenchmark(pinning, effort, report).run(specs, cells, !namesTests()));
+                    new DeployedBenchmark(pinning, effort, report)
+                            .run(specs, cells, !namesTests()));
         }
         List<MemoryResult> memory = new ArrayList<>();
         for (DataSet data : dataSets()) {

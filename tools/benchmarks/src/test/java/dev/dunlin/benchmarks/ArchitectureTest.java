@@ -25,7 +25,10 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat(
                         resideInAnyPackage(
-                                        "dev.dunlin.base..", "dev.dunlin.store..", "dev.dunlin.lua..", "dev.dunlin.node..",
+                                        "dev.dunlin.base..",
+                                        "dev.dunlin.store..",
+                                        "dev.dunlin.lua..",
+                                        "dev.dunlin.node..",
                                         "dev.dunlin.clusterbus..",
                                         "dev.dunlin.formats..")
                                 .and(not(resideInAnyPackage("dev.dunlin.formats.resp"))))

@@ -3,7 +3,6 @@ package dev.dunlin.benchmarks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @SystemTest
 class SideBySideTest {
-    
 
     /// Short measurements, because these tests check the tables and not the figures. For the same reason they pass `--tolerate 1000`,
     /// so that no round is repeated when the machine is busy.
@@ -146,7 +144,8 @@ class SideBySideTest {
 
     @Test
     void givenTwoRedisServers_whenMeasured_thenTablesAndFileHaveBoth() throws IOException {
-        Needs.that(Files.isExecutable(Needs.program("redis-server")), "redis-server is not installed");
+        Needs.that(
+                Files.isExecutable(Needs.program("redis-server")), "redis-server is not installed");
 
         Run run =
                 run(
@@ -198,7 +197,8 @@ class SideBySideTest {
 
     @Test
     void givenTwoRedisServers_whenKeepingDataIsMeasured_thenEachTestHasBoth() throws IOException {
-        Needs.that(Files.isExecutable(Needs.program("redis-server")), "redis-server is not installed");
+        Needs.that(
+                Files.isExecutable(Needs.program("redis-server")), "redis-server is not installed");
 
         Run run =
                 run(

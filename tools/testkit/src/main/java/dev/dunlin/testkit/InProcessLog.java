@@ -43,7 +43,10 @@ final class InProcessLog extends AppenderBase<ILoggingEvent> {
                                     event.getFormattedMessage(),
                                     cause == null
                                             ? ""
-                                            : ": " + cause.getClassName() + ": " + cause.getMessage()));
+                                            : ": "
+                                                    + cause.getClassName()
+                                                    + ": "
+                                                    + cause.getMessage()));
         }
     }
 }

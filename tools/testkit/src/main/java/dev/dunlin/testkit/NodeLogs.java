@@ -34,7 +34,8 @@ import org.opentest4j.TestAbortedException;
 /// directories.
 ///
 /// Thread: JUnit's, which runs one test of a process at a time. Nodes add lines from any thread.
-public final class NodeLogs implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
+public final class NodeLogs
+        implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
     private static final Pattern ERROR = Pattern.compile("^[-\\d:.+ TZ]+ ERROR \\[");
     private static final int LAST_LINES = 15;
     private static final int ERRORS_MAX = 10_000;
@@ -114,7 +115,8 @@ public final class NodeLogs implements BeforeAllCallback, BeforeEachCallback, Af
         List<String> expected =
                 Stream.of(context.getElement(), context.getTestClass())
                         .flatMap(element ->
-                                AnnotationSupport.findAnnotation(element, ExpectedErrors.class).stream())
+                                AnnotationSupport.findAnnotation(element, ExpectedErrors.class)
+                                        .stream())
                         .flatMap(annotation -> Stream.of(annotation.value()))
                         .toList();
         judge(context.getExecutionException().orElse(null), expected);
@@ -129,7 +131,9 @@ public final class NodeLogs implements BeforeAllCallback, BeforeEachCallback, Af
                 var unexpected =
                         new AssertionError(
                                 "a node has logged an ERROR that @ExpectedErrors does not name:\n"
-                                        + String.join("\n", ERRORS.subList(0, Math.min(ERRORS.size(), 50))));
+                                        + String.join(
+                                                "\n",
+                                                ERRORS.subList(0, Math.min(ERRORS.size(), 50))));
                 unexpected.addSuppressed(new Evidence());
                 throw unexpected;
             }
@@ -161,10 +165,14 @@ public final class NodeLogs implements BeforeAllCallback, BeforeEachCallback, Af
         }
 
         private static String text() {
-            var text = new StringBuilder("the test's files are kept in " + TestDirectories.current());
+            var text =
+                    new StringBuilder("the test's files are kept in " + TestDirectories.current());
             new TreeMap<>(LAST)
                     .forEach((log, lines) ->
-                            text.append("\n---- ").append(log).append('\n').append(String.join("\n", lines)));
+                            text.append("\n---- ")
+                                    .append(log)
+                                    .append('\n')
+                                    .append(String.join("\n", lines)));
             return text.toString();
         }
     }

@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 public final class NodeProgram {
     private static final String MAIN = "dev.dunlin.node.Main";
 
-    
     private static final Path TARGET = Checkout.path("node/target");
 
     /// How a node runs in a test: it starts fast rather than runs fast.

@@ -20,8 +20,7 @@ public final class Ports {
 
     private static final int RANGES = 8;
     private static final int PER_FORK = 1_000;
-    private static final int FORK =
-             Integer.getInteger("test.fork", 1);
+    private static final int FORK = Integer.getInteger("test.fork", 1);
     private static final int FIRST = 10_001 + (FORK - 1) % RANGES * PER_FORK;
 
     /// Where to look next. Each process begins at another place, to avoid ports that the last one left in TIME_WAIT.

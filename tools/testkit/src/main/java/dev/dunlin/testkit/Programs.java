@@ -42,7 +42,6 @@ public final class Programs {
         return result.output();
     }
 
-
     /// {@return the output of a program, whatever its exit status}
     public static String output(String input, Object... words) throws IOException {
         return result(input, words).output();

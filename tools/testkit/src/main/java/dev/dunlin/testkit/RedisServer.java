@@ -55,7 +55,11 @@ public final class RedisServer implements AutoCloseable {
         return Judge.REDIS_7_0.start(
                 Files.createTempDirectory(parent, "redis"),
                 Programs.words(
-                        "--rdbcompression", "no", "--repl-diskless-sync-delay", 0, List.of(options)));
+                        "--rdbcompression",
+                        "no",
+                        "--repl-diskless-sync-delay",
+                        0,
+                        List.of(options)));
     }
 
     /// The same in cluster mode.
@@ -64,7 +68,11 @@ public final class RedisServer implements AutoCloseable {
         return below(
                 parent,
                 Programs.words(
-                        List.of("--cluster-enabled", "yes", "--cluster-node-timeout", nodeTimeoutMs),
+                        List.of(
+                                "--cluster-enabled",
+                                "yes",
+                                "--cluster-node-timeout",
+                                nodeTimeoutMs),
                         List.of("--cluster-announce-ip", "127.0.0.1", "--loglevel", "debug"),
                         List.of(options)));
     }
@@ -128,7 +136,11 @@ public final class RedisServer implements AutoCloseable {
 
     /// {@return the line of CLUSTER NODES that starts with `id`, empty when there is none}
     public String line(String id) throws IOException {
-        return call("cluster", "nodes").lines().filter(line -> line.startsWith(id)).findFirst().orElse("");
+        return call("cluster", "nodes")
+                .lines()
+                .filter(line -> line.startsWith(id))
+                .findFirst()
+                .orElse("");
     }
 
     public String id() throws IOException {

@@ -13,7 +13,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// As much of RESP2 as tests need to talk to a real server. Thread: one.
 public final class RespClient implements AutoCloseable {

@@ -67,7 +67,8 @@ public final class RunSummary implements TestExecutionListener {
     private static double cpuSeconds() {
         try (Stream<String> lines = Files.exists(STAT) ? Files.lines(STAT) : Stream.empty()) {
             // After the name in parentheses, these are the 12th to the 15th field.
-            return lines.flatMap(line -> Stream.of(line.substring(line.lastIndexOf(')') + 2).split(" ")))
+            return lines.flatMap(line ->
+                            Stream.of(line.substring(line.lastIndexOf(')') + 2).split(" ")))
                             .skip(11)
                             .limit(4)
                             .mapToLong(Long::parseLong)
@@ -82,7 +83,8 @@ public final class RunSummary implements TestExecutionListener {
         String name =
                 switch (test.getSource().orElse(null)) {
                     case ClassSource source -> source.getClassName();
-                    case MethodSource source -> source.getClassName() + "#" + source.getMethodName();
+                    case MethodSource source ->
+                            source.getClassName() + "#" + source.getMethodName();
                     case null, default -> test.getDisplayName();
                 };
         return name.replace("dev.dunlin.", "");

@@ -25,9 +25,7 @@ public final class Seeds {
 
     /// Runs `property` with seeds 1 to `runs`, or with the one seed named by the system property `seed`.
     public static void forEach(int runs, Property property) {
-        forEachSeed(
-                runs,
-                seed -> property.check(new Random(seed)));
+        forEachSeed(runs, seed -> property.check(new Random(seed)));
     }
 
     /// Same as [#forEach], but passes on the seed itself instead of a generator.

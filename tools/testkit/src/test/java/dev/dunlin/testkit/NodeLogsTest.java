@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /// Runs the tests of [Sample] as Maven does.
 class NodeLogsTest {
-    private static final String ERROR = "2026-01-01 00:00:00.000 ERROR [node-1] Dump disk is full\n";
+    private static final String ERROR =
+            "2026-01-01 00:00:00.000 ERROR [node-1] Dump disk is full\n";
 
     /// Maven runs no nested class by itself.
     static class Sample {
@@ -88,7 +89,8 @@ class NodeLogsTest {
     }
 
     @Test
-    void givenAFailedTest_whenItIsReported_thenItsFilesAreKeptAndItsLogIsShown() throws IOException {
+    void givenAFailedTest_whenItIsReported_thenItsFilesAreKeptAndItsLogIsShown()
+            throws IOException {
         Throwable failure = failureOf("failure");
         assertThat(failure.getSuppressed()[0]).hasMessageContaining("the last line");
         Path kept = Path.of(Objects.requireNonNull(failure.getMessage()));

@@ -23,7 +23,8 @@ public final class ChangeFlow {
     private final ChangeOptions options;
     private Consumer<Workflow> restarter = _ -> {};
 
-    public ChangeFlow(Session session, Connection connection, OutputFormat format, ChangeOptions options) {
+    public ChangeFlow(
+            Session session, Connection connection, OutputFormat format, ChangeOptions options) {
         this.session = session;
         this.connection = connection;
         this.format = format;

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// Restarts one node at a time: a process of the local cluster, or any node with the operator's command.
 ///
 /// @param command null for the local cluster
-public record NodeRestarts(Session session, LocalNodes local, NodeOptions node, @Nullable String command) {
+public record NodeRestarts(
+        Session session, LocalNodes local, NodeOptions node, @Nullable String command) {
     /// A node may have to save and load its data.
     private static final Duration TIMEOUT = Duration.ofMinutes(30);
 

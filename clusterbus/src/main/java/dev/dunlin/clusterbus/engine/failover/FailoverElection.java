@@ -409,7 +409,8 @@ public final class FailoverElection {
     private void notifySiblingsAhead(Node primary) {
         for (Node sibling : primary.replicas) {
             if (!sibling.isMyself() && sibling.position().isAheadOf(core.position())) {
-                core.outbox.send(sibling.links.outbound(), new Fail(headers.header(), primary.id()));
+                core.outbox.send(
+                        sibling.links.outbound(), new Fail(headers.header(), primary.id()));
             }
         }
     }

@@ -97,7 +97,8 @@ public final class FailureDetection {
     public void askAgain() {
         for (Node node : core.table.nodes()) {
             if (node.links.outbound() != null
-                    && (node.pings.pingSentMs != 0 || !node.links.outbound().pingsInFlight.isEmpty())) {
+                    && (node.pings.pingSentMs != 0
+                            || !node.links.outbound().pingsInFlight.isEmpty())) {
                 links.dropOutbound(node);
             }
             node.pings.pingSentMs = 0;
@@ -236,7 +237,8 @@ public final class FailureDetection {
                 continue;
             }
             boolean current =
-                    replica.isMyself() || replica.header.offsetReceivedMs() >= primary.pings.dataReceivedMs;
+                    replica.isMyself()
+                            || replica.header.offsetReceivedMs() >= primary.pings.dataReceivedMs;
             long offset = replica.isMyself() ? core.position().offset() : replica.header.offset();
             if (current && offset >= primary.header.settledOffset()) {
                 return true;
@@ -293,7 +295,8 @@ public final class FailureDetection {
     /// {@return how many other voters suspect the node at present}
     public int reports(Node node) {
         if (!node.failure.failureReports.isEmpty()
-                && node.failure.failureReports
+                && node.failure
+                        .failureReports
                         .values()
                         .removeIf(time -> core.nowMs - time > 2 * core.config.nodeTimeoutMs())) {
             node.touch();

@@ -51,7 +51,8 @@ public final class LeaseGrants {
     boolean promisedTo(Node primary) {
         // Promises from before a restart are forgotten, so assume the worst.
         long promisedMs = Math.max(primary.grant.lastConfirmedMs, core.startedMs);
-        return !primary.grant.leaseReleased && core.nowMs < promisedMs + core.config.leaseMsOf(primary);
+        return !primary.grant.leaseReleased
+                && core.nowMs < promisedMs + core.config.leaseMsOf(primary);
     }
 
     private boolean claimsWhatOthersOwn(Node asker, BusHeader header) {

@@ -48,7 +48,8 @@ public final class ManualFailover {
     /// currentEpoch when this primary paused.
     private long pausedInEpoch;
 
-    public ManualFailover(Core core, Heartbeats heartbeats, HeaderComposer headers, WriteLease lease) {
+    public ManualFailover(
+            Core core, Heartbeats heartbeats, HeaderComposer headers, WriteLease lease) {
         this.core = core;
         this.lease = lease;
         this.heartbeats = heartbeats;

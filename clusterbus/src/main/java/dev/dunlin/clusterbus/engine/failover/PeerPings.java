@@ -6,6 +6,7 @@ public final class PeerPings {
     /// When we sent the ping that is still unanswered, 0 when there is none. Kept across
     /// reconnects.
     long pingSentMs;
+
     long pongReceivedMs;
 
     /// When its last message of any kind arrived.

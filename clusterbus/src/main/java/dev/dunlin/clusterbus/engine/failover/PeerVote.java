@@ -9,6 +9,7 @@ public final class PeerVote {
     /// When we last voted for a replica of this primary, not counting repeated votes, and for which
     /// one. 0 and null when there is no such vote, or it is settled.
     long votedAtMs;
+
     @Nullable NodeId votedFor;
 
     /// The epoch of that vote, or of its last repetition.

@@ -161,7 +161,8 @@ public final class Recovery {
         List<Node> peers = core.table.shardPeers();
         if (record != null && record.lossless()) {
             peers.removeIf(peer ->
-                    !record.hasMember(peer.id()) || (peer.pings.answeredMs != 0 && !peer.header.isInSync()));
+                    !record.hasMember(peer.id())
+                            || (peer.pings.answeredMs != 0 && !peer.header.isInSync()));
         }
         return peers;
     }

@@ -288,7 +288,8 @@ public final class WriteLease {
         }
         for (Node node : core.table.nodes()) {
             if (core.voters.contains(node)) {
-                node.lease.confirmedSentMs = Math.max(node.lease.confirmedSentMs, node.lease.answeredSentMs);
+                node.lease.confirmedSentMs =
+                        Math.max(node.lease.confirmedSentMs, node.lease.answeredSentMs);
             }
         }
         epochServed = core.table.currentEpoch();

@@ -34,7 +34,8 @@ public final class LosslessMode {
     private final InSyncViews views;
     private long slotsDueMs;
 
-    public LosslessMode(Core core, HeaderComposer headers, WriteLease lease, Roles roles, Epochs epochs) {
+    public LosslessMode(
+            Core core, HeaderComposer headers, WriteLease lease, Roles roles, Epochs epochs) {
         this.core = core;
         this.lease = lease;
         this.roles = roles;

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerRecord {
     /// What we last sent it about the record of our shard, and what it has answered since we connected.
     @Nullable KeptRecord sentRecord;
+
     @Nullable KeptRecord confirmedRecord;
 
     public void reconnected() {

@@ -84,7 +84,8 @@ public final class RecordExchange {
 
     /// {@return whether `node` has confirmed that it stores `record`}
     static boolean stores(Node node, ShardRecord record) {
-        return node.record.confirmedRecord != null && record.equals(node.record.confirmedRecord.record());
+        return node.record.confirmedRecord != null
+                && record.equals(node.record.confirmedRecord.record());
     }
 
     /// Does what is due. Called at the end of every step of the engine.

@@ -155,7 +155,8 @@ public final class Heartbeats {
 
     private Gossip gossip(@Nullable Node receiver, boolean receiverFailed) {
         var chosen = new TreeSet<Node>();
-        long sinceFull = receiver == null ? Long.MAX_VALUE : core.nowMs - receiver.gossip.fullGossipSentMs;
+        long sinceFull =
+                receiver == null ? Long.MAX_VALUE : core.nowMs - receiver.gossip.fullGossipSentMs;
         if (sinceFull >= core.config.nodeTimeoutMs() / 2) {
             pickRandom(chosen, receiver);
             if (receiver != null) {
@@ -284,7 +285,8 @@ public final class Heartbeats {
         if (receiver.header.isKeeperCapable && !myself.details.location.equals(Location.UNKNOWN)) {
             extensions.add(new LocationExt(myself.details.location));
         }
-        if (receiver.header.isKeeperCapable && !myself.details.endpoints.equals(ClientEndpoints.NONE)) {
+        if (receiver.header.isKeeperCapable
+                && !myself.details.endpoints.equals(ClientEndpoints.NONE)) {
             extensions.add(new EndpointsExt(myself.details.endpoints));
         }
         if (receiver.header.isKeeperCapable && myself.details.configuration != null) {

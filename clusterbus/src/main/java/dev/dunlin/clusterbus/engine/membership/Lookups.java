@@ -73,7 +73,8 @@ public final class Lookups {
                 || node.lookup.lookupPending
                 || node.links.trial != null
                 || node.address.busPort() == 0
-                || (node.lookup.lookedUpMs != 0 && core.nowMs - node.lookup.lookedUpMs < intervalMs())) {
+                || (node.lookup.lookedUpMs != 0
+                        && core.nowMs - node.lookup.lookedUpMs < intervalMs())) {
             return false;
         }
         // A node with an open link has an address.
@@ -83,7 +84,8 @@ public final class Lookups {
         // A ping counts as outstanding even while there is no link.
         long unansweredMs = node.pings.pingSentMs() == 0 ? 0 : core.nowMs - node.pings.pingSentMs();
         return node.linked()
-                ? unansweredMs >= intervalMs() && core.nowMs - node.pings.dataReceivedMs() >= intervalMs()
+                ? unansweredMs >= intervalMs()
+                        && core.nowMs - node.pings.dataReceivedMs() >= intervalMs()
                 : unansweredMs >= Math.min(UNANSWERED_MS_MAX, intervalMs());
     }
 
@@ -139,7 +141,9 @@ public final class Lookups {
                 candidates.add(ip);
             }
         }
-        return candidates.isEmpty() ? null : candidates.get(node.lookup.lookups++ % candidates.size());
+        return candidates.isEmpty()
+                ? null
+                : candidates.get(node.lookup.lookups++ % candidates.size());
     }
 
     /// {@return whether another member is known to be at `ip`; a second connection would only make

@@ -28,6 +28,7 @@ public final class PeerDetails {
 
     /// What its last heartbeat said about its stored configuration, and when. They are not stored.
     @Nullable ConfigurationStamp configuration;
+
     long announcedMs;
 
     public void name(@Nullable String name) {

@@ -13,11 +13,13 @@ public final class PeerHeader {
 
     /// What it has written, or processed if it is a replica, as its last message said.
     long offset;
+
     long offsetReceivedMs;
 
     /// The offset of a message that came at least [#SETTLED_MS] before the last one. A replica that
     /// is in sync has this much.
     long settledOffset;
+
     private long laterOffset;
     private long laterMs;
 

@@ -14,6 +14,7 @@ public final class PeerLinks {
 
     /// How many connects in a row were refused.
     int refusedConnects;
+
     long lastRefusedMs;
     long lastConnectMs;
 

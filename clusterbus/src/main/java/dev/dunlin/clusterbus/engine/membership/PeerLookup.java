@@ -11,6 +11,7 @@ public final class PeerLookup {
 
     /// When its name was last looked up, 0 for never, and whether the answer is outstanding.
     long lookedUpMs;
+
     boolean lookupPending;
 
     /// Whether the last look-up found no address, so that this is logged only once.

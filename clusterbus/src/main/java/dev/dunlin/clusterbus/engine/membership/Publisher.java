@@ -31,7 +31,8 @@ public final class Publisher {
                     || (sharded && !ClusterTable.sameShard(node, core.myself()))) {
                 continue;
             }
-            core.outbox.send(node.links.outbound, node.has(NodeFlags.LIGHT_PUBLISH) ? light : headed);
+            core.outbox.send(
+                    node.links.outbound, node.has(NodeFlags.LIGHT_PUBLISH) ? light : headed);
         }
     }
 }

@@ -73,7 +73,8 @@ public final class ReplicaMigration {
             }
             most = Math.max(most, node.workingReplicas());
             if (orphan == null
-                    && core.nowMs - orphanedSinceMs.getOrDefault(node, core.nowMs) > ORPHANED_MS_MIN) {
+                    && core.nowMs - orphanedSinceMs.getOrDefault(node, core.nowMs)
+                            > ORPHANED_MS_MIN) {
                 orphan = node;
             }
         }

@@ -26,7 +26,8 @@ public final class Roles {
     private final WriteLease lease;
     private final ManualFailover manualFailover;
 
-    public Roles(Core core, Heartbeats heartbeats, WriteLease lease, ManualFailover manualFailover) {
+    public Roles(
+            Core core, Heartbeats heartbeats, WriteLease lease, ManualFailover manualFailover) {
         this.core = core;
         this.heartbeats = heartbeats;
         this.lease = lease;

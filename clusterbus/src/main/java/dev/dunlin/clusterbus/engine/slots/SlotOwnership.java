@@ -95,7 +95,8 @@ public final class SlotOwnership {
         if (!others.isEmpty() && !core.records.isLossless(claimant)) {
             others = withoutLosslessSlots(claimant, others, epoch);
         }
-        if (!others.isEmpty() && (table.isReplaced(claimant) || claimant.header.recoveringSinceMs() != 0)) {
+        if (!others.isEmpty()
+                && (table.isReplaced(claimant) || claimant.header.recoveringSinceMs() != 0)) {
             others = withoutLateClaims(claimant, others, epoch);
         }
         for (int slot = others.next(0); slot >= 0; slot = others.next(slot + 1)) {

@@ -128,7 +128,8 @@ public final class ClusterState {
     private boolean cannotServe(Node node) {
         return node.has(NodeFlags.NOADDR)
                 || (node.header.recoveringSinceMs() != 0
-                        && core.nowMs - node.header.recoveringSinceMs() > core.config.nodeTimeoutMs());
+                        && core.nowMs - node.header.recoveringSinceMs()
+                                > core.config.nodeTimeoutMs());
     }
 
     private void publish(ClusterHealth next) {

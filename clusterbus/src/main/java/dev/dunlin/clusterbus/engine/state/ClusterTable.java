@@ -334,7 +334,8 @@ public final class ClusterTable {
             return false;
         }
         // Its own replicas accept the claim, so that none is elected without the slot.
-        boolean restarted = claimant.header.recoveringSinceMs() != 0 && !sameShard(myself, claimant);
+        boolean restarted =
+                claimant.header.recoveringSinceMs() != 0 && !sameShard(myself, claimant);
         return (restarted && !sameShard(owner, claimant) && !owner.isFailed())
                 || isReplaced(claimant);
     }

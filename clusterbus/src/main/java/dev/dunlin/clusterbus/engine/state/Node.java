@@ -5,8 +5,6 @@ import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.base.config.ConfigurationStamp;
-import dev.dunlin.clusterbus.engine.VoterSet;
 import dev.dunlin.clusterbus.engine.failover.PeerFailure;
 import dev.dunlin.clusterbus.engine.failover.PeerGrant;
 import dev.dunlin.clusterbus.engine.failover.PeerLease;
@@ -19,16 +17,10 @@ import dev.dunlin.clusterbus.engine.membership.PeerGossip;
 import dev.dunlin.clusterbus.engine.membership.PeerHeader;
 import dev.dunlin.clusterbus.engine.membership.PeerLinks;
 import dev.dunlin.clusterbus.engine.membership.PeerLookup;
-import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.HistoryStamp;
-import dev.dunlin.clusterbus.model.InternalSecret;
-import dev.dunlin.clusterbus.model.KeptRecord;
-import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.clusterbus.wire.ext.HistoryExt;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +56,8 @@ public final class Node implements Comparable<Node> {
     private int slotCount;
     private @Nullable SlotSet slotSet = SlotSet.EMPTY;
 
-    // Each rule has its own state. Outside of its package, only the methods of that state change it.
+    // Each rule has its own state. Outside of its package, only the methods of that state change
+    // it.
     public final PeerPings pings = new PeerPings();
     public final PeerFailure failure = new PeerFailure();
     public final PeerLease lease = new PeerLease();
@@ -234,7 +227,10 @@ public final class Node implements Comparable<Node> {
 
     public DataPosition position() {
         return new DataPosition(
-                details.history() == null ? HistoryStamp.UNKNOWN.epoch() : details.history().epoch(), header.offset());
+                details.history() == null
+                        ? HistoryStamp.UNKNOWN.epoch()
+                        : details.history().epoch(),
+                header.offset());
     }
 
     /// {@return whether its process is known to be gone: nothing listens at its address, or another
@@ -300,7 +296,9 @@ public final class Node implements Comparable<Node> {
                             slots(),
                             header.offset(),
                             failure.reportCount(),
-                            links.outbound() != null && links.outbound().open ? links.outbound().createdMs : 0,
+                            links.outbound() != null && links.outbound().open
+                                    ? links.outbound().createdMs
+                                    : 0,
                             links.inbound() != null ? links.inbound().createdMs : 0,
                             details.internalSecret(),
                             details.endpoints(),

@@ -119,7 +119,8 @@ public final class WorkflowStore implements Closeable {
         this(directory, () -> {}, () -> {});
     }
 
-    public WorkflowStore(Path directory, Runnable beforeAppend, Runnable afterAppend) throws IOException {
+    public WorkflowStore(Path directory, Runnable beforeAppend, Runnable afterAppend)
+            throws IOException {
         this.directory = directory;
         this.beforeAppend = beforeAppend;
         this.afterAppend = afterAppend;

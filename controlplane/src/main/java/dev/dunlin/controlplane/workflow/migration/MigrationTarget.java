@@ -127,7 +127,8 @@ public record MigrationTarget(HostPort primary, List<Replica> replicas, boolean 
     }
 
     /// {@return an estimate of the memory that these slots take at `source`}
-    public static long measure(NodeClient client, HostPort source, SlotSet slots) throws NodeException {
+    public static long measure(NodeClient client, HostPort source, SlotSet slots)
+            throws NodeException {
         try {
             return client.measureKeys(source, slots);
         } catch (NodeException e) {

@@ -32,7 +32,8 @@ public record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
     /// {@return the plan, with a first step that copies items of these kinds if the joining node lacks some}
     ///
     /// @param stored what the node gets anyway when it joins
-    public Plan joining(Plan plan, NodeProbe node, List<ConfigItem.Kind> kinds, StoredConfiguration stored)
+    public Plan joining(
+            Plan plan, NodeProbe node, List<ConfigItem.Kind> kinds, StoredConfiguration stored)
             throws Refused {
         if (kinds.isEmpty()) {
             return plan;

@@ -27,7 +27,8 @@ public final class CreateCluster {
     private CreateCluster() {}
 
     /// Plans the cluster, and chooses the roles of the nodes.
-    public static Plan plan(List<NodeProbe> nodes, int replicas, Durability durability) throws Refused {
+    public static Plan plan(List<NodeProbe> nodes, int replicas, Durability durability)
+            throws Refused {
         var places = new HashMap<HostPort, Place>();
         nodes.forEach(node -> places.put(node.address(), node.place()));
         try {

@@ -25,7 +25,8 @@ public final class Drain {
     /// A primary hands over to a replica elsewhere. If it has none, its slots move to the other shards.
     ///
     /// @param drained the members that are drained already
-    public static Plan plan(ClusterSnapshot snapshot, Target target, Set<NodeId> drained, int settleMs)
+    public static Plan plan(
+            ClusterSnapshot snapshot, Target target, Set<NodeId> drained, int settleMs)
             throws Refused {
         Topology topology = snapshot.topology();
         var unavailable = new HashSet<>(drained);

@@ -16,7 +16,8 @@ public final class Failover {
 
     /// Plans a failover in the shard of `node`. If that is a replica, it is promoted; if it is a
     /// primary, its most advanced replica is.
-    public static Plan plan(ClusterSnapshot snapshot, ClusterNode node, boolean force) throws Refused {
+    public static Plan plan(ClusterSnapshot snapshot, ClusterNode node, boolean force)
+            throws Refused {
         Topology topology = snapshot.topology();
         ClusterNode replica = node.isPrimary() ? mostAdvanced(snapshot, node) : node;
         ClusterNode primary =

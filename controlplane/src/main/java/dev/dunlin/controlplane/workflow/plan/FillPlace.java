@@ -37,7 +37,8 @@ public final class FillPlace {
     }
 
     /// Plans to let the blank node serve the slots of `lost`, whose data is gone with all copies.
-    public static Plan takeOver(Topology topology, NodeProbe node, ClusterNode lost) throws Refused {
+    public static Plan takeOver(Topology topology, NodeProbe node, ClusterNode lost)
+            throws Refused {
         Step.Member owner = SlotChanges.departed(lost);
         var steps = new ArrayList<Step>();
         steps.add(new Step.JoinNodes(List.of(node.member()), peer(topology)));
@@ -55,7 +56,8 @@ public final class FillPlace {
     }
 
     /// Plans to make a member a replica of another one.
-    public static Plan attach(Topology topology, ClusterNode replica, ClusterNode primary) throws Refused {
+    public static Plan attach(Topology topology, ClusterNode replica, ClusterNode primary)
+            throws Refused {
         return plan(
                 Plan.Kind.ADD_NODE,
                 topology,

@@ -19,7 +19,8 @@ public final class LosslessPlans {
 
     /// {@return the plan, with the steps that give joining nodes the durability of the cluster} A new shard that gets slots in the plan
     /// is left to [#moving].
-    public static Plan joining(Plan plan, ClusterSnapshot snapshot, List<NodeProbe> nodes) throws Refused {
+    public static Plan joining(Plan plan, ClusterSnapshot snapshot, List<NodeProbe> nodes)
+            throws Refused {
         if (!ShardDurability.anyHasRecord(snapshot)) {
             return plan;
         }
@@ -102,7 +103,8 @@ public final class LosslessPlans {
     }
 
     /// Throws [Refused] if a lossless shard cannot do without `node`.
-    public static void requireDispensable(ClusterSnapshot snapshot, ClusterNode node) throws Refused {
+    public static void requireDispensable(ClusterSnapshot snapshot, ClusterNode node)
+            throws Refused {
         if (!ShardDurability.anyHasRecord(snapshot)) {
             return;
         }
@@ -126,7 +128,8 @@ public final class LosslessPlans {
     }
 
     /// Throws [Refused] if `node` may have the only copy of acknowledged writes.
-    public static void requireNotOnlyCopy(ClusterSnapshot snapshot, ClusterNode node) throws Refused {
+    public static void requireNotOnlyCopy(ClusterSnapshot snapshot, ClusterNode node)
+            throws Refused {
         ShardDurability shard = ShardDurability.of(snapshot, node);
         if (shard.isLossless()
                 && shard.hasSlots()

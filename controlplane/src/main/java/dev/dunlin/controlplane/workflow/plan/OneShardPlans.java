@@ -16,8 +16,8 @@ public final class OneShardPlans {
     private OneShardPlans() {}
 
     /// Throws [Refused] unless these nodes can fail over as one shard, or the caller accepts that two cannot.
-    public static void requireVoters(NodeClient client, List<NodeProbe> nodes, boolean acceptNoFailover)
-            throws Refused {
+    public static void requireVoters(
+            NodeClient client, List<NodeProbe> nodes, boolean acceptNoFailover) throws Refused {
         if (nodes.size() == 2 && !acceptNoFailover) {
             throw new Refused(
                     Refused.Code.INVALID,

@@ -38,7 +38,8 @@ public final class RebalanceLoad {
     private final List<String> warnings = new ArrayList<>();
     private double commandsPerSecond;
 
-    public RebalanceLoad(ClusterSnapshot snapshot, Metric metric, List<ShardUsage> usage) throws Refused {
+    public RebalanceLoad(ClusterSnapshot snapshot, Metric metric, List<ShardUsage> usage)
+            throws Refused {
         this.snapshot = snapshot;
         this.metric = metric;
         for (ShardUsage shard : usage) {
@@ -61,7 +62,8 @@ public final class RebalanceLoad {
 
     /// @param threshold nothing moves unless the busiest shard gains this part of its share
     /// @param windowSeconds how long the load was measured
-    public Plan plan(List<ShardSlots> shards, Set<NodeId> drained, double threshold, double windowSeconds)
+    public Plan plan(
+            List<ShardSlots> shards, Set<NodeId> drained, double threshold, double windowSeconds)
             throws Refused {
         List<Double> before =
                 shards.stream().map(shard -> LoadPlanner.load(shard.slots(), loads)).toList();

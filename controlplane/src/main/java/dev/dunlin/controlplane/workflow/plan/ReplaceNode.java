@@ -12,7 +12,8 @@ import java.util.Optional;
 public final class ReplaceNode {
     private ReplaceNode() {}
 
-    public static Plan plan(ClusterSnapshot snapshot, ClusterNode old, NodeProbe fresh, int settleMs)
+    public static Plan plan(
+            ClusterSnapshot snapshot, ClusterNode old, NodeProbe fresh, int settleMs)
             throws Refused {
         Topology topology = snapshot.topology();
         fresh.requireNew(topology);

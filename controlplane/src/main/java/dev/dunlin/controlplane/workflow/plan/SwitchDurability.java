@@ -20,7 +20,8 @@ public final class SwitchDurability {
     private SwitchDurability() {}
 
     /// `copiesMin` is 0 to keep the present value, which is 1 in an async cluster.
-    public static Plan toLossless(ClusterSnapshot snapshot, int copiesMin, Strength asked) throws Refused {
+    public static Plan toLossless(ClusterSnapshot snapshot, int copiesMin, Strength asked)
+            throws Refused {
         return toLossless(snapshot, ShardDurability.all(snapshot), copiesMin, asked);
     }
 

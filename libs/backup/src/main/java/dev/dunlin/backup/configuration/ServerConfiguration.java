@@ -40,8 +40,7 @@ public final class ServerConfiguration {
             primaries.add(reader.live(shard));
         }
         StoredConfiguration saved =
-                BackupItems.of(
-                        stored, primaries, text -> progress.note("warning: " + text));
+                BackupItems.of(stored, primaries, text -> progress.note("warning: " + text));
         if (!reader.refusals.isEmpty()) {
             progress.note(
                     "warning: the backup lacks "

@@ -56,7 +56,6 @@ public final class AtomicFile {
         }
     }
 
-
     /// Makes changes of names in a directory durable.
     public static void syncDirectory(Path directory) throws IOException {
         try (var names = FileChannel.open(directory, StandardOpenOption.READ)) {

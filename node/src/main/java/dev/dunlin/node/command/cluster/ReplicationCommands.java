@@ -69,7 +69,9 @@ public final class ReplicationCommands {
         String host = args.text(1);
         if (replication.primary().equals(Optional.of(new Replication.Primary(host, port)))) {
             reply.simple(
-                    replication.asReplica().followAgain() ? "OK" : "OK Already connected to specified master");
+                    replication.asReplica().followAgain()
+                            ? "OK"
+                            : "OK Already connected to specified master");
             return;
         }
         replication.follow(host, port);
@@ -95,7 +97,8 @@ public final class ReplicationCommands {
         Optional<String> line =
                 ctx.services()
                         .replication()
-                        .asPrimary().replconf(ctx.client().link().replicaSession(), words(args, 1));
+                        .asPrimary()
+                        .replconf(ctx.client().link().replicaSession(), words(args, 1));
         line.ifPresent(text -> answer(text, reply));
     }
 
@@ -118,7 +121,8 @@ public final class ReplicationCommands {
         Optional<String> error =
                 ctx.services()
                         .replication()
-                        .asPrimary().psync(
+                        .asPrimary()
+                        .psync(
                                 session,
                                 args.text(1),
                                 args.text(2),

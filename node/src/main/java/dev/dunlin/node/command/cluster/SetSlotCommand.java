@@ -86,7 +86,8 @@ final class SetSlotCommand {
                         : ctx.steadyMs() + timeoutMs;
         Client client = ctx.client();
         replication
-                .asPrimary().waitForAcks(
+                .asPrimary()
+                .waitForAcks(
                         goal,
                         deadlineMs,
                         () ->

@@ -174,8 +174,10 @@ public final class WaitCommands {
                         : ctx.steadyMs() + timeoutMs;
         Client client = ctx.client();
         Optional<AckWaits.Wait> wait =
-                replication.asPrimary().waitForAcks(
-                        wanted, deadlineMs, () -> client.link().endWait(wanted::reply));
+                replication
+                        .asPrimary()
+                        .waitForAcks(
+                                wanted, deadlineMs, () -> client.link().endWait(wanted::reply));
         wait.ifPresent(handle ->
                 client.block(
                         new Waiting(replication, handle, wanted, deadlineMs != AckWaits.NEVER)));

@@ -2,7 +2,6 @@
 package dev.dunlin.node.command.sortedset;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandHarness;

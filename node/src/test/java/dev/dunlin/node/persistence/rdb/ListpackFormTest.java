@@ -116,7 +116,8 @@ class ListpackFormTest {
                                 "enable-debug-command",
                                 "yes");
                 var ours = new Jedis("127.0.0.1", node.port(), 60_000);
-                var server = Judge.REDIS_7_0.start(dir, "--rdbcompression", "no"); var redis = new Jedis("127.0.0.1", server.port(), 10_000)) {
+                var server = Judge.REDIS_7_0.start(dir, "--rdbcompression", "no");
+                var redis = new Jedis("127.0.0.1", server.port(), 10_000)) {
             for (int i = 0; i < commands.size(); i++) {
                 assertThat(call(ours, commands.get(i)))
                         .as("command %d, -Dseed=%d", i, Seeds.LONG_RUN)

@@ -7,7 +7,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.formats.rdb.DumpPayload;
 import dev.dunlin.formats.rdb.PayloadReader;
@@ -37,7 +36,6 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -57,7 +55,6 @@ class RdbInteropTest {
         server = Judge.REDIS_7_0.start(folder);
         client = new Jedis("127.0.0.1", server.port(), 10_000);
     }
-
 
     private static Jedis redis() {
         return requireNonNull(client);
@@ -228,18 +225,14 @@ class RdbInteropTest {
         write(file, random, expected);
 
         check(file);
-        try (RedisServer second = Judge.REDIS_7_0.start(home); var loaded = new Jedis("127.0.0.1", second.port(), 10_000)) {
+        try (RedisServer second = Judge.REDIS_7_0.start(home);
+                var loaded = new Jedis("127.0.0.1", second.port(), 10_000)) {
             List<String> found = new ArrayList<>();
             for (int db : new int[] {0, 1, 15}) {
                 loaded.select(db);
                 for (byte[] key : loaded.keys(bytes("*"))) {
                     String head =
-                            db
-                                    + " "
-                                    + hex(key)
-                                    + " "
-                                    + Math.max(0, loaded.pexpireTime(key))
-                                    + " ";
+                            db + " " + hex(key) + " " + Math.max(0, loaded.pexpireTime(key)) + " ";
                     found.add(
                             loaded.type(key).equals("hash")
                                     ? head + "hash " + text(pairs(loaded.hgetAll(key)))

@@ -2,7 +2,6 @@
 package dev.dunlin.node.persistence.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.RedisServer;
@@ -482,7 +481,8 @@ class KeyspaceSnapshotTest {
             Files.write(home.resolve("dump.rdb"), box.file.toByteArray());
         }
 
-        try (RedisServer server = Judge.REDIS_7_0.start(home); var redis = new Jedis("127.0.0.1", server.port(), 10_000)) {
+        try (RedisServer server = Judge.REDIS_7_0.start(home);
+                var redis = new Jedis("127.0.0.1", server.port(), 10_000)) {
             assertThat(redis.hlen("large")).isEqualTo(LARGE);
             for (int i = 0; i < LARGE; i += 97) {
                 assertThat(redis.hget("large", "f" + i)).isEqualTo("value " + i);

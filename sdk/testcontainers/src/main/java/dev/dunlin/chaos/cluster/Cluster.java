@@ -171,7 +171,6 @@ public final class Cluster implements AutoCloseable {
         return "{" + HashSlot.tagWithin(firstSlot(shard), lastSlot(shard)) + "}";
     }
 
-
     /// {@return a probe of a node, owned by the caller}
     public NodeProbe probe(ChaosNode node) {
         return probe(node, NodeProbe.TIMEOUT);

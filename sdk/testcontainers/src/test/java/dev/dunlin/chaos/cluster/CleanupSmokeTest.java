@@ -2,7 +2,6 @@
 package dev.dunlin.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.Programs;

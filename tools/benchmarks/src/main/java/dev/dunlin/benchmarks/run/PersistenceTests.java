@@ -54,7 +54,8 @@ public final class PersistenceTests {
             if (asksFor.test(work == BackgroundWork.BGSAVE ? BGSAVE : REWRITE)) {
                 int pipeline = pipelines.isEmpty() ? 1 : pipelines.getFirst();
                 List<BackgroundResult> results =
-                        new BackgroundBenchmark(pinning, effort, writers, pipeline).run(specs, work);
+                        new BackgroundBenchmark(pinning, effort, writers, pipeline)
+                                .run(specs, work);
                 tables.background(results, writers, pipeline);
                 background.addAll(results);
             }
@@ -62,7 +63,8 @@ public final class PersistenceTests {
         List<LoadTimeResult> loads = new ArrayList<>();
         if (asksFor.test(LOAD)) {
             for (LoadedFile file : LoadedFile.values()) {
-                List<LoadTimeResult> results = new LoadTimeBenchmark(pinning, effort).run(specs, file);
+                List<LoadTimeResult> results =
+                        new LoadTimeBenchmark(pinning, effort).run(specs, file);
                 tables.load(results);
                 loads.addAll(results);
             }

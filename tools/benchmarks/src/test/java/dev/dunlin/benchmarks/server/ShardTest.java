@@ -14,7 +14,10 @@ class ShardTest {
     @Test
     void givenRedis_whenAShardIsFormed_thenItsReplicaConfirmsWrites() throws Exception {
         try (var shard = new Shard()) {
-            shard.form(ServerSpec.parse("redis=" + Needs.program("redis-server")), Pinning.none(), Map.of());
+            shard.form(
+                    ServerSpec.parse("redis=" + Needs.program("redis-server")),
+                    Pinning.none(),
+                    Map.of());
 
             ControlClient primary = shard.primary().control();
             assertThat(primary.ask("SET", "key", "value")).isEqualTo("OK");
