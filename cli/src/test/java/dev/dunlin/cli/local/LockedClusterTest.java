@@ -6,6 +6,7 @@ import static dev.dunlin.cli.local.LockedCluster.TIMEOUT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.cli.Cli;
 import dev.dunlin.cli.ClientCredentials;
 import dev.dunlin.cli.Connection;
@@ -331,7 +332,7 @@ class LockedClusterTest {
 
     private Connection connect(String token) throws IOException {
         return Connection.toServer(
-                cluster.server, new ClientCredentials(PLANTED + token, caller.files().load(), ""));
+                cluster.server, new ClientCredentials(PLANTED + token, new TlsFiles(caller.certificate(), caller.key(), "", caller.ca(), null).load(), ""));
     }
 
     private Cli as(String token) {

@@ -6,8 +6,8 @@
 /// The first command below runs thousands; the second repeats one and prints its whole trace:
 ///
 /// ```
-/// mvn -pl clusterbus test -Dtest=SimulationTest -Dsurefire.failIfNoSpecifiedTests=false -Dtest.jvm.options="-Xmx1g -Dsim.seeds=10000"
-/// mvn -pl clusterbus test -Dtest=SimulationTest -Dtest.jvm.options="-Xmx1g -Dseed=42 -Dsim.verbose=true"
+/// bin/dev sim --seeds 10000
+/// bin/dev sim --seed 42
 /// ```
 @NullMarked
 package dev.dunlin.clusterbus.sim;

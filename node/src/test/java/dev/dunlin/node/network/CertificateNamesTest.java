@@ -3,6 +3,7 @@ package dev.dunlin.node.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.testkit.Authority;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ class CertificateNamesTest {
                                 "DNS:shop.example",
                                 "URI:spiffe://a/shop",
                                 "URI:urn:shop");
-        X509Certificate certificate = issued.files().load().chain().getFirst();
+        X509Certificate certificate = new TlsFiles(issued.certificate(), issued.key(), "", issued.ca(), null).load().chain().getFirst();
 
         assertThat(CertificateNames.of(certificate, "cn")).containsExactly("shop,CN=admin");
         assertThat(CertificateNames.of(certificate, "uri"))

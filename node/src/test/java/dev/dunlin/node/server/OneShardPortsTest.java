@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.testkit.Authority;
 import dev.dunlin.testkit.Ports;
 import java.io.UncheckedIOException;
@@ -147,7 +148,7 @@ class OneShardPortsTest {
 
     @Test
     void givenTls_whenAReplicaRelays_thenThePrimaryChecksTheClientsCertificate() throws Exception {
-        SocketFactory known = certificate.files().load().context().getSocketFactory();
+        SocketFactory known = new TlsFiles(certificate.certificate(), certificate.key(), "", certificate.ca(), null).load().context().getSocketFactory();
         for (int port : tlsPrimaryPorts) {
             try (var client = new RawConnection(port, known)) {
                 assertThat(client.call("MSET", "a", "" + port, "b", "2")).isEqualTo("+OK");
@@ -160,7 +161,7 @@ class OneShardPortsTest {
         try (var client =
                 new RawConnection(
                         tlsPrimaryPorts.get(1),
-                        otherClient.files().load().context().getSocketFactory())) {
+                        new TlsFiles(otherClient.certificate(), otherClient.key(), "", otherClient.ca(), null).load().context().getSocketFactory())) {
             assertThatThrownBy(() -> client.call("GET", "a"))
                     .isInstanceOf(UncheckedIOException.class);
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.node.config.CommandLine;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
@@ -59,7 +60,7 @@ final class TlsServers implements AutoCloseable {
         authority = new Authority(directory.resolve("ours"));
         server = authority.issue("server");
         client = authority.issue("client");
-        context = client.files().load().context();
+        context = new TlsFiles(client.certificate(), client.key(), "", client.ca(), null).load().context();
     }
 
     /// {@return a client that trusts our authority, and has a certificate from another one of the same name}

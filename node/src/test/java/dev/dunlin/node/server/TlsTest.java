@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
@@ -125,7 +126,7 @@ class TlsTest {
         var node = servers.node();
         // With both native transports on the class path, Lettuce mixes them up.
         System.setProperty("io.lettuce.core.iouring", "false");
-        var material = servers.client.files().load();
+        var material = new TlsFiles(servers.client.certificate(), servers.client.key(), "", servers.client.ca(), null).load();
         var config =
                 DefaultJedisClientConfig.builder()
                         .ssl(true)

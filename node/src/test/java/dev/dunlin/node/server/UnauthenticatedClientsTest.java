@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.testkit.Authority;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
@@ -47,7 +48,7 @@ class UnauthenticatedClientsTest {
     void givenManyUnauthenticatedClients_whenOthersWork_thenTheyAreServedAndMemoryIsBounded()
             throws Exception {
         var issued = new Authority(dir).issue("node");
-        SocketFactory tls = issued.files().load().context().getSocketFactory();
+        SocketFactory tls = new TlsFiles(issued.certificate(), issued.key(), "", issued.ca(), null).load().context().getSocketFactory();
         int tlsPort = Ports.free();
         String[] options =
                 Programs.words(

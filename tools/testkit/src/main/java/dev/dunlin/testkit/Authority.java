@@ -3,7 +3,6 @@ package dev.dunlin.testkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.base.secrets.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,10 +17,6 @@ public final class Authority {
 
     /// A certificate, its key, and the certificate of the authority that has signed it.
     public record Issued(Path certificate, Path key, Path ca) {
-        public TlsFiles files() {
-            return new TlsFiles(certificate, key, "", ca, null);
-        }
-
         /// {@return the options that give these files to a node or a redis-server}
         public List<String> serverOptions() {
             return List.of(

@@ -105,14 +105,15 @@ class TlsFilesTest {
         var authority = new Authority(directory);
         var issued = authority.issue("a");
         var next = authority.issue("b");
-        var renewal = new Renewal<>("certificates", issued.files()::load, issued.files().load());
+        var files = new TlsFiles(issued.certificate(), issued.key(), "", issued.ca(), null);
+        var renewal = new Renewal<>("certificates", files::load, files.load());
         assertThat(renewal.check()).isEmpty();
 
         Files.copy(next.key(), issued.key(), StandardCopyOption.REPLACE_EXISTING);
         assertThat(renewal.check()).isEmpty();
 
         Files.copy(next.certificate(), issued.certificate(), StandardCopyOption.REPLACE_EXISTING);
-        assertThat(renewal.check()).contains(next.files().load());
+        assertThat(renewal.check()).contains(new TlsFiles(next.certificate(), next.key(), "", next.ca(), null).load());
         assertThat(renewal.check()).isEmpty();
     }
 }
