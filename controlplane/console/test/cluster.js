@@ -82,7 +82,9 @@ export class Cluster {
     /** @type {((line: string) => void)[]} */
     const waiting = [];
     this.links.set(port, { socket, waiting });
-    createInterface(socket).on('line', (line) => waiting.shift()?.(line)).on('error', (error) => console.log(`node ${port}: ${error.message}`));
+    createInterface(socket)
+      .on('line', (line) => waiting.shift()?.(line))
+      .on('error', (error) => console.log(`node ${port}: ${error.message}`));
     void this.send(port, 'AUTH', this.password);
     void this.send(port, 'CLIENT', 'SETNAME', CLIENT_NAME);
   }
@@ -132,7 +134,12 @@ export class Cluster {
 
   /** The CPU time of all nodes, in seconds. Linux counts it in hundredths. */
   cpuSeconds() {
-    const fields = this.ports.flatMap((port) => readFileSync(`/proc/${this.pid(`node-${port}`)}/stat`, 'utf8').replace(/.*\) /, '').split(' ').slice(11, 13));
+    const fields = this.ports.flatMap((port) =>
+      readFileSync(`/proc/${this.pid(`node-${port}`)}/stat`, 'utf8')
+        .replace(/.*\) /, '')
+        .split(' ')
+        .slice(11, 13),
+    );
     return fields.reduce((sum, ticks) => sum + Number(ticks), 0) / 100;
   }
 

@@ -9,7 +9,10 @@ const ROUNDS = 5;
 /** The two cases take turns, because new nodes get cheaper while their code is compiled. @param {import('./tab.js').Tab} tab @param {import('./cluster.js').Cluster} cluster */
 export async function measureCost(tab, cluster) {
   /** @type {[string, string, number[]][]} */
-  const cases = [['no console', 'about:blank', []], ['overview open', cluster.url, []]];
+  const cases = [
+    ['no console', 'about:blank', []],
+    ['overview open', cluster.url, []],
+  ];
   for (let round = 0; round < ROUNDS; round++) {
     for (const [, url, percents] of cases) {
       await tab.page.goto(url);

@@ -4,6 +4,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 
+/** Only the fields that the pages read. @template T @typedef {{[K in keyof T]?: Part<T[K]>}} Part */
+
 /** @template T @param {number} length @param {(index: number) => T} make */
 const list = (length, make) => Array.from({ length }, (_, index) => make(index));
 /** @param {number} index */
@@ -11,48 +13,119 @@ const address = (index) => `node-${index}.invalid:6379`;
 /** @param {number} shard */
 const firstSlot = (shard) => Math.floor((shard * 16384) / 500);
 
-/** @param {number} index @returns {ClusterNode} */
+/** @param {number} index @returns {Part<Api.Node>} */
 function node(index) {
   const primary = index % 2 === 0;
   const [first, end] = [firstSlot(index / 2), firstSlot(index / 2 + 1)];
   return {
-    id: `id-${index}`, host: `node-${index}.invalid`, port: 6379, zone: `zone-${index % 3}`, health: 'NODE_HEALTH_ONLINE', drained: false, openSlots: [],
-    role: primary ? 'NODE_ROLE_PRIMARY' : 'NODE_ROLE_REPLICA', primaryId: primary ? '' : `id-${index - 1}`, keys: '1000000', usedMemoryBytes: '900000000',
-    slots: primary ? [{ first, last: end - 1 }] : [], slotCount: primary ? end - first : 0,
+    id: `id-${index}`,
+    host: `node-${index}.invalid`,
+    port: 6379,
+    zone: `zone-${index % 3}`,
+    health: 'NODE_HEALTH_ONLINE',
+    drained: false,
+    openSlots: [],
+    role: primary ? 'NODE_ROLE_PRIMARY' : 'NODE_ROLE_REPLICA',
+    primaryId: primary ? '' : `id-${index - 1}`,
+    keys: '1000000',
+    usedMemoryBytes: '900000000',
+    slots: primary ? [{ first, last: end - 1 }] : [],
+    slotCount: primary ? end - first : 0,
   };
 }
 
-/** @returns {{[M in keyof Replies]?: Replies[M] | Replies[M][]}} an array for a stream */
+/** @returns {{[M in keyof Api.Replies]?: Part<Api.Replies[M] | Api.Replies[M][]>}} an array for a stream */
 function replies() {
   const now = Date.now();
-  const findings = list(500, (n) => ({ id: 'SHARED_HOST', severity: 'SEVERITY_WARN', object: address(n), evidence: 'shares a host', remedy: '' }));
+  /** @type {Api.Finding[]} */
+  const findings = list(500, (n) => ({
+    id: 'SHARED_HOST',
+    severity: 'SEVERITY_WARN',
+    object: address(n),
+    evidence: 'shares a host',
+    remedy: '',
+  }));
   const progress = { stepsDone: 1, stepsTotal: 1, currentStep: '', slotsDone: 1, slotsTotal: 1, keysDone: '1', stallReason: '' };
   return {
     'ConsoleService/GetSession': { caller: 'alice', role: 'admin' },
-    'ConsoleService/Watch': [{
-      timeMs: `${now}`, status: { healthy: true, fingerprint: '', slotsOk: 16384, nodes: list(1000, node), findings, running: [], upkeep: '' },
-      samples: list(900, (n) => ({ timeMs: `${now - (900 - n) * 4000}`, commandsPerSecond: 1e6 + n, usedMemoryBytes: '450000000000', unreplicatedBytes: `${n}` })),
-    }],
+    'ConsoleService/Watch': [
+      {
+        timeMs: `${now}`,
+        status: { healthy: true, fingerprint: '', slotsOk: 16384, nodes: list(1000, node), findings, running: [], upkeep: '' },
+        samples: list(900, (n) => ({
+          timeMs: `${now - (900 - n) * 4000}`,
+          commandsPerSecond: 1e6 + n,
+          usedMemoryBytes: '450000000000',
+          unreplicatedBytes: `${n}`,
+        })),
+      },
+    ],
     'ConsoleService/GetRecentLoad': {
       shards: list(500, (n) => ({ primaryAddress: address(2 * n), commandsPerSecond: 2000, problem: '' })),
-      slots: list(16384, (n) => n), commandsPerSecond: list(16384, (n) => n % 97), memoryBytes: list(16384, (n) => `${n}`),
+      slots: list(16384, (n) => n),
+      commandsPerSecond: list(16384, (n) => n % 97),
+      memoryBytes: list(16384, (n) => `${n}`),
     },
     'ConsoleService/ListSlowCommands': {
-      problems: [], commands: list(200, (n) => ({ address: address(n), timeMs: `${now}`, durationMicroseconds: '20000', command: 'KEYS', arguments: [], clientAddress: '', clientName: '' })),
+      problems: [],
+      commands: list(200, (n) => ({
+        address: address(n),
+        timeMs: `${now}`,
+        durationMicroseconds: '20000',
+        command: 'KEYS',
+        arguments: [],
+        clientAddress: '',
+        clientName: '',
+      })),
     },
     'LoadService/Get': { keys: [], shards: list(500, () => ({ problem: '' })) },
     'PlanService/Propose': {
-      id: '', hash: '', metric: '', warnings: [], steps: list(500, (n) => `step ${n}`), slotsToMove: 500, keysToMove: '1', bytesToMove: '1', etaSeconds: 1,
-      moves: list(500, (n) => ({ sourceId: '', sourceAddress: address(n), targetAddress: address(n + 2), slots: [{ first: n, last: n }], slotCount: 1 })),
+      id: '',
+      hash: '',
+      metric: 'LOAD_METRIC_UNSPECIFIED',
+      warnings: [],
+      steps: list(500, (n) => `step ${n}`),
+      slotsToMove: 500,
+      keysToMove: '1',
+      bytesToMove: '1',
+      etaSeconds: 1,
+      moves: list(500, (n) => ({
+        sourceId: '',
+        sourceAddress: address(n),
+        targetAddress: address(n + 2),
+        slots: [{ first: n, last: n }],
+        slotCount: 1,
+      })),
       shards: list(500, (n) => ({ primaryAddress: address(2 * n), slotsBefore: 33, slotsAfter: 32, loadBefore: 0, loadAfter: 0 })),
     },
     'WorkflowService/List': {
       workflows: list(100, (n) => ({
-        id: `wf-${n}`, kind: 'FAILOVER', state: 'WORKFLOW_STATE_SUCCEEDED', reason: '', caller: '', createdMs: '1', endedMs: '2', paused: false, slotsPerSecondMax: 0, moves: [], progress,
+        id: `wf-${n}`,
+        kind: 'FAILOVER',
+        state: 'WORKFLOW_STATE_SUCCEEDED',
+        reason: '',
+        caller: '',
+        createdMs: '1',
+        endedMs: '2',
+        paused: false,
+        slotsPerSecondMax: 0,
+        moves: [],
+        progress,
       })),
     },
-    'EventService/Watch': list(1000, (n) => ({ number: `${n}`, timeMs: `${now + n}`, kind: 'NODE_JOINED', object: address(n), text: 'joined', details: {} })),
-    'ConfigurationService/Get': { version: '1', unanswered: [], items: [{ kind: 'ITEM_KIND_SETTING', name: 'hz', variants: list(1000, (n) => ({ value: `${n}`, addresses: [address(n)] })) }] },
+    'EventService/Watch': list(1000, (n) => ({
+      number: `${n}`,
+      timeMs: `${now + n}`,
+      kind: 'NODE_JOINED',
+      object: address(n),
+      text: 'joined',
+      details: {},
+    })),
+    'ConfigurationService/Get': {
+      version: '1',
+      unanswered: [],
+      items: [{ kind: 'ITEM_KIND_SETTING', name: 'hz', variants: list(1000, (n) => ({ value: `${n}`, addresses: [address(n)] })) }],
+    },
     'ConfigurationService/List': { versions: [] },
   };
 }
@@ -74,7 +147,16 @@ export async function thousandNodes(tab, filesUrl) {
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
-  const pages = { overview: '1,000 nodes', slots: '96/s', topology: '20 of 500', traffic: '8 of 200', plans: '12 of 500', workflows: '15 of 100', timeline: '40 of 1,000', settings: 'Drift' };
+  const pages = {
+    overview: '1,000 nodes',
+    slots: '96/s',
+    topology: '20 of 500',
+    traffic: '8 of 200',
+    plans: '12 of 500',
+    workflows: '15 of 100',
+    timeline: '40 of 1,000',
+    settings: 'Drift',
+  };
   try {
     for (const [name, text] of Object.entries(pages)) {
       await tab.page.goto(`http://127.0.0.1:${port}/?${name}#/${name}`);

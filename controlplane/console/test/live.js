@@ -13,7 +13,9 @@ export async function lookAround(tab, cluster) {
   const slot = (await cluster.send(cluster.port, 'CLUSTER', 'KEYSLOT', HOT_KEY)).slice(1);
   await tab.signIn(cluster.url, cluster.adminToken);
   await tab.see(`Its hottest slot is ${slot},`);
-  const sizes = await page.evaluate(() => performance.getEntriesByType('resource').map((entry) => /** @type {PerformanceResourceTiming} */ (entry).decodedBodySize));
+  const sizes = await page.evaluate(() =>
+    performance.getEntriesByType('resource').map((entry) => /** @type {PerformanceResourceTiming} */ (entry).decodedBodySize),
+  );
   const loaded = sizes.reduce((sum, size) => sum + size, 0);
   assert.ok(loaded > 0 && loaded < FIRST_LOAD_BYTES_MAX, `the first load has ${loaded} bytes`);
   console.log(`first load: ${loaded} bytes without compression`);
@@ -51,10 +53,13 @@ export async function viewOnly(tab, cluster) {
   assert.ok(await tab.button('Scan…').isDisabled());
   const headers = { authorization: `Bearer ${cluster.viewerToken}` };
   const slow = await tab.page.request.post(`${cluster.url}/api/v1/ConsoleService/ListSlowCommands`, { headers, data: {} });
-  /** @type {SlowCommand[]} */
+  /** @type {Api.SlowCommand[]} */
   const commands = (await slow.json()).commands;
   assert.ok(commands.some(({ command }) => command === 'SET'));
-  assert.deepEqual(commands.flatMap((command) => command.arguments), []);
+  assert.deepEqual(
+    commands.flatMap((command) => command.arguments),
+    [],
+  );
   assert.deepEqual(tab.errors, []);
   await tab.page.close();
 }
@@ -119,7 +124,10 @@ export async function loseProcesses(tab, cluster) {
   await tab.go('Timeline');
   await tab.see(REASON);
   process.kill(cluster.pid(`node-${cluster.port}`), 'SIGKILL');
-  await tab.page.getByRole('listitem').getByText(/^.?Failover$/).waitFor();
+  await tab.page
+    .getByRole('listitem')
+    .getByText(/^.?Failover$/)
+    .waitFor();
   await tab.check('timeline');
   await tab.go('Topology');
   await tab.see('No answer');

@@ -9,11 +9,21 @@ import { thousandNodes } from './large.js';
 import { changeSetting, lookAround, loseProcesses, rebalance, viewOnly } from './live.js';
 import { Tab } from './tab.js';
 
-const { values, positionals: [root = ''] } = parseArgs({
+const {
+  values,
+  positionals: [root = ''],
+} = parseArgs({
   allowPositionals: true,
   options: { port: { type: 'string', default: '5901' }, pictures: { type: 'string' }, cost: { type: 'boolean' } },
 });
-const args = ['--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync'];
+const args = [
+  '--disable-gpu',
+  '--disable-quic',
+  '--no-first-run',
+  '--disable-background-networking',
+  '--disable-component-update',
+  '--disable-sync',
+];
 const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args, handleSIGINT: false, handleSIGTERM: false });
 const tab = await Tab.open(browser, values.pictures);
 const cluster = new Cluster(root, Number(values.port));

@@ -51,7 +51,11 @@ export class Tab {
       /** @type {axe.AxeResults} */
       const { violations } = await page.evaluate('axe.run({ resultTypes: ["violations"], preload: false })');
       const serious = violations.filter(({ impact }) => impact === 'serious' || impact === 'critical');
-      assert.deepEqual(serious.map(({ id, nodes }) => `${id}: ${nodes[0]?.html} ${nodes[0]?.failureSummary}`), [], `${name}, ${theme}`);
+      assert.deepEqual(
+        serious.map(({ id, nodes }) => `${id}: ${nodes[0]?.html} ${nodes[0]?.failureSummary}`),
+        [],
+        `${name}, ${theme}`,
+      );
       await page.locator('aside button', { hasText: 'theme' }).dispatchEvent('click');
       await page.locator('aside button', { hasText: theme === 'light' ? 'Light theme' : 'Dark theme' }).waitFor();
     }

@@ -6,7 +6,7 @@ const SILENCE_MS = 16_000;
 const CALL_MS = 30_000;
 
 export class ApiError extends Error {
-  /** @param {ErrorDetail} detail */
+  /** @param {Api.ErrorDetail} detail */
   constructor(detail) {
     super(detail.text);
     this.detail = detail;
@@ -32,15 +32,15 @@ async function post(method, request, signal) {
   throw new ApiError(body.error ?? { code: 'HTTP', text: `The request failed with HTTP status ${response.status}.` });
 }
 
-/** @template {keyof Replies} M @param {M} method @returns {Promise<Replies[M]>} */
+/** @template {keyof Api.Replies} M @param {M} method @returns {Promise<Api.Replies[M]>} */
 export async function call(method, request = {}) {
   return (await post(method, request, AbortSignal.timeout(CALL_MS))).json();
 }
 
 /**
  * Resolves when the stream has ended.
- * @template {keyof Replies} M
- * @param {M} method @param {object} request @param {AbortSignal} signal @param {(message: Replies[M]) => void} onMessage
+ * @template {keyof Api.Replies} M
+ * @param {M} method @param {object} request @param {AbortSignal} signal @param {(message: Api.Replies[M]) => void} onMessage
  */
 export async function stream(method, request, signal, onMessage) {
   const silent = new AbortController();

@@ -6,7 +6,12 @@ import { clusterctl } from './format.js';
 const options = { dryRun: true };
 
 /** @param {string} title @param {(string | number)[]} args @param {object} goal @returns {Change} */
-const proposal = (title, args, goal) => ({ title, role: 'operator', line: clusterctl(...args), propose: () => call('PlanService/Propose', goal) });
+const proposal = (title, args, goal) => ({
+  title,
+  role: 'operator',
+  line: clusterctl(...args),
+  propose: () => call('PlanService/Propose', goal),
+});
 
 /**
  * @param {'ConfigurationService/Change' | 'FailoverService/Execute' | 'MaintenanceService/Drain' | 'MaintenanceService/Uncordon'} method
@@ -16,7 +21,11 @@ const dryRun = (method, title, args, request) => ({
   title,
   role: method === 'ConfigurationService/Change' ? 'admin' : 'operator',
   line: clusterctl(...args),
-  propose: async () => (await call(method, { options, ...request })).plan,
+  propose: async () => {
+    const { plan } = await call(method, { options, ...request });
+    if (!plan) throw new Error('The control plane has sent no plan.');
+    return plan;
+  },
 });
 
 /** @param {'slots' | 'ops' | 'cpu' | 'memory'} by */
@@ -27,10 +36,13 @@ export function rebalance(by) {
 
 export const spreadReplicas = () => proposal('Spread replicas over zones', ['rebalance', '--spread-replicas'], { spreadReplicas: {} });
 /** @param {number} slot */
-export const isolate = (slot) => proposal(`Give slot ${slot} its own shard`, ['rebalance', '--isolate-slot', slot], { isolateSlot: { slot } });
+export const isolate = (slot) =>
+  proposal(`Give slot ${slot} its own shard`, ['rebalance', '--isolate-slot', slot], { isolateSlot: { slot } });
 /** @param {number} slot @param {string} target */
 export const moveSlot = (slot, target) =>
-  proposal(`Move slot ${slot} to ${target}`, ['reshard', '--to', target, '--slots', slot], { reshard: { target, slots: [{ first: slot, last: slot }] } });
+  proposal(`Move slot ${slot} to ${target}`, ['reshard', '--to', target, '--slots', slot], {
+    reshard: { target, slots: [{ first: slot, last: slot }] },
+  });
 /** @param {string} workflowId */
 export const undo = (workflowId) => proposal(`Undo ${workflowId}`, ['undo', workflowId], { undo: { workflowId } });
 /** @param {string} node */
@@ -39,10 +51,15 @@ export const failover = (node) => dryRun('FailoverService/Execute', `Promote ${n
 export const drain = (target) => dryRun('MaintenanceService/Drain', `Drain ${target}`, ['drain', target], { target });
 /** @param {string} target */
 export const uncordon = (target) => dryRun('MaintenanceService/Uncordon', `Uncordon ${target}`, ['uncordon', target], { target });
-export const syncConfiguration = () => dryRun('ConfigurationService/Change', 'Apply the stored configuration everywhere', ['config', 'sync'], { sync: {} });
+export const syncConfiguration = () =>
+  dryRun('ConfigurationService/Change', 'Apply the stored configuration everywhere', ['config', 'sync'], { sync: {} });
 /** @param {string} name @param {string} value */
 export const setSetting = (name, value) =>
-  dryRun('ConfigurationService/Change', `Set ${name}`, ['config', 'set', `${name}=${value}`], { setSettings: { values: { [name]: value } } });
+  dryRun('ConfigurationService/Change', `Set ${name}`, ['config', 'set', `${name}=${value}`], {
+    setSettings: { values: { [name]: value } },
+  });
 /** @param {string} name @param {string} rules */
 export const setUser = (name, rules) =>
-  dryRun('ConfigurationService/Change', `Set user ${name}`, ['user', 'set', '--', name, rules], { setUser: { name, rules: rules.trim().split(/\s+/) } });
+  dryRun('ConfigurationService/Change', `Set user ${name}`, ['user', 'set', '--', name, rules], {
+    setUser: { name, rules: rules.trim().split(/\s+/) },
+  });

@@ -14,11 +14,13 @@ function ceiling(value, base) {
 }
 
 /**
- * @param {string} title @param {Sample[]} samples @param {(sample: Sample) => number} valueOf NaN where there is none
+ * @param {string} title @param {Api.MetricSample[]} samples @param {(sample: Api.MetricSample) => number} valueOf NaN where there is none
  * @param {(value: number) => string} format
  */
 export function chart(title, samples, valueOf, format, base = 1000) {
-  const points = samples.map((sample) => ({ ms: Number(sample.timeMs), value: valueOf(sample) })).filter((point) => !Number.isNaN(point.value));
+  const points = samples
+    .map((sample) => ({ ms: Number(sample.timeMs), value: valueOf(sample) }))
+    .filter((point) => !Number.isNaN(point.value));
   const endMs = Number(samples.at(-1)?.timeMs ?? Date.now());
   const startMs = Math.min(Number(samples[0]?.timeMs ?? endMs), endMs - 10_000);
   const peak = Math.max(0, ...points.map((point) => point.value));
@@ -36,11 +38,16 @@ export function chart(title, samples, valueOf, format, base = 1000) {
     line += `${starts ? `M${at}` : ''}L${at}`;
     area += `${starts ? `M${x(ms)} ${BOTTOM}` : ''}L${at}${ends ? `V${BOTTOM}Z` : ''}`;
   });
-  return h('svg.chart', { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, role: 'img', 'aria-label': `${title} since ${clock(startMs)}; the peak is ${format(peak)}` },
+  return h(
+    'svg.chart',
+    { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, role: 'img', 'aria-label': `${title} since ${clock(startMs)}; the peak is ${format(peak)}` },
     [0, top / 2, top].map((value) => [
       h('line', { x1: LEFT, x2: WIDTH, y1: y(value), y2: y(value) }),
       h('text', { x: LEFT - 8, y: y(value) + 4, 'text-anchor': 'end' }, format(value)),
     ]),
-    h('path.area', { d: area }), h('path.line', { d: line }),
-    h('text', { x: LEFT, y: HEIGHT - 4 }, clock(startMs)), h('text', { x: WIDTH, y: HEIGHT - 4, 'text-anchor': 'end' }, clock(endMs)));
+    h('path.area', { d: area }),
+    h('path.line', { d: line }),
+    h('text', { x: LEFT, y: HEIGHT - 4 }, clock(startMs)),
+    h('text', { x: WIDTH, y: HEIGHT - 4, 'text-anchor': 'end' }, clock(endMs)),
+  );
 }

@@ -8,16 +8,16 @@ export const SLOT_COUNT = 16384;
 const HOT_RATIO = 1.25;
 const HOT_COMMANDS_MIN = 200;
 
-/** @param {ClusterNode} node */
+/** @param {Api.Node} node */
 export const address = (node) => `${node.host}:${node.port}`;
-/** @param {ClusterNode} node */
+/** @param {Api.Node} node */
 export const isOnline = (node) => node.health === 'NODE_HEALTH_ONLINE';
-/** @param {ClusterNode} node */
+/** @param {Api.Node} node */
 export const isPrimary = (node) => node.role === 'NODE_ROLE_PRIMARY';
-/** @param {ClusterNode} node */
+/** @param {Api.Node} node */
 const hasCopy = (node) => isOnline(node) && node.replicationLinkUp !== false;
 
-/** A replica whose primary is unknown is listed as a shard of its own. @param {ClusterStatus} status */
+/** A replica whose primary is unknown is listed as a shard of its own. @param {Api.ClusterStatus} status */
 export function shardsOf(status) {
   const inSync = new Map(status.durability?.shards.map((set) => [set.primaryId, set]));
   /** @type {Map<string, Shard>} */
@@ -30,7 +30,7 @@ export function shardsOf(status) {
   return [...shards.values()];
 }
 
-/** @param {ClusterStatus} status */
+/** @param {Api.ClusterStatus} status */
 export const owningShards = (status) => shardsOf(status).filter((shard) => shard.primary.slotCount > 0);
 
 /** The shards that have no working copy outside a zone. @param {Shard[]} shards @param {string} zone */
@@ -39,7 +39,7 @@ export const onlyIn = (shards, zone) => shards.filter((shard) => !shard.nodes.so
 /** @param {Shard[]} shards */
 export const withOneCopy = (shards) => shards.filter((shard) => shard.nodes.filter(hasCopy).length < 2);
 
-/** @param {ClusterStatus} status @param {RecentLoad | undefined} load @returns {Finding[]} */
+/** @param {Api.ClusterStatus} status @param {Api.RecentLoad | undefined} load @returns {Finding[]} */
 function hotShard(status, load) {
   if (!load || load.shards.some((shard) => shard.problem) || status.running.length > 0) return [];
   const total = load.shards.reduce((sum, shard) => sum + shard.commandsPerSecond, 0);
@@ -48,7 +48,8 @@ function hotShard(status, load) {
   if (!busiest || busiest.commandsPerSecond < Math.max(HOT_COMMANDS_MIN, HOT_RATIO * fair * total)) return [];
   const owned = status.nodes.find((node) => address(node) === busiest.primaryAddress)?.slots ?? [];
   const index = load.slots.findIndex((slot) => owned.some(({ first, last }) => first <= slot && slot <= last));
-  const slot = index < 0 ? '' : ` Its hottest slot is ${load.slots[index]}, with ${whole(load.commandsPerSecond[index] ?? 0)} commands per second.`;
+  const slot =
+    index < 0 ? '' : ` Its hottest slot is ${load.slots[index]}, with ${whole(load.commandsPerSecond[index] ?? 0)} commands per second.`;
   const change = rebalance('ops');
   const evidence = `It serves ${percent(busiest.commandsPerSecond / total)} of all commands; an even share is ${percent(fair)}.${slot}`;
   return [{ id: 'HOT_SHARD', severity: 'SEVERITY_WARN', object: busiest.primaryAddress, evidence, remedy: change.line, change }];
@@ -60,20 +61,25 @@ function withChange(finding) {
   return /^clusterctl rebalance( --dry-run)?$/.test(finding.remedy) ? { ...finding, change: rebalance('slots') } : finding;
 }
 
-/** The worst first. @param {ClusterStatus} status @param {RecentLoad | undefined} load */
+/** The worst first. @param {Api.ClusterStatus} status @param {Api.RecentLoad | undefined} load */
 export function findingsOf(status, load) {
   const order = ['SEVERITY_ERROR', 'SEVERITY_WARN', 'SEVERITY_INFO'];
-  return [...hotShard(status, load), ...status.findings.map(withChange)].sort((a, b) => order.indexOf(a.severity) - order.indexOf(b.severity));
+  return [...hotShard(status, load), ...status.findings.map(withChange)].sort(
+    (a, b) => order.indexOf(a.severity) - order.indexOf(b.severity),
+  );
 }
 
-/** @param {ClusterStatus} status @param {Finding[]} findings @returns {{tone: Tone, text: string}} */
+/** @param {Api.ClusterStatus} status @param {Finding[]} findings @returns {{tone: Tone, text: string}} */
 export function verdict(status, findings) {
   const down = status.nodes.filter((node) => !isOnline(node)).length;
   const warnings = findings.filter((finding) => finding.severity === 'SEVERITY_WARN').length;
-  if (status.slotsOk < SLOT_COUNT) return { tone: 'bad', text: `${whole(SLOT_COUNT - status.slotsOk)} of 16,384 slots are not being served.` };
-  if (down > 0) return { tone: status.healthy ? 'warn' : 'bad', text: `All slots are served, but ${count(down, 'node')} cannot be reached.` };
+  if (status.slotsOk < SLOT_COUNT)
+    return { tone: 'bad', text: `${whole(SLOT_COUNT - status.slotsOk)} of 16,384 slots are not being served.` };
+  if (down > 0)
+    return { tone: status.healthy ? 'warn' : 'bad', text: `All slots are served, but ${count(down, 'node')} cannot be reached.` };
   if (!status.healthy) return { tone: 'bad', text: 'All slots are served, but the cluster has errors.' };
-  if (findings[0]?.id === 'HOT_SHARD') return { tone: 'warn', text: 'All slots are served, but one shard has more than its share of the load.' };
+  if (findings[0]?.id === 'HOT_SHARD')
+    return { tone: 'warn', text: 'All slots are served, but one shard has more than its share of the load.' };
   if (warnings > 0) return { tone: 'warn', text: `All slots are served, with ${count(warnings, 'warning')}.` };
   return { tone: 'good', text: 'The cluster is healthy and serves all slots.' };
 }

@@ -14,7 +14,9 @@ import { commandLine, failure, form } from './widgets.js';
  * @param {(value: (name: string) => string) => Promise<unknown>} question.run
  */
 export function confirmChange({ title, text, verb, fields, line, run }) {
-  const dialog = /** @type {HTMLDialogElement} */ (h('dialog', { 'aria-labelledby': 'question', oninput: draw, onclose: () => dialog.remove() }));
+  const dialog = /** @type {HTMLDialogElement} */ (
+    h('dialog', { 'aria-labelledby': 'question', oninput: draw, onclose: () => dialog.remove() })
+  );
   /** @type {Loaded<unknown>} */
   const result = {};
   let busy = false;
@@ -31,9 +33,23 @@ export function confirmChange({ title, text, verb, fields, line, run }) {
   }
 
   function draw() {
-    render(dialog, form(submit, h('h2', { id: 'question' }, title), h('p', {}, text), h('div.fields', {}, fields?.()), commandLine(line(value)),
-      failure(result.error),
-      h('footer', {}, h('button', { type: 'button', onclick: () => dialog.close() }, 'Back'), h('button.primary', { disabled: busy }, verb))));
+    render(
+      dialog,
+      form(
+        submit,
+        h('h2', { id: 'question' }, title),
+        h('p', {}, text),
+        h('div.fields', {}, fields?.()),
+        commandLine(line(value)),
+        failure(result.error),
+        h(
+          'footer',
+          {},
+          h('button', { type: 'button', onclick: () => dialog.close() }, 'Back'),
+          h('button.primary', { disabled: busy }, verb),
+        ),
+      ),
+    );
   }
 
   draw();

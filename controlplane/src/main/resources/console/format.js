@@ -37,7 +37,7 @@ export function duration(microseconds) {
   return value < 120e6 ? `${SHORT.format(value / 1e6)} s` : `${whole(value / 60e6)} min`;
 }
 
-/** @param {SlotRange[]} all */
+/** @param {Api.SlotRange[]} all */
 export function ranges(all) {
   const shown = all.slice(0, 3).map(({ first, last }) => (first === last ? first : `${first}–${last}`));
   return shown.join(', ') + (all.length > 3 ? ` and ${all.length - 3} more` : '');

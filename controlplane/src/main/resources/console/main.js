@@ -14,7 +14,16 @@ import { workflows } from './pages/workflows.js';
 import { changes, connect, redraw, state } from './state.js';
 import { badge, commandLine, empty, field, form, muted, notice } from './widgets.js';
 
-const PAGES = Object.entries({ Overview: overview, Slots: slots, Topology: topology, Traffic: traffic, Plans: plans, Workflows: workflows, Timeline: timeline, Settings: settings });
+const PAGES = Object.entries({
+  Overview: overview,
+  Slots: slots,
+  Topology: topology,
+  Traffic: traffic,
+  Plans: plans,
+  Workflows: workflows,
+  Timeline: timeline,
+  Settings: settings,
+});
 const root = document.documentElement;
 const app = /** @type {HTMLElement} */ (document.getElementById('app'));
 
@@ -40,10 +49,19 @@ function useToken(text) {
 const brand = () => h('div.brand', {}, h('img', { src: 'icon.svg', alt: '', width: 28, height: 28 }), 'Dunlin');
 
 function signIn() {
-  return h('main.card.sign-in', {}, brand(), h('h1', {}, 'Sign in'),
+  return h(
+    'main.card.sign-in',
+    {},
+    brand(),
+    h('h1', {}, 'Sign in'),
     h('p.muted', {}, 'Use a token from the control plane’s token file. It is kept only in this tab.'),
     token() && notice('bad', 'The control plane does not accept this token.'),
-    form((value) => useToken(value('token')), field('Token', 'token', { type: 'password', required: true, maxlength: 1000, pattern: '[ -~]+' }), h('button.primary', {}, 'Sign in')));
+    form(
+      (value) => useToken(value('token')),
+      field('Token', 'token', { type: 'password', required: true, maxlength: 1000, pattern: '[ -~]+' }),
+      h('button.primary', {}, 'Sign in'),
+    ),
+  );
 }
 
 function toggleTheme() {
@@ -54,8 +72,18 @@ function toggleTheme() {
 
 function outage() {
   const age = state.status && ` This page shows the state at ${clock(state.statusMs)}.`;
-  if (state.link === 'lost') return notice('bad', h('strong', {}, 'The control plane cannot be reached.'), ' Nodes serve and fail over without it.', age, ' Reconnecting…');
-  return state.link === 'no-nodes' && notice('bad', h('p', {}, h('strong', {}, 'The control plane cannot reach any node.'), age), commandLine('clusterctl check'));
+  if (state.link === 'lost')
+    return notice(
+      'bad',
+      h('strong', {}, 'The control plane cannot be reached.'),
+      ' Nodes serve and fail over without it.',
+      age,
+      ' Reconnecting…',
+    );
+  return (
+    state.link === 'no-nodes' &&
+    notice('bad', h('p', {}, h('strong', {}, 'The control plane cannot reach any node.'), age), commandLine('clusterctl check'))
+  );
 }
 
 function frame() {
@@ -63,16 +91,47 @@ function frame() {
   const running = state.status?.running.length ?? 0;
   const live = state.link === 'live';
   return [
-    h('aside', {}, h('button.skip', { onclick: () => document.querySelector('h1')?.focus() }, 'Skip to content'), brand(),
-      h('nav', { 'aria-label': 'Pages' }, PAGES.map(([title]) =>
-        h('a', { href: `#/${title.toLowerCase()}`, 'aria-current': title === shown?.title && 'page' }, title, title === 'Workflows' && running > 0 && badge('plain', `${running} running`)))),
-      h('footer', {}, state.session && h('p', {}, state.session.caller, h('br'), muted(`Role: ${state.session.role}`)),
+    h(
+      'aside',
+      {},
+      h('button.skip', { onclick: () => document.querySelector('h1')?.focus() }, 'Skip to content'),
+      brand(),
+      h(
+        'nav',
+        { 'aria-label': 'Pages' },
+        PAGES.map(([title]) =>
+          h(
+            'a',
+            { href: `#/${title.toLowerCase()}`, 'aria-current': title === shown?.title && 'page' },
+            title,
+            title === 'Workflows' && running > 0 && badge('plain', `${running} running`),
+          ),
+        ),
+      ),
+      h(
+        'footer',
+        {},
+        state.session && h('p', {}, state.session.caller, h('br'), muted(`Role: ${state.session.role}`)),
         h('button', { onclick: toggleTheme }, root.dataset.theme === 'dark' ? 'Light theme' : 'Dark theme'),
-        token() && h('button', { onclick: () => useToken('') }, 'Sign out'))),
-    h('main', {},
-      h('header', {}, h('h1', { tabindex: -1 }, shown?.title ?? 'Dunlin'), live ? badge('good', `Live · ${clock(state.statusMs)}`) : badge('warn', 'Not live')),
+        token() && h('button', { onclick: () => useToken('') }, 'Sign out'),
+      ),
+    ),
+    h(
+      'main',
+      {},
+      h(
+        'header',
+        {},
+        h('h1', { tabindex: -1 }, shown?.title ?? 'Dunlin'),
+        live ? badge('good', `Live · ${clock(state.statusMs)}`) : badge('warn', 'Not live'),
+      ),
       outage(),
-      h('div.page', { id: `page${shown?.hash}` }, shown && state.status ? shown.view(state.status) : state.link === 'connecting' && empty('Connecting…'))),
+      h(
+        'div.page',
+        { id: `page${shown?.hash}` },
+        shown && state.status ? shown.view(state.status) : state.link === 'connecting' && empty('Connecting…'),
+      ),
+    ),
   ];
 }
 

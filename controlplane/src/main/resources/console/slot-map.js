@@ -31,36 +31,47 @@ export function slotMap({ colourOf, owners, moving, selected, select }) {
     select((selected + step + SLOT_COUNT) % SLOT_COUNT);
   };
   const label = 'Map of all slots. The arrow keys select a slot.';
-  return canvas({ width: SIDE * CELL, height: SIDE * CELL, tabindex: 0, role: 'application', 'aria-label': label, onclick, onkeydown }, (element) => {
-    const pen = element.getContext('2d');
-    if (!pen) return;
-    const style = getComputedStyle(element);
-    /** @type {Record<string, string>} */
-    const colours = {};
-    /** @param {string} name */
-    const colour = (name) => (colours[name] ??= style.getPropertyValue(`--${name}`));
-    pen.clearRect(0, 0, element.width, element.height);
-    for (let slot = 0; slot < SLOT_COUNT; slot++) {
-      const [x, y] = corner(slot);
-      pen.fillStyle = colour(colourOf(slot));
-      pen.fillRect(x, y, CELL, CELL);
-      if (slot >= SIDE && owners[slot] !== owners[slot - SIDE] && owners[slot] === owners[slot + 1] && owners[slot - SIDE] === owners[slot - SIDE + 1]) {
-        pen.clearRect(x, y, CELL, 3);
+  return canvas(
+    { width: SIDE * CELL, height: SIDE * CELL, tabindex: 0, role: 'application', 'aria-label': label, onclick, onkeydown },
+    (element) => {
+      const pen = element.getContext('2d');
+      if (!pen) return;
+      const style = getComputedStyle(element);
+      /** @type {Record<string, string>} */
+      const colours = {};
+      /** @param {string} name */
+      const colour = (name) => (colours[name] ??= style.getPropertyValue(`--${name}`));
+      pen.clearRect(0, 0, element.width, element.height);
+      for (let slot = 0; slot < SLOT_COUNT; slot++) {
+        const [x, y] = corner(slot);
+        pen.fillStyle = colour(colourOf(slot));
+        pen.fillRect(x, y, CELL, CELL);
+        if (
+          slot >= SIDE &&
+          owners[slot] !== owners[slot - SIDE] &&
+          owners[slot] === owners[slot + 1] &&
+          owners[slot - SIDE] === owners[slot - SIDE + 1]
+        ) {
+          pen.clearRect(x, y, CELL, 3);
+        }
+        if (moving.has(slot)) {
+          pen.fillStyle = colour('text');
+          pen.fillRect(x + 2, y + 2, CELL - 4, CELL - 4);
+        }
       }
-      if (moving.has(slot)) {
-        pen.fillStyle = colour('text');
-        pen.fillRect(x + 2, y + 2, CELL - 4, CELL - 4);
+      const [x, y] = corner(selected);
+      for (const [name, width] of /** @type {const} */ ([
+        ['surface', 9],
+        ['text', 4],
+      ])) {
+        pen.strokeStyle = colour(name);
+        pen.lineWidth = width;
+        pen.beginPath();
+        pen.arc(x + CELL / 2, y + CELL / 2, CELL * 2, 0, 2 * Math.PI);
+        pen.stroke();
       }
-    }
-    const [x, y] = corner(selected);
-    for (const [name, width] of /** @type {const} */ ([['surface', 9], ['text', 4]])) {
-      pen.strokeStyle = colour(name);
-      pen.lineWidth = width;
-      pen.beginPath();
-      pen.arc(x + CELL / 2, y + CELL / 2, CELL * 2, 0, 2 * Math.PI);
-      pen.stroke();
-    }
-  });
+    },
+  );
 }
 
 /** @param {number} slot @returns {[number, number]} */

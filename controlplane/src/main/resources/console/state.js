@@ -7,11 +7,11 @@ const SAMPLES_MAX = 900;
 const RECONNECT_MS = 2000;
 
 export const state = {
-  session: /** @type {Session | undefined} */ (undefined),
+  session: /** @type {Api.ConsoleSession | undefined} */ (undefined),
   /** The last status that any node gave, and its time. */
-  status: /** @type {ClusterStatus | undefined} */ (undefined),
+  status: /** @type {Api.ClusterStatus | undefined} */ (undefined),
   statusMs: 0,
-  samples: /** @type {Sample[]} */ ([]),
+  samples: /** @type {Api.MetricSample[]} */ ([]),
   link: /** @type {'connecting' | 'live' | 'no-nodes' | 'lost'} */ ('connecting'),
 };
 
@@ -72,7 +72,7 @@ export function whileVisible(signal) {
   return AbortSignal.any([signal, hidden.signal]);
 }
 
-/** @param {Update} update */
+/** @param {Api.ConsoleUpdate} update */
 function onUpdate(update) {
   const firstNewMs = Number(update.samples[0]?.timeMs ?? Infinity);
   state.samples = [...state.samples.filter((sample) => Number(sample.timeMs) < firstNewMs), ...update.samples].slice(-SAMPLES_MAX);

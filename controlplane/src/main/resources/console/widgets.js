@@ -24,13 +24,19 @@ export const slotLink = (slot) => h('a', { href: `#/slots?slot=${slot}` }, slot)
 /** @param {string} title @param {Child} aside @param {Child[]} content */
 export const card = (title, aside, ...content) => h('section.card', {}, h('header', {}, h('h2', {}, title), aside), content);
 /** @param {[string, Child][]} pairs */
-export const facts = (pairs) => h('dl.facts', {}, pairs.map(([name, value]) => h('div', {}, h('dt', {}, name), h('dd', {}, value))));
+export const facts = (pairs) =>
+  h(
+    'dl.facts',
+    {},
+    pairs.map(([name, value]) => h('div', {}, h('dt', {}, name), h('dd', {}, value))),
+  );
 /** @param {number} value @param {number} max @param {string} label */
 export const bar = (value, max, label) => h('progress', { value, max: max || 1, 'aria-label': label });
 /** @param {Tone} tone @param {Child[]} content */
 export const notice = (tone, ...content) => h(`div.notice.${tone}`, { role: tone === 'bad' ? 'alert' : undefined }, content);
 /** @param {string} label @param {string} name @param {Parameters<typeof h>[1]} attributes */
-export const field = (label, name, attributes = {}) => h('label', {}, label, h('input', { name, autocomplete: 'off', maxlength: 500, ...attributes }));
+export const field = (label, name, attributes = {}) =>
+  h('label', {}, label, h('input', { name, autocomplete: 'off', maxlength: 500, ...attributes }));
 
 /** A button that is off for a caller without the role. @param {string} label @param {Role} role @param {(() => unknown) | undefined} onclick */
 export function action(label, role, onclick, style = '') {
@@ -54,21 +60,46 @@ export function form(submit, ...content) {
 
 /** @template {string} T @param {string} label @param {[T, string][]} options @param {T} chosen @param {(value: T) => void} choose */
 export function choice(label, options, chosen, choose) {
-  return h('div.choice', { role: 'group', 'aria-label': label }, options.map(([value, text]) => {
-    const onclick = () => {
-      choose(value);
-      redraw();
-    };
-    return h('button', { type: 'button', 'aria-pressed': String(value === chosen), onclick }, text);
-  }));
+  return h(
+    'div.choice',
+    { role: 'group', 'aria-label': label },
+    options.map(([value, text]) => {
+      const onclick = () => {
+        choose(value);
+        redraw();
+      };
+      return h('button', { type: 'button', 'aria-pressed': String(value === chosen), onclick }, text);
+    }),
+  );
 }
 
 /** A heading that begins with `#` marks a column of numbers. @param {string[]} headings @param {Child[][]} rows */
 export function table(headings, rows) {
   const styles = headings.map((heading) => (heading.startsWith('#') ? '.number' : ''));
-  return h('table', {},
-    h('thead', {}, h('tr', {}, headings.map((heading, index) => h(`th${styles[index]}`, { scope: 'col' }, heading.replace(/^#/, ''))))),
-    h('tbody', {}, rows.map((row) => h('tr', {}, row.map((cell, index) => h(`td${styles[index]}`, {}, cell))))));
+  return h(
+    'table',
+    {},
+    h(
+      'thead',
+      {},
+      h(
+        'tr',
+        {},
+        headings.map((heading, index) => h(`th${styles[index]}`, { scope: 'col' }, heading.replace(/^#/, ''))),
+      ),
+    ),
+    h(
+      'tbody',
+      {},
+      rows.map((row) =>
+        h(
+          'tr',
+          {},
+          row.map((cell, index) => h(`td${styles[index]}`, {}, cell)),
+        ),
+      ),
+    ),
+  );
 }
 
 /** Shows a long list in parts, so that a large cluster is as fast as a small one. @param {number} step */
@@ -81,7 +112,8 @@ export function pager(step) {
   /** @template T @param {T[]} items @param {(shown: T[]) => Child} view */
   return (items, view) => [
     view(items.slice(0, limit)),
-    items.length > limit && h('p.more', {}, muted(`${whole(limit)} of ${whole(items.length)}`), h('button', { type: 'button', onclick }, 'Show more')),
+    items.length > limit &&
+      h('p.more', {}, muted(`${whole(limit)} of ${whole(items.length)}`), h('button', { type: 'button', onclick }, 'Show more')),
   ];
 }
 
@@ -92,4 +124,7 @@ export function failure(error) {
 }
 
 /** @template T @param {Loaded<T>} source @param {string} waiting @param {(value: T) => Child} view */
-export const loaded = (source, waiting, view) => [failure(source.error), source.value ? view(source.value) : !source.error && empty(waiting)];
+export const loaded = (source, waiting, view) => [
+  failure(source.error),
+  source.value ? view(source.value) : !source.error && empty(waiting),
+];

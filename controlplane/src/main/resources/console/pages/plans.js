@@ -18,7 +18,7 @@ const GOALS = [
   [spreadReplicas(), 'Puts the copies of each shard into different zones and onto different hosts.'],
 ];
 
-/** @param {Change} change @param {Plan} plan */
+/** @param {Change} change @param {Api.Plan} plan */
 function approve(change, plan) {
   // The same id makes a repeated request name the same workflow.
   const requestId = `console-${crypto.getRandomValues(new Uint32Array(3)).join('-')}`;
@@ -26,31 +26,63 @@ function approve(change, plan) {
     title: `${change.title}?`,
     text: `This starts ${count(plan.steps.length, 'step')}. It is refused if slots or roles have changed since the plan was made.`,
     verb: 'Start',
-    fields: () => [field('Reason (optional)', 'reason'), plan.slotsToMove > 0 && field('Slots per second (optional)', 'limit', { type: 'number', min: 1, max: 16384 })],
+    fields: () => [
+      field('Reason (optional)', 'reason'),
+      plan.slotsToMove > 0 && field('Slots per second (optional)', 'limit', { type: 'number', min: 1, max: 16384 }),
+    ],
     line: (value) => {
-      const options = clusterctl(...(value('reason') ? ['--reason', value('reason')] : []), ...(value('limit') ? ['--slots-per-second', value('limit')] : []));
+      const options = clusterctl(
+        ...(value('reason') ? ['--reason', value('reason')] : []),
+        ...(value('limit') ? ['--slots-per-second', value('limit')] : []),
+      );
       // Options go before a `--`.
       return change.line.replace(/ -- |$/, (end) => options.slice('clusterctl'.length) + end);
     },
     run: async (value) => {
-      await call('WorkflowService/Start', { planId: plan.id, planHash: plan.hash, requestId, reason: value('reason'), slotsPerSecondMax: Number(value('limit')) });
+      await call('WorkflowService/Start', {
+        planId: plan.id,
+        planHash: plan.hash,
+        requestId,
+        reason: value('reason'),
+        slotsPerSecondMax: Number(value('limit')),
+      });
       review.current = undefined;
       location.hash = '#/workflows';
     },
   });
 }
 
-/** @param {Plan} plan @param {ReturnType<typeof pager>} paged */
+/** @param {Api.Plan} plan @param {ReturnType<typeof pager>} paged */
 function beforeAndAfter(plan, paged) {
   /** @type {((value: number) => string) | undefined} */
-  const byLoad = { LOAD_METRIC_OPS: (/** @type {number} */ value) => `${whole(value)} commands/s`, LOAD_METRIC_CPU: percent, LOAD_METRIC_MEMORY: bytes }[plan.metric];
-  const rows = plan.shards.map((shard) => ({ shard, values: byLoad ? [shard.loadBefore, shard.loadAfter] : [shard.slotsBefore, shard.slotsAfter] }));
+  const byLoad = {
+    LOAD_METRIC_UNSPECIFIED: undefined,
+    LOAD_METRIC_OPS: (/** @type {number} */ value) => `${whole(value)} commands/s`,
+    LOAD_METRIC_CPU: percent,
+    LOAD_METRIC_MEMORY: bytes,
+  }[plan.metric];
+  const rows = plan.shards.map((shard) => ({
+    shard,
+    values: byLoad ? [shard.loadBefore, shard.loadAfter] : [shard.slotsBefore, shard.slotsAfter],
+  }));
   const max = Math.max(...rows.flatMap((row) => row.values));
-  return paged(rows, (shown) => table(['Primary', 'Before', 'After', '#Slots'], shown.map(({ shard, values }) => [
-    shard.primaryAddress,
-    ...values.map((value, after) => h(after ? 'div.meter' : 'div.meter.before', {}, bar(value, max, after ? 'After' : 'Before'), byLoad ? byLoad(value) : count(value, 'slot'))),
-    `${whole(shard.slotsBefore)} → ${whole(shard.slotsAfter)}`,
-  ])));
+  return paged(rows, (shown) =>
+    table(
+      ['Primary', 'Before', 'After', '#Slots'],
+      shown.map(({ shard, values }) => [
+        shard.primaryAddress,
+        ...values.map((value, after) =>
+          h(
+            after ? 'div.meter' : 'div.meter.before',
+            {},
+            bar(value, max, after ? 'After' : 'Before'),
+            byLoad ? byLoad(value) : count(value, 'slot'),
+          ),
+        ),
+        `${whole(shard.slotsBefore)} → ${whole(shard.slotsAfter)}`,
+      ]),
+    ),
+  );
 }
 
 /** @type {PageSetup} */
@@ -62,24 +94,66 @@ export function plans() {
   };
   return () => {
     if (!review.current) {
-      return card('Propose a plan', muted('Nothing changes until you approve it'), h('ul.rows.goals', {}, GOALS.map(([change, text]) =>
-        h('li', {}, h('div', {}, h('h3', {}, change.title), h('p', {}, text)), commandLine(change.line), planButton('Propose', change)))));
+      return card(
+        'Propose a plan',
+        muted('Nothing changes until you approve it'),
+        h(
+          'ul.rows.goals',
+          {},
+          GOALS.map(([change, text]) =>
+            h('li', {}, h('div', {}, h('h3', {}, change.title), h('p', {}, text)), commandLine(change.line), planButton('Propose', change)),
+          ),
+        ),
+      );
     }
     const { change, plan: proposed } = review.current;
     const plan = proposed.value;
     return [
-      card(change.title, h('div.actions', {}, action('Discard', 'viewer', discard), !!plan?.steps.length && action('Approve…', change.role, () => approve(change, plan), '.primary')),
+      card(
+        change.title,
+        h(
+          'div.actions',
+          {},
+          action('Discard', 'viewer', discard),
+          !!plan?.steps.length && action('Approve…', change.role, () => approve(change, plan), '.primary'),
+        ),
         commandLine(change.line),
         loaded(proposed, 'Making the plan. A plan by load measures for five seconds…', (made) => [
           made.warnings.map((warning) => notice('warn', capital(warning))),
           made.steps.length === 0 && empty('There is nothing to change.'),
-          made.slotsToMove > 0 && facts([['Slots to move', whole(made.slotsToMove)], ['Keys', whole(made.keysToMove)], ['Data', bytes(made.bytesToMove)],
-            ['Estimated time', duration(Math.ceil(made.etaSeconds) * 1e6)]]),
-        ])),
+          made.slotsToMove > 0 &&
+            facts([
+              ['Slots to move', whole(made.slotsToMove)],
+              ['Keys', whole(made.keysToMove)],
+              ['Data', bytes(made.bytesToMove)],
+              ['Estimated time', duration(Math.ceil(made.etaSeconds) * 1e6)],
+            ]),
+        ]),
+      ),
       !!plan?.shards.length && card('Before and after', null, beforeAndAfter(plan, shardPages)),
-      !!plan?.moves.length && card('Migrations', null, movePages(plan.moves, (shown) =>
-        table(['From', 'To', 'Slots', '#Count'], shown.map((move) => [move.sourceAddress, move.targetAddress, ranges(move.slots), whole(move.slotCount)])))),
-      !!plan?.steps.length && card('Steps', null, stepPages(plan.steps, (shown) => h('ol', {}, shown.map((step) => h('li', {}, capital(step)))))),
+      !!plan?.moves.length &&
+        card(
+          'Migrations',
+          null,
+          movePages(plan.moves, (shown) =>
+            table(
+              ['From', 'To', 'Slots', '#Count'],
+              shown.map((move) => [move.sourceAddress, move.targetAddress, ranges(move.slots), whole(move.slotCount)]),
+            ),
+          ),
+        ),
+      !!plan?.steps.length &&
+        card(
+          'Steps',
+          null,
+          stepPages(plan.steps, (shown) =>
+            h(
+              'ol',
+              {},
+              shown.map((step) => h('li', {}, capital(step))),
+            ),
+          ),
+        ),
     ];
   };
 }

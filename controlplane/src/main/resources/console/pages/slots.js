@@ -8,19 +8,35 @@ import { bytes, clusterctl, count, toBase64, whole } from '../format.js';
 import { openPlan } from '../review.js';
 import { HEAT_STEPS, OWNER_COLOURS, slotMap } from '../slot-map.js';
 import { load, poll, redraw, state } from '../state.js';
-import { action, badge, card, choice, commandLine, empty, facts, failure, field, form, muted, notice, pager, planButton, table } from '../widgets.js';
+import {
+  action,
+  badge,
+  card,
+  choice,
+  commandLine,
+  empty,
+  facts,
+  failure,
+  field,
+  form,
+  muted,
+  notice,
+  pager,
+  planButton,
+  table,
+} from '../widgets.js';
 
 /** @param {string} colour */
 const swatch = (colour) => h(`span.swatch.${colour}`);
 
-/** The index of each slot's primary, or -1. @param {ClusterNode[]} primaries */
+/** The index of each slot's primary, or -1. @param {Api.Node[]} primaries */
 function ownersOf(primaries) {
   const owners = new Int32Array(SLOT_COUNT).fill(-1);
   primaries.forEach((node, index) => node.slots.forEach(({ first, last }) => owners.fill(index, first, last + 1)));
   return owners;
 }
 
-/** Open slots, and those that a workflow has yet to move. @param {ClusterNode[]} primaries @param {Int32Array} owners @param {Move[]} moves */
+/** Open slots, and those that a workflow has yet to move. @param {Api.Node[]} primaries @param {Int32Array} owners @param {Api.Move[]} moves */
 function movingSlots(primaries, owners, moves) {
   const moving = new Set(primaries.flatMap((node) => node.openSlots.map((open) => open.slot)));
   for (const move of moves) {
@@ -31,7 +47,7 @@ function movingSlots(primaries, owners, moves) {
   return moving;
 }
 
-/** @param {RecentLoad | undefined} recent @param {'commandsPerSecond' | 'memoryBytes'} metric */
+/** @param {Api.RecentLoad | undefined} recent @param {'commandsPerSecond' | 'memoryBytes'} metric */
 const bySlot = (recent, metric) => new Map(recent?.slots.map((slot, index) => [slot, Number(recent[metric][index])]));
 
 /** @type {PageSetup} */
@@ -50,7 +66,8 @@ export function slots({ signal, query }) {
     redraw();
   };
   /** @param {string} key */
-  const find = (key) => load(search, async () => select((await call('NodeService/GetKeyLocation', { key: toBase64((searched = key)) })).slot));
+  const find = (key) =>
+    load(search, async () => select((await call('NodeService/GetKeyLocation', { key: toBase64((searched = key)) })).slot));
 
   return (status) => {
     // In order of their addresses, so that a shard keeps its colour while slots move.
@@ -67,28 +84,112 @@ export function slots({ signal, query }) {
     /** @param {number} index */
     const ownerColour = (index) => (primaries[index] && isOnline(primaries[index]) ? `owner${index % OWNER_COLOURS}` : 'heat0');
     /** @param {number} slot */
-    const colourOf = (slot) => (mode === 'owner' ? ownerColour(owners[slot] ?? -1) : `heat${Math.ceil(HEAT_STEPS * Math.sqrt((values.get(slot) ?? 0) / (peak || 1)))}`);
+    const colourOf = (slot) =>
+      mode === 'owner'
+        ? ownerColour(owners[slot] ?? -1)
+        : `heat${Math.ceil(HEAT_STEPS * Math.sqrt((values.get(slot) ?? 0) / (peak || 1)))}`;
     const problem = recent.value?.shards.find((shard) => shard.problem)?.problem;
-    const legend = h('p.legend', {},
-      mode === 'owner' ? [swatch('heat0'), 'No working owner'] : ['0', h('span', {}, Array.from({ length: HEAT_STEPS + 1 }, (_, step) => swatch(`heat${step}`))), format(peak)],
-      swatch('moving'), `${count(moving.size, 'slot')} to be migrated`, muted('128 slots in each row'));
+    const legend = h(
+      'p.legend',
+      {},
+      mode === 'owner'
+        ? [swatch('heat0'), 'No working owner']
+        : [
+            '0',
+            h(
+              'span',
+              {},
+              Array.from({ length: HEAT_STEPS + 1 }, (_, step) => swatch(`heat${step}`)),
+            ),
+            format(peak),
+          ],
+      swatch('moving'),
+      `${count(moving.size, 'slot')} to be migrated`,
+      muted('128 slots in each row'),
+    );
 
-    return h('div.map-layout', {},
-      card('All 16,384 slots', choice('Colour by', [['owner', 'Owner'], ['load', 'Load'], ['memory', 'Memory']], mode, (value) => (mode = value)),
-        slotMap({ colourOf, owners, moving, selected, select }), legend, failure(recent.error ?? running.error), problem && notice('warn', problem)),
-      h('div.stack', {},
-        card(`Slot ${selected}`, moving.has(selected) && badge('info', 'Migrating'),
-          h('div', { 'aria-live': chosen === undefined ? 'off' : 'polite' },
-            facts([['Owner', owner ? address(owner) : 'None'], ['Load', recent.value ? `${whole(commands.get(selected) ?? 0)}/s` : '–'], ['Memory', recent.value ? bytes(memory.get(selected) ?? 0) : '–']])),
-          form((value) => openPlan(moveSlot(selected, value('target'))),
-            h('label', {}, 'Move to', h('select', { name: 'target', required: true },
-              primaries.filter((node) => node !== owner).map((node) => h('option', {}, address(node))))),
-            action('Move…', 'operator', undefined), planButton('Isolate…', isolate(selected))),
-          form((value) => find(value('key')), field('Find the slot of a key', 'key', { required: true }), action('Find', 'viewer', undefined)),
-          searched && commandLine(clusterctl('locate', '--', searched)), failure(search.error)),
-        card(mode === 'memory' ? 'Largest slots' : 'Hottest slots', null, ranked.length === 0 ? empty(recent.value ? 'None.' : 'Measuring…')
-          : table(['Slot', mode === 'memory' ? '#Memory' : '#Commands'], ranked.slice(0, 3).map(([slot, value]) => [h('button.link', { onclick: () => select(slot) }, slot), format(value)]))),
-        card('Owners', null, paged(primaries, (shown) => table(['Primary', '#Slots'],
-          shown.map((node, index) => [[swatch(ownerColour(index)), ' ', address(node), ' ', !isOnline(node) && badge('bad', 'Down')], whole(node.slotCount)]))))));
+    return h(
+      'div.map-layout',
+      {},
+      card(
+        'All 16,384 slots',
+        choice(
+          'Colour by',
+          [
+            ['owner', 'Owner'],
+            ['load', 'Load'],
+            ['memory', 'Memory'],
+          ],
+          mode,
+          (value) => (mode = value),
+        ),
+        slotMap({ colourOf, owners, moving, selected, select }),
+        legend,
+        failure(recent.error ?? running.error),
+        problem && notice('warn', problem),
+      ),
+      h(
+        'div.stack',
+        {},
+        card(
+          `Slot ${selected}`,
+          moving.has(selected) && badge('info', 'Migrating'),
+          h(
+            'div',
+            { 'aria-live': chosen === undefined ? 'off' : 'polite' },
+            facts([
+              ['Owner', owner ? address(owner) : 'None'],
+              ['Load', recent.value ? `${whole(commands.get(selected) ?? 0)}/s` : '–'],
+              ['Memory', recent.value ? bytes(memory.get(selected) ?? 0) : '–'],
+            ]),
+          ),
+          form(
+            (value) => openPlan(moveSlot(selected, value('target'))),
+            h(
+              'label',
+              {},
+              'Move to',
+              h(
+                'select',
+                { name: 'target', required: true },
+                primaries.filter((node) => node !== owner).map((node) => h('option', {}, address(node))),
+              ),
+            ),
+            action('Move…', 'operator', undefined),
+            planButton('Isolate…', isolate(selected)),
+          ),
+          form(
+            (value) => find(value('key')),
+            field('Find the slot of a key', 'key', { required: true }),
+            action('Find', 'viewer', undefined),
+          ),
+          searched && commandLine(clusterctl('locate', '--', searched)),
+          failure(search.error),
+        ),
+        card(
+          mode === 'memory' ? 'Largest slots' : 'Hottest slots',
+          null,
+          ranked.length === 0
+            ? empty(recent.value ? 'None.' : 'Measuring…')
+            : table(
+                ['Slot', mode === 'memory' ? '#Memory' : '#Commands'],
+                ranked.slice(0, 3).map(([slot, value]) => [h('button.link', { onclick: () => select(slot) }, slot), format(value)]),
+              ),
+        ),
+        card(
+          'Owners',
+          null,
+          paged(primaries, (shown) =>
+            table(
+              ['Primary', '#Slots'],
+              shown.map((node, index) => [
+                [swatch(ownerColour(index)), ' ', address(node), ' ', !isOnline(node) && badge('bad', 'Down')],
+                whole(node.slotCount),
+              ]),
+            ),
+          ),
+        ),
+      ),
+    );
   };
 }

@@ -8,36 +8,74 @@ import { load, may, poll, redraw } from '../state.js';
 import { action, bar, card, code, commandLine, empty, failure, loaded, muted, notice, pager, slotLink, table } from '../widgets.js';
 
 function hotKeys() {
-  /** @type {Loaded<Replies['LoadService/Get']>} */
+  /** @type {Loaded<Api.Replies['LoadService/Get']>} */
   let result = {};
   // Tracking keys costs the nodes CPU time, so it is not repeated unasked.
   const measure = () => load((result = {}), () => call('LoadService/Get', { keysMax: 5, windowMs: 1000 }));
   void measure();
-  return () => card('Hot keys', h('div.actions', {}, commandLine('clusterctl top --once'), action('Measure again', 'viewer', () => [measure(), redraw()])),
-    loaded(result, 'Measuring for one second…', ({ keys, shards }) => [
-      shards.filter((shard) => shard.problem).slice(0, 3).map((shard) => notice('warn', shard.problem)),
-      keys.length === 0 ? empty('No key was used during the measurement.') : table(['Key', 'Slot', 'Primary', '#CPU', '#Network'], keys.map((key) =>
-        [code(printable(key.key)), slotLink(key.slot), key.primaryAddress, key.cpu === undefined ? '–' : percent(key.cpu), key.bytes === undefined ? '–' : `${bytes(key.bytes)}/s`])),
-    ]));
+  return () =>
+    card(
+      'Hot keys',
+      h(
+        'div.actions',
+        {},
+        commandLine('clusterctl top --once'),
+        action('Measure again', 'viewer', () => [measure(), redraw()]),
+      ),
+      loaded(result, 'Measuring for one second…', ({ keys, shards }) => [
+        shards
+          .filter((shard) => shard.problem)
+          .slice(0, 3)
+          .map((shard) => notice('warn', shard.problem)),
+        keys.length === 0
+          ? empty('No key was used during the measurement.')
+          : table(
+              ['Key', 'Slot', 'Primary', '#CPU', '#Network'],
+              keys.map((key) => [
+                code(printable(key.key)),
+                slotLink(key.slot),
+                key.primaryAddress,
+                key.cpu === undefined ? '–' : percent(key.cpu),
+                key.bytes === undefined ? '–' : `${bytes(key.bytes)}/s`,
+              ]),
+            ),
+      ]),
+    );
 }
 
 /** @param {AbortSignal} signal */
 function slowCommands(signal) {
   const result = poll(signal, 15_000, () => call('ConsoleService/ListSlowCommands'));
   const paged = pager(8);
-  return () => card('Slow commands', muted(may('admin') ? 'From the slow logs of all nodes' : 'Only an admin sees arguments'),
-    loaded(result, 'Reading the slow logs…', ({ commands, problems }) => [
-      problems.map((problem) => notice('warn', problem)),
-      commands.length === 0 ? empty('The slow logs are empty.') : paged(commands, (shown) => table(['Command', 'Node', 'Client', 'When', '#Duration'], shown.map((slow) =>
-        [code([slow.command, ...slow.arguments.map(printable)].join(' ')), slow.address, slow.clientName || slow.clientAddress, date(slow.timeMs), duration(slow.durationMicroseconds)]))),
-    ]));
+  return () =>
+    card(
+      'Slow commands',
+      muted(may('admin') ? 'From the slow logs of all nodes' : 'Only an admin sees arguments'),
+      loaded(result, 'Reading the slow logs…', ({ commands, problems }) => [
+        problems.map((problem) => notice('warn', problem)),
+        commands.length === 0
+          ? empty('The slow logs are empty.')
+          : paged(commands, (shown) =>
+              table(
+                ['Command', 'Node', 'Client', 'When', '#Duration'],
+                shown.map((slow) => [
+                  code([slow.command, ...slow.arguments.map(printable)].join(' ')),
+                  slow.address,
+                  slow.clientName || slow.clientAddress,
+                  date(slow.timeMs),
+                  duration(slow.durationMicroseconds),
+                ]),
+              ),
+            ),
+      ]),
+    );
 }
 
 /** @param {AbortSignal} signal */
 function bigKeys(signal) {
   /** @type {Loaded<void>} */
   const outcome = {};
-  /** @type {BigKeys | undefined} */
+  /** @type {Api.BigKeys | undefined} */
   let latest;
   let scanning = false;
   const scan = async () => {
@@ -45,15 +83,30 @@ function bigKeys(signal) {
     await load(outcome, () => stream('LoadService/FindBigKeys', {}, signal, (message) => [(latest = message), redraw()]));
     scanning = false;
   };
-  const ask = () => confirmChange({
-    title: 'Scan for big keys?', verb: 'Scan', line: () => 'clusterctl big-keys', run: async () => void scan(),
-    text: 'The scan reads the size of every key on every primary, which adds load. It stops when you leave this page.',
-  });
-  return () => card('Big keys', !scanning && action('Scan…', 'operator', ask), failure(outcome.error),
-    scanning && bar(Number(latest?.keysScanned ?? 0), Number(latest?.keysTotal ?? 1), 'Keys scanned'),
-    latest ? muted(`${whole(latest.keysScanned)} of ${count(latest.keysTotal, 'key')} scanned`) : !scanning && empty('A scan lists the 20 largest keys.'),
-    latest && latest.keys.length > 0 && table(['Key', 'Type', 'Slot', 'Primary', '#Memory'],
-      latest.keys.map((key) => [code(printable(key.key)), key.type, slotLink(key.slot), key.primaryAddress, bytes(key.memoryBytes)])));
+  const ask = () =>
+    confirmChange({
+      title: 'Scan for big keys?',
+      verb: 'Scan',
+      line: () => 'clusterctl big-keys',
+      run: async () => void scan(),
+      text: 'The scan reads the size of every key on every primary, which adds load. It stops when you leave this page.',
+    });
+  return () =>
+    card(
+      'Big keys',
+      !scanning && action('Scan…', 'operator', ask),
+      failure(outcome.error),
+      scanning && bar(Number(latest?.keysScanned ?? 0), Number(latest?.keysTotal ?? 1), 'Keys scanned'),
+      latest
+        ? muted(`${whole(latest.keysScanned)} of ${count(latest.keysTotal, 'key')} scanned`)
+        : !scanning && empty('A scan lists the 20 largest keys.'),
+      latest &&
+        latest.keys.length > 0 &&
+        table(
+          ['Key', 'Type', 'Slot', 'Primary', '#Memory'],
+          latest.keys.map((key) => [code(printable(key.key)), key.type, slotLink(key.slot), key.primaryAddress, bytes(key.memoryBytes)]),
+        ),
+    );
 }
 
 /** @type {PageSetup} */

@@ -15,67 +15,117 @@ const EFFECTS = {
   Retry: 'It runs its remaining steps.',
 };
 
-/** @param {Workflow} workflow */
+/** @param {Api.Workflow} workflow */
 const stateOf = (workflow) => words(workflow.state.replace('WORKFLOW_STATE_', ''));
-/** @param {Workflow} workflow */
+/** @param {Api.Workflow} workflow */
 const isActive = (workflow) => ['Running', 'Cancelling'].includes(stateOf(workflow));
 
-/** @param {Workflow} workflow */
+/** @param {Api.Workflow} workflow */
 function stateBadge(workflow) {
   const name = workflow.paused && isActive(workflow) ? 'Paused' : stateOf(workflow);
   return badge(/** @type {Record<string, Tone>} */ ({ Succeeded: 'good', Failed: 'bad', Running: 'info' })[name] ?? 'warn', name);
 }
 
-/** @param {keyof typeof EFFECTS} verb @param {Workflow} workflow */
-const steer = (verb, { id }) => action(`${verb}…`, 'operator', () => confirmChange({
-  title: `${verb} ${id}?`, text: EFFECTS[verb], verb: `${verb} workflow`,
-  line: () => clusterctl('workflow', verb.toLowerCase(), id),
-  run: () => call(`WorkflowService/${verb}`, { id }),
-}));
+/** @param {keyof typeof EFFECTS} verb @param {Api.Workflow} workflow */
+const steer = (verb, { id }) =>
+  action(`${verb}…`, 'operator', () =>
+    confirmChange({
+      title: `${verb} ${id}?`,
+      text: EFFECTS[verb],
+      verb: `${verb} workflow`,
+      line: () => clusterctl('workflow', verb.toLowerCase(), id),
+      run: () => call(`WorkflowService/${verb}`, { id }),
+    }),
+  );
 
-/** @param {Workflow} workflow */
-const throttle = ({ id, slotsPerSecondMax }) => action('Throttle…', 'operator', () => confirmChange({
-  title: `Throttle ${id}?`, text: 'The limit applies at once. 0 removes it.', verb: 'Set limit',
-  fields: () => field('Slots per second', 'limit', { type: 'number', min: 0, max: 16384, required: true, value: slotsPerSecondMax }),
-  line: (value) => clusterctl('workflow', 'limit', id, '--slots-per-second', value('limit')),
-  run: (value) => call('WorkflowService/Limit', { id, slotsPerSecondMax: Number(value('limit')) }),
-}));
+/** @param {Api.Workflow} workflow */
+const throttle = ({ id, slotsPerSecondMax }) =>
+  action('Throttle…', 'operator', () =>
+    confirmChange({
+      title: `Throttle ${id}?`,
+      text: 'The limit applies at once. 0 removes it.',
+      verb: 'Set limit',
+      fields: () => field('Slots per second', 'limit', { type: 'number', min: 0, max: 16384, required: true, value: slotsPerSecondMax }),
+      line: (value) => clusterctl('workflow', 'limit', id, '--slots-per-second', value('limit')),
+      run: (value) => call('WorkflowService/Limit', { id, slotsPerSecondMax: Number(value('limit')) }),
+    }),
+  );
 
-/** @param {Workflow} workflow */
+/** @param {Api.Workflow} workflow */
 function activeCard(workflow) {
   const { progress } = workflow;
+  if (!progress) return undefined;
   const migrates = progress.slotsTotal > 0;
   const [done, total] = migrates ? [progress.slotsDone, progress.slotsTotal] : [progress.stepsDone, progress.stepsTotal];
   const p99 = state.samples.at(-1)?.p99Microseconds;
-  return card(`${words(workflow.kind)} · ${workflow.id}`,
-    h('div.actions', {}, stateBadge(workflow), steer(workflow.paused ? 'Resume' : 'Pause', workflow), migrates && throttle(workflow), steer('Cancel', workflow)),
+  return card(
+    `${words(workflow.kind)} · ${workflow.id}`,
+    h(
+      'div.actions',
+      {},
+      stateBadge(workflow),
+      steer(workflow.paused ? 'Resume' : 'Pause', workflow),
+      migrates && throttle(workflow),
+      steer('Cancel', workflow),
+    ),
     workflow.reason && h('p', {}, workflow.reason),
     h('p', {}, muted(`Started by ${workflow.caller || 'an unknown caller'} on ${date(workflow.createdMs)}`)),
     bar(done, total, 'Progress'),
-    facts([[migrates ? 'Slots' : 'Steps', `${whole(done)} of ${whole(total)}`], ['Keys moved', whole(progress.keysDone)],
+    facts([
+      [migrates ? 'Slots' : 'Steps', `${whole(done)} of ${whole(total)}`],
+      ['Keys moved', whole(progress.keysDone)],
       ['Time left', progress.eta ? duration(Math.ceil(progress.eta.seconds) * 1e6) : '–'],
-      ['Limit', workflow.slotsPerSecondMax ? `${count(workflow.slotsPerSecondMax, 'slot')}/s` : 'None'], ['Cluster p99', p99 ? duration(p99) : '–']]),
-    h('p.muted.clipped', {}, capital(progress.currentStep)), !workflow.paused && progress.stallReason && notice('warn', capital(progress.stallReason)));
+      ['Limit', workflow.slotsPerSecondMax ? `${count(workflow.slotsPerSecondMax, 'slot')}/s` : 'None'],
+      ['Cluster p99', p99 ? duration(p99) : '–'],
+    ]),
+    h('p.muted.clipped', {}, capital(progress.currentStep)),
+    !workflow.paused && progress.stallReason && notice('warn', capital(progress.stallReason)),
+  );
 }
 
-/** @param {Workflow} workflow */
+/** @param {Api.Workflow} workflow */
 const endedRow = (workflow) => [
-  [h('strong', {}, words(workflow.kind)), ' ', muted(workflow.id), h('p', {}, workflow.reason),
-    workflow.error && [h('p', {}, capital(workflow.error.text)), workflow.error.nextCommand && commandLine(workflow.error.nextCommand)]],
-  stateBadge(workflow), workflow.caller, date(workflow.createdMs), duration((Number(workflow.endedMs) - Number(workflow.createdMs)) * 1000),
-  h('div.actions', {}, stateOf(workflow) !== 'Succeeded' && steer('Retry', workflow), workflow.progress.slotsDone > 0 && planButton('Undo…', undo(workflow.id))),
+  [
+    h('strong', {}, words(workflow.kind)),
+    ' ',
+    muted(workflow.id),
+    h('p', {}, workflow.reason),
+    workflow.error && [h('p', {}, capital(workflow.error.text)), workflow.error.nextCommand && commandLine(workflow.error.nextCommand)],
+  ],
+  stateBadge(workflow),
+  workflow.caller,
+  date(workflow.createdMs),
+  duration((Number(workflow.endedMs) - Number(workflow.createdMs)) * 1000),
+  h(
+    'div.actions',
+    {},
+    stateOf(workflow) !== 'Succeeded' && steer('Retry', workflow),
+    (workflow.progress?.slotsDone ?? 0) > 0 && planButton('Undo…', undo(workflow.id)),
+  ),
 ];
 
 /** @type {PageSetup} */
 export function workflows({ signal }) {
   const list = poll(signal, 700, () => call('WorkflowService/List'));
   const paged = pager(15);
-  return () => loaded(list, 'Loading…', ({ workflows: all }) => {
-    const ended = all.filter((workflow) => !isActive(workflow));
-    return [
-      h('div.stack', {}, all.some(isActive) ? all.filter(isActive).map(activeCard) : notice('plain', 'No workflow is running. ', h('a', { href: '#/plans' }, 'Propose a plan'))),
-      card('History', null, ended.length === 0 ? empty('No workflow has ended yet.')
-        : paged(ended, (shown) => table(['Workflow', 'State', 'Caller', 'Started', '#Took', '#Actions'], shown.map(endedRow)))),
-    ];
-  });
+  return () =>
+    loaded(list, 'Loading…', ({ workflows: all }) => {
+      const ended = all.filter((workflow) => !isActive(workflow));
+      return [
+        h(
+          'div.stack',
+          {},
+          all.some(isActive)
+            ? all.filter(isActive).map(activeCard)
+            : notice('plain', 'No workflow is running. ', h('a', { href: '#/plans' }, 'Propose a plan')),
+        ),
+        card(
+          'History',
+          null,
+          ended.length === 0
+            ? empty('No workflow has ended yet.')
+            : paged(ended, (shown) => table(['Workflow', 'State', 'Caller', 'Started', '#Took', '#Actions'], shown.map(endedRow))),
+        ),
+      ];
+    });
 }
