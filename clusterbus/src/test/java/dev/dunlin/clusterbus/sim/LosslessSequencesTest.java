@@ -125,6 +125,42 @@ class LosslessSequencesTest {
     }
 
     @Test
+    void givenANodeThatWasDownWhileAShardWasEmptied_whenThatShardIsGone_thenItCanForgetIt() {
+        Seeds.forEachSeed(
+                SEEDS,
+                seed -> {
+                    var cluster = start(seed);
+                    SimNode home = cluster.node(0);
+                    SimNode away = cluster.node(4);
+                    SimNode leaving = cluster.addUnknownNode();
+                    leaving.host.files = SimHost.Files.AOF;
+                    leaving.command(new ClusterCommand.Meet(home.ip, SimCluster.PORT, SimCluster.BUS_PORT));
+                    cluster.runFor(5_000);
+                    leaving.command(new ClusterCommand.SetDurability(true, 1));
+                    cluster.runFor(3_000);
+                    cluster.lossless.switchedOn(requireNonNull(leaving.shard()));
+                    migrate(cluster, home, leaving);
+
+                    cluster.kill(away);
+                    migrate(cluster, leaving, home);
+                    cluster.nodes().forEach(node -> node.command(new ClusterCommand.ReleaseNode(leaving.id().value())));
+                    cluster.runFor(3_000);
+                    cluster.kill(leaving);
+                    cluster.restart(away);
+                    cluster.runFor(10_000);
+
+                    assertThat(away.command(new ClusterCommand.Forget(leaving.id().value())))
+                            .isEqualTo(CommandResult.OK);
+                });
+    }
+
+    private static void migrate(SimCluster cluster, SimNode source, SimNode target) {
+        assertThat(LosslessMigration.begin(cluster, 0, source, target)).isTrue();
+        cluster.runUntil(() -> cluster.serving(0) == target, 10, SECONDS);
+        cluster.runFor(3_000);
+    }
+
+    @Test
     void givenAPrimaryThatStepsDownAfterAPowerCut_whenItsReplicaDies_thenItServesAgain() {
         Seeds.forEachSeed(
                 SEEDS,

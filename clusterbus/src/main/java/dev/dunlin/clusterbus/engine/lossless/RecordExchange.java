@@ -99,6 +99,9 @@ public final class RecordExchange {
         if (due && core.myself().leadsSlots()) {
             tellOrphans();
         }
+        if (due) {
+            askAboutDepartedShards();
+        }
         KeptRecord kept = core.records.of(core.myself().shardId());
         ShardRecord record = kept.record();
         if (record == null) {
@@ -121,6 +124,33 @@ public final class RecordExchange {
                     && !node.header.isInSync()
                     && core.records.losslessOf(primary) != null) {
                 tell(node, primary.shardId());
+            }
+        }
+    }
+
+    /// A shard that was emptied and has left announces its last record no more. A node that has missed it could never forget that shard's nodes.
+    private void askAboutDepartedShards() {
+        for (KeptRecord kept : core.records.all()) {
+            ShardRecord record = kept.record();
+            Node primary = record == null ? null : core.table.find(record.primary());
+            if (record != null
+                    && primary != null
+                    && record.protectsData()
+                    && hasLeft(primary, record)) {
+                askKeepers(record);
+            }
+        }
+    }
+
+    private static boolean hasLeft(Node primary, ShardRecord record) {
+        return !primary.shardId().equals(record.shard())
+                || (!primary.leadsSlots() && primary.has(NodeFlags.PFAIL | NodeFlags.FAIL));
+    }
+
+    private void askKeepers(ShardRecord record) {
+        for (Node node : core.table.nodes()) {
+            if (record.hasKeeper(node.id())) {
+                tell(node, record.shard());
             }
         }
     }
@@ -149,11 +179,7 @@ public final class RecordExchange {
         if (primary != null
                 && primary.has(NodeFlags.PFAIL | NodeFlags.FAIL)
                 && core.records.isExcluded()) {
-            for (Node node : core.table.nodes()) {
-                if (record.hasKeeper(node.id())) {
-                    tell(node, record.shard());
-                }
-            }
+            askKeepers(record);
         }
     }
 }
