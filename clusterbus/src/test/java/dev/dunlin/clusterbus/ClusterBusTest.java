@@ -25,6 +25,7 @@ import dev.dunlin.clusterbus.wire.FailoverAuthRequest;
 import dev.dunlin.clusterbus.wire.MessageFlags;
 import dev.dunlin.clusterbus.wire.PublishBody;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.ExpectedErrors;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The bus with real links and files, in clusters of our own nodes.
+@ExpectedErrors("cluster bus stopped")
 class ClusterBusTest {
     private static final long NODE_TIMEOUT_MS = 1000;
     private static final long TIMEOUT_MS = 30_000;

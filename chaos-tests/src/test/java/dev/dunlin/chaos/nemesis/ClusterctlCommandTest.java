@@ -106,7 +106,7 @@ class ClusterctlCommandTest {
     /// {@return each command; one that has verbs, once with each}
     private static List<String> commandsOfClusterctl() throws IOException {
         List<String> commands = new ArrayList<>();
-        try (Stream<Path> files = Files.list(COMMANDS)) {
+        try (Stream<Path> files = Files.walk(COMMANDS).filter(Files::isRegularFile)) {
             for (Path file : files.filter(each -> !each.endsWith("Commands.java")).toList()) {
                 String source = Files.readString(file).replaceAll("(?m)^\\s*//.*", "");
                 Matcher name = NAME.matcher(source);

@@ -3,6 +3,7 @@ package dev.dunlin.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,10 +152,6 @@ class ProcessesTest {
     }
 
     private void awaitLog(String text) {
-        long deadlineNs = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-        while (!Processes.tail(log()).contains(text)) {
-            assertThat(System.nanoTime()).as("no \"%s\" in the log", text).isLessThan(deadlineNs);
-            LockSupport.parkNanos(10_000_000);
-        }
+        Await.until("the log has: " + text, () -> Processes.tail(log()).contains(text));
     }
 }

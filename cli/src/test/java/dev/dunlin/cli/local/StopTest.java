@@ -8,6 +8,7 @@ import dev.dunlin.cli.ClusterCtl;
 import dev.dunlin.cli.Environment;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.Terminal;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
@@ -63,11 +64,7 @@ class StopTest {
                         temp.resolve("log"),
                         Map.of());
         new ClusterDirectory(temp).save(LocalCluster.plan(3, 0, PORT, 7000, 5000, true).with(node));
-        long deadlineNs = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-        while (!Files.exists(file("ready"))) {
-            assertThat(System.nanoTime()).as("the node starts").isLessThan(deadlineNs);
-            LockSupport.parkNanos(10_000_000);
-        }
+        Await.until("the node starts", () -> Files.exists(file("ready")));
     }
 
     private Path file(String name) {

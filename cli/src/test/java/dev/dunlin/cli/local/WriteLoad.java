@@ -3,6 +3,7 @@ package dev.dunlin.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Repetition;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.ClusterClientOptions;
@@ -115,11 +116,7 @@ final class WriteLoad implements AutoCloseable {
     /// Waits until this many more writes were acknowledged.
     void awaitWrites(long more) {
         long goal = writes.get() + more;
-        long deadlineNs = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (writes.get() < goal) {
-            assertThat(System.nanoTime()).as("writes stopped: %s", failures).isLessThan(deadlineNs);
-            LockSupport.parkNanos(1_000_000);
-        }
+        Await.until("writes go on; failures: " + failures, 60_000, () -> writes.get() >= goal);
     }
 
     void stop() throws InterruptedException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -94,11 +95,7 @@ class DefragTest {
     }
 
     private void await(String what, java.util.function.BooleanSupplier condition) {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).describedAs(what).isLessThan(deadlineNs);
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-        }
+        Await.until(what, 30_000, condition::getAsBoolean);
     }
 
     @Test

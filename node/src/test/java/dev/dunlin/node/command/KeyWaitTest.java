@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.RedisServer;
@@ -31,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// begins, `~` that the next step begins at once. A name alone means that the client gets its reply now, and a name with `!` that
 /// it disconnects. `$a` is the id of client `a`.
 class KeyWaitTest {
-    private static final long WAIT_MAX_NS = TimeUnit.SECONDS.toNanos(10);
 
     @TempDir static Path folder;
 
@@ -239,10 +239,6 @@ class KeyWaitTest {
     }
 
     private static void awaitBlocked(RespConnection control, int clients) throws IOException {
-        long deadlineNs = System.nanoTime() + WAIT_MAX_NS;
-        while (blocked(control) != clients) {
-            assertThat(System.nanoTime()).as("waiting clients").isLessThan(deadlineNs);
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-        }
+        Await.until(clients + " clients wait", () -> blocked(control) == clients);
     }
 }

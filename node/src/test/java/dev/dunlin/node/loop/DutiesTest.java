@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.testkit.ExpectedErrors;
 import io.netty.channel.DefaultEventLoop;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
+@ExpectedErrors("periodic task failed")
 class DutiesTest {
     private boolean fails = true;
     private int done;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.formats.replication.RespText;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.ExpectedErrors;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What a replica says of the age of its data while its primary is away.
 @Timeout(60)
+@ExpectedErrors("replica diverged")
 class DataAgeTest {
     private static final ReplicationId A = new ReplicationId("a".repeat(40));
 

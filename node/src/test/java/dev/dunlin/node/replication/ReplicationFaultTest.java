@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.RespClient;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What goes wrong on a link, on either side, and what is left afterwards.
 @Timeout(60)
+@ExpectedErrors({"full sync failed", "replica diverged"})
 class ReplicationFaultTest {
     private static final ReplicationId A = new ReplicationId("a".repeat(40));
 

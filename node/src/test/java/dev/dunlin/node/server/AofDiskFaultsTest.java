@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// What clients notice of a disk that is full, broken or slow. No write may be lost that was acknowledged
 /// under the promise of `appendfsync`.
 @Timeout(60)
+@ExpectedErrors("append-only file cannot be written")
 class AofDiskFaultsTest {
     private static final String FULL = "No space left on device";
 

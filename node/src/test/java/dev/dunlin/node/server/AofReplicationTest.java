@@ -88,8 +88,8 @@ class AofReplicationTest {
             })
     void givenNoFile_whenWaitedFor_thenTheAnswerIsRediss(String arguments, String answer)
             throws Exception {
-        try (Node node = start("n")) {
-            assertThat(TestNodes.ask(node, ("WAITAOF " + arguments).split(" "))).isEqualTo(answer);
+        try (Node node = start("n"); var c = new RawConnection(node.port())) {
+ assertThat(c.call(("WAITAOF " + arguments).split(" "))).isEqualTo(answer);
         }
     }
 
@@ -108,7 +108,7 @@ class AofReplicationTest {
                 redis.ask("SET", "k" + i, "1");
                 redis.ask("WAIT", "1", "100");
             }
-            redis.ask("EVAL", "redis.ask('incr','n') redis.ask('incr','n')", "0");
+            redis.ask("EVAL", "redis.call('incr','n') redis.call('incr','n')", "0");
             long offset = Long.parseLong(redis.info("master_repl_offset"));
             TestNodes.await(
                     "a ping has come", 20, () -> Long.parseLong(offsetOf(replica)) > offset);

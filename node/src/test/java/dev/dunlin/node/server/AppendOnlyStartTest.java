@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a node with `appendonly yes` does with the files that it finds when it starts.
 @Timeout(60)
+@ExpectedErrors("not started")
 class AppendOnlyStartTest {
     /// So many that a base of them takes longer than ending the process.
     private static final int KEYS = 200_000;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.dunlin.base.Invariant;
 import dev.dunlin.node.loop.NextTurn;
 import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.testkit.ExpectedErrors;
 import io.netty.channel.DefaultEventLoop;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node with a broken invariant must not keep serving: its replica has good data.
+@ExpectedErrors({"an event loop step failed", "node stops because of an internal error (broken invariant)"})
 class BrokenInvariantTest {
     @TempDir Path dir;
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.node.tools.CheckAof;
+import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.InfoField;
 import dev.dunlin.testkit.Ports;
 import java.io.BufferedReader;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a node does about damage to its files: at startup, with and without another copy, and while it runs.
 @Timeout(180)
+@ExpectedErrors({"not started", "the background check has found", "the files are damaged"})
 class DamagedFilesTest {
     private static final String INCREMENT = "appendonlydir/appendonly.aof.1.incr.aof";
     private static final String PAGE = "x".repeat(10_000);

@@ -7,6 +7,7 @@ import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A replica that cannot apply a write of its primary.
 @Timeout(90)
+@ExpectedErrors({"== CRITICAL ==", "not started", "replica diverged", "the loaded data has diverged"})
 class DivergedReplicaTest {
     @TempDir private Path dir;
 

@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.config.Directives;
+import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.Ports;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// The dump file of a node: saved while it serves, loaded when it starts again.
 @Timeout(60)
+@ExpectedErrors({"Error trying to save the DB", "not started"})
 class DumpFileTest {
     @TempDir private Path dir;
 

@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.InfoField;
 import dev.dunlin.testkit.Repetition;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// wrong value may be served, and the shard must heal by itself.
 ///
 /// `-Ddamage.first=N -Ddamage.count=1` repeats one seed. It does not repeat the files that earlier seeds have left.
+@ExpectedErrors({"the background check has found", "the files are damaged"})
 class LosslessDamageTest {
     private static final int COUNT = Repetition.of("damage.count", 6, 1000);
     private static final int FIRST = Integer.getInteger("damage.first", 1);

@@ -5,6 +5,7 @@ import static dev.dunlin.node.server.LosslessCluster.TAG;
 import static dev.dunlin.node.server.LosslessCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.ExpectedErrors;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A lossless primary that cannot commit, for lack of copies or because of its disk.
+@ExpectedErrors({"append-only file cannot be written", "append-only file is not complete"})
 class LosslessStallTest {
     private static final List<Integer> SHARD = List.of(0, 3);
     private static final String OLD = TAG + "old";

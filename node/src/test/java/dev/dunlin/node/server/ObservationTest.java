@@ -205,7 +205,7 @@ class ObservationTest {
             c.call("SET", "small", "1");
             c.call("SET", "k", value);
             c.call("GET", "k");
-            c.call("EVAL", "return #redis.ask('GET', 'k')", "0");
+            c.call("EVAL", "return #redis.call('GET', 'k')", "0");
             assertThat(c.call("COMMANDLOG", "LEN", "large-request")).isEqualTo(":1");
             assertThat(c.call("COMMANDLOG", "GET", "-1", "large-request"))
                     .contains(":" + ("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n".length() + bulkBytes))
@@ -298,7 +298,7 @@ class ObservationTest {
                 {"MULTI"},
                 {"INCR", "n"},
                 {"EXEC"},
-                {"EVAL", "return redis.ask('GET', KEYS[1])", "1", "a"},
+                {"EVAL", "return redis.call('GET', KEYS[1])", "1", "a"},
                 {"HELLO", "2", "AUTH", "default", "secret", "SETNAME", "x"},
                 {"MIGRATE", "127.0.0.1", "1", "", "0", "9", "AUTH", "secret", "KEYS", "none"},
                 {"MIGRATE", "127.0.0.1", "1", "none", "0", "9", "AUTH2", "somebody", "secret"},

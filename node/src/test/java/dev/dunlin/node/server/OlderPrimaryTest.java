@@ -6,6 +6,7 @@ import static dev.dunlin.node.server.TestNodes.await;
 import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.ExpectedErrors;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A standalone primary comes back with less data than its replica has.
 @Timeout(90)
+@ExpectedErrors("primary has older data")
 class OlderPrimaryTest {
     @TempDir private Path dir;
 

@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.ExpectedErrors;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// A command that has succeeded on the primary fails on its replica, because the two data sets differ.
 @Timeout(60)
+@ExpectedErrors({"== CRITICAL ==", "node stops because of an internal error (broken invariant)", "replica diverged"})
 class PropagationErrorsTest {
     @TempDir private Path dir;
 

@@ -12,6 +12,7 @@ import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbReader;
 import dev.dunlin.formats.rdb.RdbSource;
 import dev.dunlin.node.tools.CheckRdb;
+import dev.dunlin.testkit.ExpectedErrors;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Files and payloads that Redis 8.6 and 8.8 have written; `redis-8-files.txt` says how.
+@ExpectedErrors({"== CRITICAL ==", "not started"})
 class Redis8FilesTest {
     @TempDir private Path dir;
 

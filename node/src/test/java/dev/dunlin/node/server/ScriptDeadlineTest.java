@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Code of users that does not end: other clients can stop it, and so can a shutdown.
 @Timeout(600)
+@ExpectedErrors("function library cannot be used")
 class ScriptDeadlineTest {
     private static final String HALF_WRITTEN =
             "EVAL \"redis.call('SET', 'half', 1) redis.call('SET', 'other', 1)"

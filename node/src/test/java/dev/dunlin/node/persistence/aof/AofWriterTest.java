@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.formats.aof.AofChecksum;
 import dev.dunlin.formats.replication.RespText;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.ExpectedErrors;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// The writer's thread: what it promises, and what it does while the disk fails.
 @Timeout(30)
+@ExpectedErrors("append-only file cannot be written")
 class AofWriterTest {
     private static final Path HOME = Path.of("/sim");
 
