@@ -209,7 +209,11 @@ class ConsoleTest {
                 "--tls-client-ca",
                 issued.ca().toString());
 
-        sockets = new TlsFiles(issued.certificate(), issued.key(), "", issued.ca(), null).load().context().getSocketFactory();
+        sockets =
+                new TlsFiles(issued.certificate(), issued.key(), "", issued.ca(), null)
+                        .load()
+                        .context()
+                        .getSocketFactory();
         assertThat(send(LIST, "", LOCAL, JSON)).startsWith("HTTP/1.1 200");
         assertThat(send(LIST, "", LOCAL, JSON, "Origin: http://localhost:1"))
                 .startsWith("HTTP/1.1 403");

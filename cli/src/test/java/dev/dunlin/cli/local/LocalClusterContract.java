@@ -216,7 +216,7 @@ abstract class LocalClusterContract {
 
         cluster.up();
 
-        assertThat(redisCli("-c", "-p", port(primary), "GET", key)).isEqualTo("kept\n");
+        assertThat(redisCli("-c", "-p", port(primary), "GET", key)).isEqualTo("kept");
         assertThat(cluster.roleOf(primary)).isEqualTo("replica");
         cluster.ok("check");
     }
@@ -428,7 +428,7 @@ abstract class LocalClusterContract {
                                     "charge",
                                     "1",
                                     "@account"))
-                    .isEqualTo("1\n");
+                    .isEqualTo("1");
             assertThat(cluster.cli().run("check").out()).doesNotContain("CONFIGURATION_");
             redisCli("-p", port(added), "ACL", "SETUSER", "app", ">other");
             redisCli("-p", port(added), "CONFIG", "SET", "notify-keyspace-events", "");

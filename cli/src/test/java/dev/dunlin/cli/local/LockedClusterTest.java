@@ -332,7 +332,12 @@ class LockedClusterTest {
 
     private Connection connect(String token) throws IOException {
         return Connection.toServer(
-                cluster.server, new ClientCredentials(PLANTED + token, new TlsFiles(caller.certificate(), caller.key(), "", caller.ca(), null).load(), ""));
+                cluster.server,
+                new ClientCredentials(
+                        PLANTED + token,
+                        new TlsFiles(caller.certificate(), caller.key(), "", caller.ca(), null)
+                                .load(),
+                        ""));
     }
 
     private Cli as(String token) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.local;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Repetition;
 import io.lettuce.core.RedisURI;

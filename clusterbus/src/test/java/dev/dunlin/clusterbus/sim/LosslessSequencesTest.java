@@ -134,7 +134,8 @@ class LosslessSequencesTest {
                     SimNode away = cluster.node(4);
                     SimNode leaving = cluster.addUnknownNode();
                     leaving.host.files = SimHost.Files.AOF;
-                    leaving.command(new ClusterCommand.Meet(home.ip, SimCluster.PORT, SimCluster.BUS_PORT));
+                    leaving.command(
+                            new ClusterCommand.Meet(home.ip, SimCluster.PORT, SimCluster.BUS_PORT));
                     cluster.runFor(5_000);
                     leaving.command(new ClusterCommand.SetDurability(true, 1));
                     cluster.runFor(3_000);
@@ -143,7 +144,10 @@ class LosslessSequencesTest {
 
                     cluster.kill(away);
                     migrate(cluster, leaving, home);
-                    cluster.nodes().forEach(node -> node.command(new ClusterCommand.ReleaseNode(leaving.id().value())));
+                    cluster.nodes()
+                            .forEach(node ->
+                                    node.command(
+                                            new ClusterCommand.ReleaseNode(leaving.id().value())));
                     cluster.runFor(3_000);
                     cluster.kill(leaving);
                     cluster.restart(away);

@@ -22,7 +22,11 @@ class CertificateNamesTest {
                                 "DNS:shop.example",
                                 "URI:spiffe://a/shop",
                                 "URI:urn:shop");
-        X509Certificate certificate = new TlsFiles(issued.certificate(), issued.key(), "", issued.ca(), null).load().chain().getFirst();
+        X509Certificate certificate =
+                new TlsFiles(issued.certificate(), issued.key(), "", issued.ca(), null)
+                        .load()
+                        .chain()
+                        .getFirst();
 
         assertThat(CertificateNames.of(certificate, "cn")).containsExactly("shop,CN=admin");
         assertThat(CertificateNames.of(certificate, "uri"))

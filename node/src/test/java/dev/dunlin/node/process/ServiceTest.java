@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.SystemTest;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// A started process under a service manager, an init script, or the kernel's eye.
 @Timeout(300)
 @SystemTest
+@ExpectedErrors({"Error trying to save the DB", "not started", "the node on port"})
 class ServiceTest {
     @TempDir private Path dir;
 

@@ -88,8 +88,9 @@ class AofReplicationTest {
             })
     void givenNoFile_whenWaitedFor_thenTheAnswerIsRediss(String arguments, String answer)
             throws Exception {
-        try (Node node = start("n"); var c = new RawConnection(node.port())) {
- assertThat(c.call(("WAITAOF " + arguments).split(" "))).isEqualTo(answer);
+        try (Node node = start("n");
+                var c = new RawConnection(node.port())) {
+            assertThat(c.call(("WAITAOF " + arguments).split(" "))).isEqualTo(answer);
         }
     }
 

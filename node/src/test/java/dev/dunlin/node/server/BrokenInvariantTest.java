@@ -21,7 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node with a broken invariant must not keep serving: its replica has good data.
-@ExpectedErrors({"an event loop step failed", "node stops because of an internal error (broken invariant)"})
+@ExpectedErrors({
+    "an event loop step failed",
+    "node stops because of an internal error (broken invariant)"
+})
 class BrokenInvariantTest {
     @TempDir Path dir;
 

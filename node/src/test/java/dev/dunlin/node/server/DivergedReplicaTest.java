@@ -23,7 +23,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A replica that cannot apply a write of its primary.
 @Timeout(90)
-@ExpectedErrors({"== CRITICAL ==", "not started", "replica diverged", "the loaded data has diverged"})
+@ExpectedErrors({
+    "== CRITICAL ==",
+    "not started",
+    "replica diverged",
+    "the loaded data has diverged"
+})
 class DivergedReplicaTest {
     @TempDir private Path dir;
 

@@ -148,7 +148,16 @@ class OneShardPortsTest {
 
     @Test
     void givenTls_whenAReplicaRelays_thenThePrimaryChecksTheClientsCertificate() throws Exception {
-        SocketFactory known = new TlsFiles(certificate.certificate(), certificate.key(), "", certificate.ca(), null).load().context().getSocketFactory();
+        SocketFactory known =
+                new TlsFiles(
+                                certificate.certificate(),
+                                certificate.key(),
+                                "",
+                                certificate.ca(),
+                                null)
+                        .load()
+                        .context()
+                        .getSocketFactory();
         for (int port : tlsPrimaryPorts) {
             try (var client = new RawConnection(port, known)) {
                 assertThat(client.call("MSET", "a", "" + port, "b", "2")).isEqualTo("+OK");
@@ -161,7 +170,15 @@ class OneShardPortsTest {
         try (var client =
                 new RawConnection(
                         tlsPrimaryPorts.get(1),
-                        new TlsFiles(otherClient.certificate(), otherClient.key(), "", otherClient.ca(), null).load().context().getSocketFactory())) {
+                        new TlsFiles(
+                                        otherClient.certificate(),
+                                        otherClient.key(),
+                                        "",
+                                        otherClient.ca(),
+                                        null)
+                                .load()
+                                .context()
+                                .getSocketFactory())) {
             assertThatThrownBy(() -> client.call("GET", "a"))
                     .isInstanceOf(UncheckedIOException.class);
         }

@@ -15,7 +15,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// A command that has succeeded on the primary fails on its replica, because the two data sets differ.
 @Timeout(60)
-@ExpectedErrors({"== CRITICAL ==", "node stops because of an internal error (broken invariant)", "replica diverged"})
+@ExpectedErrors({
+    "== CRITICAL ==",
+    "node stops because of an internal error (broken invariant)",
+    "replica diverged"
+})
 class PropagationErrorsTest {
     @TempDir private Path dir;
 

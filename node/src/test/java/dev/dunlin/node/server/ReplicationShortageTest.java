@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.CommandGenerator;
 import dev.dunlin.node.testkit.Shortage;
+import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.Seeds;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// `-Dshortage.rounds=100` is the long form.
 @SystemTest
+@ExpectedErrors("") // An allocation may fail in any part of a node.
 class ReplicationShortageTest {
     private static final int ROUNDS = Integer.getInteger("shortage.rounds", 1);
     private static final int COMMANDS = 150;

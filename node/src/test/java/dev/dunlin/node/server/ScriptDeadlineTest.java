@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Code of users that does not end: other clients can stop it, and so can a shutdown.
 @Timeout(600)
-@ExpectedErrors("function library cannot be used")
+@ExpectedErrors({"exiting without saving", "function library cannot be used", "the node on port"})
 class ScriptDeadlineTest {
     private static final String HALF_WRITTEN =
             "EVAL \"redis.call('SET', 'half', 1) redis.call('SET', 'other', 1)"

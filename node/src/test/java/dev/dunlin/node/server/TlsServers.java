@@ -60,7 +60,10 @@ final class TlsServers implements AutoCloseable {
         authority = new Authority(directory.resolve("ours"));
         server = authority.issue("server");
         client = authority.issue("client");
-        context = new TlsFiles(client.certificate(), client.key(), "", client.ca(), null).load().context();
+        context =
+                new TlsFiles(client.certificate(), client.key(), "", client.ca(), null)
+                        .load()
+                        .context();
     }
 
     /// {@return a client that trusts our authority, and has a certificate from another one of the same name}

@@ -126,7 +126,14 @@ class TlsTest {
         var node = servers.node();
         // With both native transports on the class path, Lettuce mixes them up.
         System.setProperty("io.lettuce.core.iouring", "false");
-        var material = new TlsFiles(servers.client.certificate(), servers.client.key(), "", servers.client.ca(), null).load();
+        var material =
+                new TlsFiles(
+                                servers.client.certificate(),
+                                servers.client.key(),
+                                "",
+                                servers.client.ca(),
+                                null)
+                        .load();
         var config =
                 DefaultJedisClientConfig.builder()
                         .ssl(true)

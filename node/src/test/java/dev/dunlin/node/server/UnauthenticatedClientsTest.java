@@ -48,7 +48,11 @@ class UnauthenticatedClientsTest {
     void givenManyUnauthenticatedClients_whenOthersWork_thenTheyAreServedAndMemoryIsBounded()
             throws Exception {
         var issued = new Authority(dir).issue("node");
-        SocketFactory tls = new TlsFiles(issued.certificate(), issued.key(), "", issued.ca(), null).load().context().getSocketFactory();
+        SocketFactory tls =
+                new TlsFiles(issued.certificate(), issued.key(), "", issued.ca(), null)
+                        .load()
+                        .context()
+                        .getSocketFactory();
         int tlsPort = Ports.free();
         String[] options =
                 Programs.words(

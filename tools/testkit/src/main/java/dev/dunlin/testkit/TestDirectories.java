@@ -53,7 +53,7 @@ public final class TestDirectories implements TempDirFactory {
                         return FileVisitResult.CONTINUE;
                     }
 
-                    /// Running nodes delete files, and some tests take permissions away.
+                    // Running nodes delete files, and some tests take permissions away.
                     @Override
                     public FileVisitResult visitFileFailed(Path file, IOException gone) {
                         return FileVisitResult.CONTINUE;

@@ -113,7 +113,8 @@ class TlsFilesTest {
         assertThat(renewal.check()).isEmpty();
 
         Files.copy(next.certificate(), issued.certificate(), StandardCopyOption.REPLACE_EXISTING);
-        assertThat(renewal.check()).contains(new TlsFiles(next.certificate(), next.key(), "", next.ca(), null).load());
+        assertThat(renewal.check())
+                .contains(new TlsFiles(next.certificate(), next.key(), "", next.ca(), null).load());
         assertThat(renewal.check()).isEmpty();
     }
 }
