@@ -275,9 +275,9 @@ public final class SideBySide implements Callable<Integer> {
     @Option(
             names = "--results",
             paramLabel = "DIR",
-            defaultValue = "target/benchmarks",
+            defaultValue = "tools/benchmarks/results",
             description = "Where the JSON goes. Default: ${DEFAULT-VALUE}")
-    private Path results = Path.of("target/benchmarks");
+    private Path results = Path.of("tools/benchmarks/results");
 
     @Option(
             names = "--keep",
