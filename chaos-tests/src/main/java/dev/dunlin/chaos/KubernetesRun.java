@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos;
 
-import dev.dunlin.chaos.kubernetes.StepResult;
-import dev.dunlin.chaos.kubernetes.TrialRunner;
-import dev.dunlin.chaos.kubernetes.TrialSettings;
-import dev.dunlin.chaos.report.TrialReport;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.dunlin.chaos.report.Report;
+import dev.dunlin.chaos.run.Verdict;
+import dev.dunlin.chaos.trial.TrialRounds;
+import dev.dunlin.chaos.trial.TrialSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -232,7 +234,7 @@ final class KubernetesRun implements Callable<Integer> {
             names = "--out",
             paramLabel = "DIR",
             defaultValue = "target/kubernetes",
-            description = "Folder for logs. Default: target/kubernetes.")
+            description = "Folder for index.html, histories and logs. Default: target/kubernetes.")
     private Path out = Path.of("target/kubernetes");
 
     @Override
@@ -262,23 +264,15 @@ final class KubernetesRun implements Callable<Integer> {
         PrintWriter story = commandLine().getErr();
         PrintWriter print = commandLine().getOut();
         boolean table = output.equals("table");
-        story.printf("namespace %s, seed %d%n", settings.namespace(), settings.seed());
-        story.flush();
-        List<StepResult> results =
+        printLine(story, "namespace %s, seed %d".formatted(settings.namespace(), settings.seed()));
+        var report = new Report(table ? print : story, out, settings.seed(), TrialRounds.COLUMNS);
+        ArrayNode results =
                 untilInterrupted(() ->
-                        TrialRunner.run(
-                                settings,
-                                wanted,
-                                line -> printLine(story, line),
-                                result ->
-                                        TrialReport.lines(result)
-                                                .forEach(line -> printLine(story, line))));
-        boolean held = results.stream().allMatch(result -> !result.ran() || result.held());
-        if (table) {
-            printLine(print, TrialReport.head());
-            results.forEach(result -> printLine(print, TrialReport.lines(result).getFirst()));
-        } else {
-            printLine(print, TrialReport.json(results, held, settings.seed()));
+                        TrialRounds.run(settings, wanted, line -> printLine(story, line), report));
+        boolean held = report.end(Verdict.PASS) == Verdict.PASS;
+        if (!table) {
+            ObjectNode all = results.objectNode().put("held", held).put("seed", settings.seed());
+            printLine(print, all.set("steps", results).toPrettyString());
         }
         return held ? ExitCode.OK : ExitCode.SAFETY;
     }
@@ -289,7 +283,7 @@ final class KubernetesRun implements Callable<Integer> {
     }
 
     /// Runs the trial. When this process is told to stop, interrupts the trial and holds up the exit until it has cleaned up.
-    private static List<StepResult> untilInterrupted(Supplier<List<StepResult>> trial) {
+    private static ArrayNode untilInterrupted(Supplier<ArrayNode> trial) {
         Thread self = Thread.currentThread();
         var over = new CountDownLatch(1);
         Thread hook =
@@ -349,13 +343,13 @@ final class KubernetesRun implements Callable<Integer> {
     }
 
     private List<String> wantedSteps() {
-        List<String> known = TrialRunner.names(false);
+        List<String> known = TrialRounds.names(false);
         for (String step : steps) {
             if (!known.contains(step)) {
                 throw usage("no step '" + step + "': " + known);
             }
         }
-        return steps.isEmpty() ? TrialRunner.names(brief) : List.copyOf(steps);
+        return steps.isEmpty() ? TrialRounds.names(brief) : List.copyOf(steps);
     }
 
     private ParameterException usage(String message) {

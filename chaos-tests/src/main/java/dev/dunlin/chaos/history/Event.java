@@ -43,6 +43,9 @@ public record Event(
     public static final String WRITE = "write";
     public static final String READ = "read";
 
+    /// Begins the function of an operation that another program has reported after its end, so that its duration is unknown.
+    public static final String REPORTED = "reported-";
+
     /// A read on a connection in READONLY mode.
     public static final String REPLICA_READ = "replica-read";
 

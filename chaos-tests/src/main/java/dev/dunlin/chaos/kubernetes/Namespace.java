@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /// A namespace that a trial or a target creates and removes, with at most one release of the chart in it. Uses kubectl and helm.
-final class Namespace implements AutoCloseable {
+public final class Namespace implements AutoCloseable {
     /// Enough for commands that do not wait for the cluster to change.
-    static final Duration SHORT = Duration.ofSeconds(60);
+    public static final Duration SHORT = Duration.ofSeconds(60);
 
     private static final Duration REMOVAL = Duration.ofMinutes(3);
     private static final JsonMapper MAPPER = new JsonMapper();
@@ -29,17 +29,17 @@ final class Namespace implements AutoCloseable {
     }
 
     /// Creates the namespace. Fails when it exists already, because it then belongs to somebody else.
-    static Namespace create(String name, String release) {
+    public static Namespace create(String name, String release) {
         Shell.run(SHORT, Map.of(), List.of("kubectl", "create", "namespace", name));
         return new Namespace(name, release);
     }
 
-    String name() {
+    public String name() {
         return name;
     }
 
     /// Installs or upgrades the chart, depending on `verb`.
-    void helm(String verb, String chart, List<String> options) {
+    public void helm(String verb, String chart, List<String> options) {
         List<String> words =
                 new ArrayList<>(List.of("helm", verb, release, chart, "--namespace", name));
         words.addAll(options);
@@ -47,7 +47,7 @@ final class Namespace implements AutoCloseable {
     }
 
     /// {@return all values of the release, the chart's own included}
-    JsonNode values() {
+    public JsonNode values() {
         return json(
                 Shell.run(
                         SHORT,
@@ -65,48 +65,35 @@ final class Namespace implements AutoCloseable {
     }
 
     /// Runs kubectl in this namespace; it must succeed.
-    String kubectl(String... arguments) {
+    public String kubectl(String... arguments) {
         return Shell.run(SHORT, Map.of(), command(arguments));
     }
 
     /// Creates the objects of a manifest.
-    void create(String manifest) {
+    public void create(String manifest) {
         Shell.runWithInput(manifest, command("create", "-f", "-").toArray(String[]::new));
     }
 
     /// Runs kubectl in this namespace; empty when it fails.
-    Optional<String> tryKubectl(String... arguments) {
+    public Optional<String> tryKubectl(String... arguments) {
         var result = Shell.attempt(SHORT, Map.of(), command(arguments));
         return Optional.of(result.output()).filter(_ -> result.succeeded());
     }
 
     /// {@return the command that runs kubectl in this namespace}
-    List<String> command(String... arguments) {
+    public List<String> command(String... arguments) {
         List<String> words = new ArrayList<>(List.of("kubectl", "--namespace", name));
         words.addAll(List.of(arguments));
         return words;
     }
 
     /// {@return a selector of the release's objects, or of one component of it}
-    String selector(String component) {
+    public String selector(String component) {
         String all = "app.kubernetes.io/instance=" + release;
         return component.isEmpty() ? all : all + ",app.kubernetes.io/component=" + component;
     }
 
-    /// {@return the release as it is now}
-    Release look() {
-        return Release.parse(
-                json(
-                        kubectl(
-                                "get",
-                                "statefulsets,pods,services",
-                                "-l",
-                                selector(""),
-                                "-o",
-                                "json")));
-    }
-
-    static JsonNode json(String text) {
+    public static JsonNode json(String text) {
         try {
             return MAPPER.readTree(text);
         } catch (JsonProcessingException e) {

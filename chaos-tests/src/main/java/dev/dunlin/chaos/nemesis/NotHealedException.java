@@ -5,7 +5,7 @@ package dev.dunlin.chaos.nemesis;
 public final class NotHealedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    NotHealedException(String problem) {
+    public NotHealedException(String problem) {
         super(problem);
     }
 }

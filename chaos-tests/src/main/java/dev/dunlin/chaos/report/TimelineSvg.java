@@ -213,6 +213,7 @@ final class TimelineSvg {
         }
         operations.stream()
                 .filter(each -> each.ok() && !each.function().equals(Event.WAIT))
+                .filter(each -> !each.function().startsWith(Event.REPORTED))
                 .collect(
                         Collectors.groupingBy(
                                 this::bucket,

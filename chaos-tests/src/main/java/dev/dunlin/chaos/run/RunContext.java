@@ -8,17 +8,19 @@ import dev.dunlin.chaos.history.Recorder;
 import dev.dunlin.chaos.nemesis.Nemesis;
 import dev.dunlin.chaos.traffic.Workers;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 
 /// What workloads and schedules work with during a run.
 ///
+/// @param formed the cluster that the runner has formed; empty if the experiment brings its own servers
 /// @param traffic the threads of clients; they are stopped when the schedule has ended
 /// @param random belongs to the runner's thread; other threads get a split of it
 /// @param unservedTags slots whose final reads have failed
 public record RunContext(
         RunPlan plan,
-        Cluster cluster,
+        Optional<Cluster> formed,
         Nemesis nemesis,
         Recorder recorder,
         Workers traffic,
@@ -32,9 +34,13 @@ public record RunContext(
 
     private static final Duration RESYNC = Duration.ofSeconds(30);
 
+    public Cluster cluster() {
+        return formed.orElseThrow();
+    }
+
     /// {@return the primary of a hash tag's slot, or any node if there is none}
     public ChaosNode ownerOf(String tag) {
-        return cluster.ownerOf(slotOf(tag)).orElse(cluster.nodes().getFirst());
+        return cluster().ownerOf(slotOf(tag)).orElse(cluster().nodes().getFirst());
     }
 
     /// @param tag with braces

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -31,35 +32,50 @@ public final class Runner {
 
     /// Carries out a run. Failures during the experiment do not throw; they give the verdict HARNESS.
     public static RunResult run(RunPlan plan, Clusters clusters) {
+        return run(plan, Optional.of(clusters));
+    }
+
+    /// Carries out a run whose experiment brings its own servers, and waits for them itself.
+    public static RunResult run(RunPlan plan) {
+        return run(plan, Optional.empty());
+    }
+
+    private static RunResult run(RunPlan plan, Optional<Clusters> clusters) {
         long startNs = System.nanoTime();
         try {
             Files.createDirectories(plan.dir());
-            Clusters.Lease lease = clusters.take(plan);
-            boolean reusable = false;
-            try {
-                RunResult result = perform(plan, lease.cluster(plan), startNs);
-                reusable =
-                        result.claims().stream()
-                                .allMatch(claim ->
-                                        claim.verdict() == Verdict.PASS
-                                                || claim.verdict() == Verdict.HARNESS);
-                return result;
-            } finally {
-                try {
-                    for (ChaosNode node : lease.target().nodes()) {
-                        Files.writeString(plan.dir().resolve(node.name() + ".log"), node.log());
-                    }
-                } finally {
-                    clusters.giveBack(plan, lease, reusable);
-                }
-            }
+            return clusters.isPresent()
+                    ? performIn(clusters.get(), plan, startNs)
+                    : perform(plan, Optional.empty(), startNs);
         } catch (HarnessException | IOException e) {
             return new RunResult(
                     plan, List.of(), Map.of(), null, String.valueOf(e.getMessage()), ms(startNs));
         }
     }
 
-    private static RunResult perform(RunPlan plan, Cluster cluster, long startNs)
+    private static RunResult performIn(Clusters clusters, RunPlan plan, long startNs)
+            throws IOException {
+        Clusters.Lease lease = clusters.take(plan);
+        boolean reusable = false;
+        try {
+            RunResult result = perform(plan, Optional.of(lease.cluster(plan)), startNs);
+            reusable =
+                    result.claims().stream()
+                            .map(Claim::verdict)
+                            .allMatch(Set.of(Verdict.PASS, Verdict.HARNESS)::contains);
+            return result;
+        } finally {
+            try {
+                for (ChaosNode node : lease.target().nodes()) {
+                    Files.writeString(plan.dir().resolve(node.name() + ".log"), node.log());
+                }
+            } finally {
+                clusters.giveBack(plan, lease, reusable);
+            }
+        }
+    }
+
+    private static RunResult perform(RunPlan plan, Optional<Cluster> formed, long startNs)
             throws IOException {
         var header =
                 new HistoryHeader(
@@ -71,6 +87,7 @@ public final class Runner {
                         System.currentTimeMillis(),
                         plan.settings().syncsAlways(),
                         plan.settings().options().durability().isStrict());
+        boolean clustered = formed.isPresent() && plan.settings().options().clustered();
         var stalls = new StallMeter();
         List<Claim> finalClaims = new ArrayList<>();
         Optional<String> unsettled;
@@ -79,7 +96,8 @@ public final class Runner {
                 var observers = new Workers();
                 var traffic = new Workers()) {
             observers.start("stalls", stalls);
-            if (plan.settings().options().clustered()) {
+            if (clustered) {
+                Cluster cluster = formed.get();
                 observers.start(
                         "roles",
                         Workers.forEach(
@@ -88,13 +106,17 @@ public final class Runner {
             var run =
                     new RunContext(
                             plan,
-                            cluster,
+                            formed,
                             new Nemesis(recorder),
                             recorder,
                             traffic,
                             new SplittableRandom(plan.seed()),
                             ConcurrentHashMap.newKeySet());
-            unsettled = play(run).or(() -> cluster.awaitConverged(run.settleLimit()));
+            unsettled =
+                    play(run)
+                            .or(() ->
+                                    formed.flatMap(
+                                            cluster -> cluster.awaitConverged(run.settleLimit())));
             recorder.record(
                     Event.OBSERVER,
                     Event.Kind.INFO,
@@ -106,7 +128,7 @@ public final class Runner {
             plan.experiment().workloads().forEach(workload -> workload.readBack(run));
             var state = new FinalState(run);
             state.readJournals();
-            boolean settled = plan.settings().options().clustered() && unsettled.isEmpty();
+            boolean settled = clustered && unsettled.isEmpty();
             if (settled) {
                 finalClaims.addAll(state.judge());
             }
@@ -140,8 +162,9 @@ public final class Runner {
     /// {@return why a fault could not be healed; empty if all were}
     private static Optional<String> play(RunContext run) {
         // Both groups need an address before a partition can name them.
-        run.cluster().target().clientAddress(RunContext.GROUP_A);
-        run.cluster().target().clientAddress(RunContext.GROUP_B);
+        for (String group : List.of(RunContext.GROUP_A, RunContext.GROUP_B)) {
+            run.formed().ifPresent(cluster -> cluster.target().clientAddress(group));
+        }
         run.plan().experiment().workloads().forEach(workload -> workload.start(run));
         try {
             run.plan().experiment().schedule().play(run);
