@@ -46,7 +46,7 @@ final class Catalogue {
         }
         out.printf("%nScenarios (--scenario), with their --nemesis%n");
         Scenarios.ALL.forEach(
-                scenario -> out.printf("  %-30s %s%n", scenario.name(), scenario.nemesis()));
+                scenario -> out.printf("  %-30s %s%n", scenario.name, scenario.nemesis));
         out.flush();
     }
 }

@@ -346,11 +346,11 @@ public final class ChaosRun implements Callable<Integer> {
         boolean complete = true;
         try (var clusters = new Clusters(Objects.requireNonNullElse(runsPerCluster, 1))) {
             for (Scenario scenario : wanted) {
-                if (!AllTargets.capabilities(where).containsAll(scenario.requires())) {
+                if (!AllTargets.capabilities(where).containsAll(scenario.requires)) {
                     report.notRun(
-                            scenario.name()
+                            scenario.name
                                     + " needs "
-                                    + scenario.requires()
+                                    + scenario.requires
                                     + ", which "
                                     + where
                                     + " cannot do here");
@@ -365,7 +365,7 @@ public final class ChaosRun implements Callable<Integer> {
                                                 ? ""
                                                 : " --replicas " + setup.replicas())
                                         + " --scenario "
-                                        + scenario.name()
+                                        + scenario.name
                                         + " --seed "
                                         + runSeed;
                         report.add(
@@ -377,7 +377,7 @@ public final class ChaosRun implements Callable<Integer> {
                                                 settings.withDurability(
                                                         durability().on(server.kind())),
                                                 runSeed,
-                                                report.nextDir(server, scenario.name()),
+                                                report.nextDir(server, scenario.name),
                                                 replay),
                                         clusters));
                     }
@@ -422,7 +422,7 @@ public final class ChaosRun implements Callable<Integer> {
                         "scenario",
                         scenarios,
                         name -> Scenarios.named(name).stream().toList(),
-                        Scenarios.ALL.stream().map(Scenario::name)));
+                        Scenarios.ALL.stream().map(scenario -> scenario.name)));
         wanted.addAll(
                 options.named(
                         "nemesis for scenarios",

@@ -10,7 +10,7 @@ import dev.dunlin.chaos.run.RunResult;
 import dev.dunlin.chaos.run.Verdict;
 import dev.dunlin.testkit.SystemTest;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -20,12 +20,7 @@ import org.junit.jupiter.api.TestInstance;
 class DunlinSmokeTest {
     private static final int RUNS = 3;
 
-    private final Clusters clusters = new Clusters(RUNS);
-
-    @AfterAll
-    void stopClusters() {
-        clusters.close();
-    }
+    @AutoClose private final Clusters clusters = new Clusters(RUNS);
 
     @Test
     void givenDunlin_whenAPrimaryIsFrozenPastItsFailover_thenItAcknowledgesNothingLate() {

@@ -9,7 +9,7 @@ import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.run.RunResult;
 import dev.dunlin.chaos.run.Verdict;
 import dev.dunlin.testkit.SystemTest;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -19,12 +19,7 @@ import org.junit.jupiter.api.TestInstance;
 class RedisControlGroupSmokeTest {
     private static final int RUNS = 3;
 
-    private final Clusters clusters = new Clusters(RUNS);
-
-    @AfterAll
-    void stopClusters() {
-        clusters.close();
-    }
+    @AutoClose private final Clusters clusters = new Clusters(RUNS);
 
     @Test
     void givenRedis_whenAPrimaryIsFrozenPastItsFailover_thenItsLateAcknowledgementsAreFoundLost() {

@@ -26,16 +26,16 @@ import dev.dunlin.clusterbus.wire.MessageFlags;
 import dev.dunlin.clusterbus.wire.PublishBody;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
+import dev.dunlin.testkit.Opened;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,12 +46,7 @@ class ClusterBusTest {
     private static final long TIMEOUT_MS = 30_000;
 
     @TempDir Path directory;
-    private final List<BusNode> nodes = new ArrayList<>();
-
-    @AfterEach
-    void stopAll() {
-        nodes.forEach(BusNode::close);
-    }
+    @AutoClose private final Opened<BusNode> nodes = new Opened<>();
 
     @Test
     void givenThreePrimariesAndAReplica_whenAPrimaryVanishes_thenTheReplicaIsElected()
@@ -67,7 +62,6 @@ class ClusterBusTest {
                 new HostStatus(1, primaryId, HostStatus.Link.UP, replica.bus().clock().nowMs());
         Await.until(
                 "all know the replica",
-                TIMEOUT_MS,
                 () ->
                         nodes.stream()
                                 .allMatch(node ->
@@ -75,12 +69,11 @@ class ClusterBusTest {
 
         primary.close();
 
-        Await.until("elected", TIMEOUT_MS, () -> replica.view().isPrimary());
+        Await.until("elected", () -> replica.view().isPrimary());
         assertThat(replica.host.orders).last().isEqualTo("becomePrimary");
         for (BusNode node : nodes.subList(1, 4)) {
             Await.until(
                     "all agree",
-                    TIMEOUT_MS,
                     () ->
                             nodeView(node, replica).slots().equals(slots)
                                     && node.view().health().ok());
@@ -93,7 +86,7 @@ class ClusterBusTest {
         addSlots(voter, 0, 16_383);
         try (var peer = new FakePeer(new Random(1))) {
             voter.execute(new ClusterCommand.Meet("127.0.0.1", peer.port(), peer.busPort()));
-            Await.until("known", TIMEOUT_MS, () -> voter.view().node(peer.id()) != null);
+            Await.until("known", () -> voter.view().node(peer.id()) != null);
             var voterId = new NodeId(voter.id());
             long epoch = voter.view().me().configEpoch();
             var connection = peer.connect(voter.busPort());
@@ -101,7 +94,6 @@ class ClusterBusTest {
             connection.send(peer.ping());
             Await.until(
                     "known as replica",
-                    TIMEOUT_MS,
                     () -> {
                         var seen = voter.view().node(peer.id());
                         return seen != null && voterId.equals(seen.primary());
@@ -111,7 +103,7 @@ class ClusterBusTest {
             connection.send(
                     new FailoverAuthRequest(request.withMessageFlags(MessageFlags.FORCE_ACK)));
 
-            Await.until("voted", TIMEOUT_MS, () -> peer.first(FailoverAuthAck.class) != null);
+            Await.until("voted", () -> peer.first(FailoverAuthAck.class) != null);
             assertThat(Files.readString(voter.config().nodesConf())).contains("lastVoteEpoch 42 ");
         }
     }
@@ -129,7 +121,7 @@ class ClusterBusTest {
         CommandResult result = node.execute(add(0, 10));
 
         assertThat(result).isEqualTo(CommandResult.error("The cluster bus has stopped"));
-        Await.until("told", TIMEOUT_MS, () -> node.host.failure != null);
+        Await.until("told", () -> node.host.failure != null);
         assertThat(node.host.failure).isInstanceOf(IOException.class);
         assertThat(node.bus().failure()).isSameAs(node.host.failure);
         assertThat(node.execute(add(11, 12)))
@@ -196,7 +188,7 @@ class ClusterBusTest {
             }
         }
 
-        Await.until("all links but the real ones are gone", TIMEOUT_MS, () -> links(node) == 2);
+        Await.until("all links but the real ones are gone", () -> links(node) == 2);
         assertThat(node.bus().linkStats().decodeFailures(DecodeFailure.BAD_SIGNATURE))
                 .isGreaterThan(0);
         assertThat(node.host.failure).isNull();
@@ -210,7 +202,7 @@ class ClusterBusTest {
         BusNode node = start();
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), node.busPort())) {
             socket.setSoTimeout((int) TIMEOUT_MS);
-            Await.until("accepted", TIMEOUT_MS, () -> links(node) == 1);
+            Await.until("accepted", () -> links(node) == 1);
 
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
         }
@@ -241,7 +233,7 @@ class ClusterBusTest {
         assertThat(nodes.get(0).bus().publish(false, body)).isTrue();
         assertThat(nodes.get(0).bus().publish(false, tooLong)).isFalse();
 
-        Await.until("delivered", TIMEOUT_MS, () -> nodes.get(1).host.delivered.contains(body));
+        Await.until("delivered", () -> nodes.get(1).host.delivered.contains(body));
         assertThat(nodes.get(0).bus().publishesDropped()).isEqualTo(1);
         assertThat(nodes.get(0).host.delivered).isEmpty();
     }
@@ -284,7 +276,6 @@ class ClusterBusTest {
         }
         Await.until(
                 "all are linked both ways and fine",
-                TIMEOUT_MS,
                 () -> nodes.stream().allMatch(node -> isSettled(node, count)));
     }
 

@@ -150,7 +150,6 @@ class HostilePeersTest {
 
             Await.until(
                     "counted",
-                    TIMEOUT_MS,
                     () -> victim().bus().linkStats().decodeFailures(failure) == counted + 1);
         }
         assertAsBefore(before);
@@ -169,10 +168,10 @@ class HostilePeersTest {
                 sockets.add(socket);
                 socket.getOutputStream().write(frame, 0, i % 100);
             }
-            Await.until("all are in", TIMEOUT_MS, () -> links(victim()) >= 1000);
+            Await.until("all are in", () -> links(victim()) >= 1000);
             assertUnchanged(before);
 
-            Await.until("all are gone", TIMEOUT_MS, () -> links(victim()) == 4);
+            Await.until("all are gone", () -> links(victim()) == 4);
         } finally {
             for (Socket socket : sockets) {
                 socket.close();
@@ -258,7 +257,6 @@ class HostilePeersTest {
             assertThat(copy.id()).isEqualTo(first.id());
             Await.until(
                     "it has spoken",
-                    TIMEOUT_MS,
                     () -> copy.view().nodes().values().stream().allMatch(NodeView::connected));
             Await.holds("nothing flaps", 3 * NODE_TIMEOUT_MS, () -> state().equals(before));
             assertThat(copy.view().lease().validAt(copy.bus().clock().nowMs())).isFalse();
@@ -324,10 +322,7 @@ class HostilePeersTest {
 
     /// Members are as they were, answer commands, and keep no connection to strangers.
     private void assertAsBefore(String before) throws Exception {
-        Await.until(
-                "strangers are gone",
-                TIMEOUT_MS,
-                () -> nodes.stream().allMatch(node -> links(node) == 4));
+        Await.until("strangers are gone", () -> nodes.stream().allMatch(node -> links(node) == 4));
         assertUnchanged(before);
     }
 
@@ -340,7 +335,6 @@ class HostilePeersTest {
         // On a busy computer a member may have given up a link, and is opening another one.
         Await.until(
                 "members are linked",
-                TIMEOUT_MS,
                 () ->
                         nodes.stream()
                                 .flatMap(node -> node.view().nodes().values().stream())
@@ -351,7 +345,6 @@ class HostilePeersTest {
     private void awaitSettled() throws Exception {
         Await.until(
                 "all are linked both ways and agree",
-                TIMEOUT_MS,
                 () ->
                         nodes.stream()
                                 .allMatch(node ->

@@ -278,7 +278,7 @@ class RedisInteropTest {
     /// Same as [Await#until], but a failure also shows how each node sees the cluster.
     private void until(String what, Await.Condition condition) throws Exception {
         try {
-            Await.until(what, TIMEOUT_MS, condition);
+            Await.until(what, condition);
         } catch (AssertionError late) {
             var told = new StringBuilder(String.valueOf(late.getMessage()));
             for (BusNode node : nodes) {

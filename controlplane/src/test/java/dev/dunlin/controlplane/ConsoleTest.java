@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +43,7 @@ class ConsoleTest {
     @TempDir Path temp;
 
     @SuppressWarnings("NullAway.Init") // Each test starts it with its own options.
+    @AutoClose
     private ControlPlane controlPlane;
 
     private SocketFactory sockets = SocketFactory.getDefault();
@@ -67,11 +68,6 @@ class ConsoleTest {
         start(
                 "--token-file",
                 Files.writeString(temp.resolve("tokens"), "viewer vera " + VIEWER).toString());
-    }
-
-    @AfterEach
-    void stop() {
-        controlPlane.close();
     }
 
     private Socket open(String line, String body, String... headers) throws IOException {

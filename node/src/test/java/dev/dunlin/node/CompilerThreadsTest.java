@@ -4,7 +4,8 @@ package dev.dunlin.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.ServerProcess;
-import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,9 +26,8 @@ class CompilerThreadsTest {
     @SystemTest
     @Test
     void givenNode_whenItServes_thenItsLoopGoesBeforeTheCompilers() throws IOException {
-        try (var node = new ServerProcess(ServerProcess.Kind.DUNLIN, dir, 1000)) {
-            TestNodes.await("it serves", 30, node::answers);
-            TestNodes.await("compilers give way", 10, () -> compilersAre(node, 3));
+        try (var node = new ServerProcess(Kind.DUNLIN, dir, 1000).answering()) {
+            Await.until("compilers give way", 10_000, () -> compilersAre(node, 3));
             assertThat(node.nicenessOf("node-")).isNotEmpty().allMatch(nice -> nice == 0);
         }
     }

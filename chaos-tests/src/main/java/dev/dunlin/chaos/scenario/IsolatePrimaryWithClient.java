@@ -15,13 +15,12 @@ import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.run.RunContext;
 import dev.dunlin.chaos.traffic.JudgedClient;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
 /// A primary is cut off together with clients that keep writing to it. Everything it acknowledges
 /// from then on is lost, so the time until it stops is the price of asynchronous replication.
-final class IsolatePrimaryWithClient implements Scenario {
+final class IsolatePrimaryWithClient extends Scenario {
     /// Node timeouts after which an isolated primary must have stopped.
     static final double ACK_WINDOW_NODE_TIMEOUTS_MAX = 1.0;
 
@@ -32,6 +31,13 @@ final class IsolatePrimaryWithClient implements Scenario {
     private final Direction direction;
 
     IsolatePrimaryWithClient(Direction direction) {
+        super(
+                direction.name,
+                direction.story + "; the majority fails over, then the wires are healed.",
+                "partition",
+                true,
+                Capability.PARTITION,
+                Capability.CLIENT_GROUPS);
         this.direction = direction;
     }
 
@@ -71,31 +77,6 @@ final class IsolatePrimaryWithClient implements Scenario {
                 case DEAF -> Grudge.deaf(island, rest);
             };
         }
-    }
-
-    @Override
-    public String name() {
-        return direction.name;
-    }
-
-    @Override
-    public String story() {
-        return direction.story + "; the majority fails over, then the wires are healed.";
-    }
-
-    @Override
-    public String nemesis() {
-        return "partition";
-    }
-
-    @Override
-    public Set<Capability> requires() {
-        return EnumSet.of(Capability.PARTITION, Capability.CLIENT_GROUPS);
-    }
-
-    @Override
-    public boolean expectsPromotion() {
-        return true;
     }
 
     @Override

@@ -8,35 +8,17 @@ import dev.dunlin.chaos.nemesis.Nemesis;
 import dev.dunlin.chaos.nemesis.ProcessFaults;
 import dev.dunlin.chaos.run.Claim;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 
 /// kill -9 of a primary under load: how long until its slots take writes again, and what was lost.
-final class KillPrimary implements Scenario {
-    @Override
-    public String name() {
-        return "kill-primary";
-    }
-
-    @Override
-    public String story() {
-        return "A primary's process is killed under load and stays dead; a replica has to take over.";
-    }
-
-    @Override
-    public String nemesis() {
-        return "kill";
-    }
-
-    @Override
-    public Set<Capability> requires() {
-        return EnumSet.of(Capability.KILL);
-    }
-
-    @Override
-    public boolean expectsPromotion() {
-        return true;
+final class KillPrimary extends Scenario {
+    KillPrimary() {
+        super(
+                "kill-primary",
+                "A primary's process is killed under load and stays dead; a replica has to take over.",
+                "kill",
+                true,
+                Capability.KILL);
     }
 
     @Override

@@ -9,35 +9,17 @@ import dev.dunlin.chaos.nemesis.Nemesis;
 import dev.dunlin.chaos.nemesis.ProcessFaults;
 import dev.dunlin.chaos.run.Claim;
 import dev.dunlin.chaos.run.Measure;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 
 /// kill -9 of a replica under load: how long its primary acknowledges no write.
-final class KillReplica implements Scenario {
-    @Override
-    public String name() {
-        return "kill-replica";
-    }
-
-    @Override
-    public String story() {
-        return "A replica's process is killed under load and stays dead; its primary has to go on without it.";
-    }
-
-    @Override
-    public String nemesis() {
-        return "kill";
-    }
-
-    @Override
-    public Set<Capability> requires() {
-        return EnumSet.of(Capability.KILL);
-    }
-
-    @Override
-    public boolean expectsPromotion() {
-        return false;
+final class KillReplica extends Scenario {
+    KillReplica() {
+        super(
+                "kill-replica",
+                "A replica's process is killed under load and stays dead; its primary has to go on without it.",
+                "kill",
+                false,
+                Capability.KILL);
     }
 
     @Override

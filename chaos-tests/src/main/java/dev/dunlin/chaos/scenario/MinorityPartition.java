@@ -11,37 +11,20 @@ import dev.dunlin.chaos.run.Claim;
 import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.run.RunContext;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /// A whole shard is on the minority side, together with its clients. It must stop, no other node may take over,
 /// the other shards must go on, and afterwards nothing may be missing.
-final class MinorityPartition implements Scenario {
-    @Override
-    public String name() {
-        return "minority-partition";
-    }
-
-    @Override
-    public String story() {
-        return "A shard's primary, its replicas and its clients are cut off from the majority, then the wires are healed.";
-    }
-
-    @Override
-    public String nemesis() {
-        return "partition";
-    }
-
-    @Override
-    public Set<Capability> requires() {
-        return EnumSet.of(Capability.PARTITION, Capability.CLIENT_GROUPS);
-    }
-
-    @Override
-    public boolean expectsPromotion() {
-        return false;
+final class MinorityPartition extends Scenario {
+    MinorityPartition() {
+        super(
+                "minority-partition",
+                "A shard's primary, its replicas and its clients are cut off from the majority, then the wires are healed.",
+                "partition",
+                false,
+                Capability.PARTITION,
+                Capability.CLIENT_GROUPS);
     }
 
     @Override

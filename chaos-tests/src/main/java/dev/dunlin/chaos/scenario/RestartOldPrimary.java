@@ -11,37 +11,20 @@ import dev.dunlin.chaos.run.Claim;
 import dev.dunlin.chaos.run.RunContext;
 import dev.dunlin.chaos.traffic.JudgedClient;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /// A killed primary comes back after its failover, while clients still send it requests as if nothing had
 /// happened. It must return as a replica, answer no client as a primary, and not bring old data back.
-final class RestartOldPrimary implements Scenario {
-    @Override
-    public String name() {
-        return "restart-old-primary";
-    }
-
-    @Override
-    public String story() {
-        return "A primary is killed, its replica takes over and goes on, then the old primary is started again with its old files.";
-    }
-
-    @Override
-    public String nemesis() {
-        return "restart";
-    }
-
-    @Override
-    public Set<Capability> requires() {
-        return EnumSet.of(Capability.KILL, Capability.RESTART);
-    }
-
-    @Override
-    public boolean expectsPromotion() {
-        return true;
+final class RestartOldPrimary extends Scenario {
+    RestartOldPrimary() {
+        super(
+                "restart-old-primary",
+                "A primary is killed, its replica takes over and goes on, then the old primary is started again with its old files.",
+                "restart",
+                true,
+                Capability.KILL,
+                Capability.RESTART);
     }
 
     @Override

@@ -33,7 +33,7 @@ public final class ScenarioRun implements Schedule {
     public static Experiment of(Scenario scenario) {
 
         return new Experiment(
-                scenario.name(), scenario.story(), List.of(new Keys()), new ScenarioRun(scenario));
+                scenario.name, scenario.story, List.of(new Keys()), new ScenarioRun(scenario));
     }
 
     @Override

@@ -22,13 +22,13 @@ public final class Scenarios {
 
     /// {@return the scenario of this name}
     public static Optional<Scenario> named(String name) {
-        return ALL.stream().filter(scenario -> scenario.name().equals(name)).findFirst();
+        return ALL.stream().filter(scenario -> scenario.name.equals(name)).findFirst();
     }
 
     /// {@return the scenarios of a nemesis alias; `all` means every one}
     public static List<Scenario> ofNemesis(String alias) {
         return ALL.stream()
-                .filter(scenario -> alias.equals("all") || scenario.nemesis().equals(alias))
+                .filter(scenario -> alias.equals("all") || scenario.nemesis.equals(alias))
                 .toList();
     }
 }

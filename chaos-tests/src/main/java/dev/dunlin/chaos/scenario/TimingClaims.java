@@ -34,7 +34,7 @@ final class TimingClaims {
 
     static List<Claim> judge(Scenario scenario, Failover failover, long trafficStartNs) {
         List<Claim> claims = new ArrayList<>();
-        if (scenario.expectsPromotion()) {
+        if (scenario.expectsPromotion) {
             claims.add(promotion(failover));
         }
         claims.add(okRate(failover, trafficStartNs));
@@ -58,7 +58,7 @@ final class TimingClaims {
 
     private static Claim needlessFailovers(Scenario scenario, Failover failover) {
         List<String> promoted = new Terms(failover.evidence().history()).promoted();
-        int expected = scenario.expectsPromotion() ? 1 : 0;
+        int expected = scenario.expectsPromotion ? 1 : 0;
         String promise = "no failover happens but the one that was asked for";
         boolean held = promoted.size() <= expected;
         String finding = promoted.isEmpty() ? "none" : "promoted: " + String.join(", ", promoted);

@@ -13,13 +13,11 @@ import dev.dunlin.chaos.traffic.JudgedClient;
 import dev.dunlin.chaos.traffic.KeyClient;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 
 /// A primary is frozen until after its failover. Requests that reach its sockets in the meantime wait for it to
 /// wake up, and it must not answer them as if nothing had happened. Stock Redis acknowledges and loses all of them.
-final class ZombiePrimary implements Scenario {
+final class ZombiePrimary extends Scenario {
     private static final int WRITES = 20;
 
     /// Enough to fill several read batches of a server, but few enough to fit into the socket of a frozen one.
@@ -29,29 +27,13 @@ final class ZombiePrimary implements Scenario {
     private static final Duration AFTER_WAKING = Duration.ofMillis(500);
     private static final Duration HAMMER_INTERVAL = Duration.ofMillis(10);
 
-    @Override
-    public String name() {
-        return "zombie-primary";
-    }
-
-    @Override
-    public String story() {
-        return "A primary is frozen (SIGSTOP); before and after its successor has acknowledged writes, requests are sent to the frozen one, one by one, in a pipeline and on a new connection, then it wakes up.";
-    }
-
-    @Override
-    public String nemesis() {
-        return "pause";
-    }
-
-    @Override
-    public Set<Capability> requires() {
-        return EnumSet.of(Capability.PAUSE);
-    }
-
-    @Override
-    public boolean expectsPromotion() {
-        return true;
+    ZombiePrimary() {
+        super(
+                "zombie-primary",
+                "A primary is frozen (SIGSTOP); before and after its successor has acknowledged writes, requests are sent to the frozen one, one by one, in a pipeline and on a new connection, then it wakes up.",
+                "pause",
+                true,
+                Capability.PAUSE);
     }
 
     @Override

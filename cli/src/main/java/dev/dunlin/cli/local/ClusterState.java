@@ -95,73 +95,34 @@ public record ClusterState(
     }
 
     ClusterState withProcesses(List<ManagedProcess> changed) {
-        return new ClusterState(
-                version,
-                shards,
-                replicas,
-                portBase,
-                controlPort,
-                nodeTimeoutMs,
-                inProcess,
-                created,
-                home,
-                appendfsync,
-                directives,
-                changed);
+        return copy(created, home, appendfsync, directives, changed);
     }
 
     /// {@return the same cluster, made by the copy of Dunlin in `maker`}
     public ClusterState madeBy(Path maker) {
-        return new ClusterState(
-                version,
-                shards,
-                replicas,
-                portBase,
-                controlPort,
-                nodeTimeoutMs,
-                inProcess,
-                created,
-                maker,
-                appendfsync,
-                directives,
-                processes);
+        return copy(created, maker, appendfsync, directives, processes);
     }
 
     ClusterState withCreated() {
-        return new ClusterState(
-                version,
-                shards,
-                replicas,
-                portBase,
-                controlPort,
-                nodeTimeoutMs,
-                inProcess,
-                true,
-                home,
-                appendfsync,
-                directives,
-                processes);
+        return copy(true, home, appendfsync, directives, processes);
     }
 
     /// {@return the same cluster, whose nodes start with an append-only file and this `appendfsync`}
     public ClusterState withAppendfsync(String policy) {
-        return new ClusterState(
-                version,
-                shards,
-                replicas,
-                portBase,
-                controlPort,
-                nodeTimeoutMs,
-                inProcess,
-                created,
-                home,
-                policy,
-                directives,
-                processes);
+        return copy(created, home, policy, directives, processes);
     }
 
     /// {@return the same cluster, whose nodes start with these directives}
     public ClusterState withDirectives(Map<String, String> changed) {
+        return copy(created, home, appendfsync, changed, processes);
+    }
+
+    private ClusterState copy(
+            boolean created,
+            @Nullable Path home,
+            @Nullable String appendfsync,
+            Map<String, String> directives,
+            List<ManagedProcess> processes) {
         return new ClusterState(
                 version,
                 shards,
@@ -173,7 +134,7 @@ public record ClusterState(
                 created,
                 home,
                 appendfsync,
-                changed,
+                directives,
                 processes);
     }
 }

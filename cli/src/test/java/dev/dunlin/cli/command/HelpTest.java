@@ -17,7 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +28,7 @@ class HelpTest {
     @TempDir Path temp;
 
     /// Bound, but nothing listens there: connections are refused, and no other program can be met.
-    private final Socket nobody = new Socket();
+    @AutoClose private final Socket nobody = new Socket();
 
     private String closed = "";
 
@@ -36,11 +36,6 @@ class HelpTest {
     void bind() throws IOException {
         nobody.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         closed = "127.0.0.1:" + nobody.getLocalPort();
-    }
-
-    @AfterEach
-    void release() throws IOException {
-        nobody.close();
     }
 
     @Test

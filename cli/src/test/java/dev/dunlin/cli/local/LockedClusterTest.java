@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -47,18 +47,13 @@ class LockedClusterTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path temp;
 
-    private LockedCluster cluster;
+    @AutoClose private LockedCluster cluster;
     private Authority.Issued caller;
 
     @BeforeEach
     void prepare() throws IOException {
         cluster = new LockedCluster(temp);
         caller = cluster.client;
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Test

@@ -114,7 +114,7 @@ final class WriteLoad implements AutoCloseable {
     /// Waits until this many more writes were acknowledged.
     void awaitWrites(long more) {
         long goal = writes.get() + more;
-        Await.until("writes go on; failures: " + failures, 60_000, () -> writes.get() >= goal);
+        Await.until("writes go on; failures: " + failures, () -> writes.get() >= goal);
     }
 
     void stop() throws InterruptedException {

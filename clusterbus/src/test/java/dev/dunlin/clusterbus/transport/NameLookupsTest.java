@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Names are looked up off the loop, a few at a time, and each question has one answer.
 class NameLookupsTest {
-    private static final long TIMEOUT_MS = 20_000;
 
     private final DefaultEventLoop loop = new DefaultEventLoop();
     private final List<List<String>> answers = Collections.synchronizedList(new ArrayList<>());
@@ -60,9 +59,9 @@ class NameLookupsTest {
                 };
         try (var names = new NameLookups(loop, source)) {
             ask(names, "seven.example");
-            Await.until("answered", TIMEOUT_MS, () -> answers.size() == 1);
+            Await.until("answered", () -> answers.size() == 1);
             ask(names, "nobody.example");
-            Await.until("answered", TIMEOUT_MS, () -> answers.size() == 2);
+            Await.until("answered", () -> answers.size() == 2);
         }
 
         assertThat(answers).containsExactly(List.of("10.0.0.7", "2001:db8::7"), List.of());
@@ -88,12 +87,12 @@ class NameLookupsTest {
             for (int i = 0; i < 200; i++) {
                 ask(names, "node-" + i + ".example");
             }
-            Await.until("all are answered", TIMEOUT_MS, () -> answers.size() == 200);
+            Await.until("all are answered", () -> answers.size() == 200);
             assertThat(waiting.get()).isLessThanOrEqualTo(4);
 
             hangs.countDown();
             ask(names, "again.example");
-            Await.until("it goes on", TIMEOUT_MS, () -> answers.size() == 201);
+            Await.until("it goes on", () -> answers.size() == 201);
         }
         assertThat(answers.subList(0, 200)).allMatch(List::isEmpty);
     }

@@ -21,7 +21,6 @@ import java.util.function.Predicate;
 /// Makes redis-server send one frame of every kind to a fake peer, and keeps them as hex.
 final class GoldenCapture {
     private static final long NODE_TIMEOUT_MS = 1000;
-    private static final long TIMEOUT_MS = 30_000;
     private static final int BYTES_PER_LINE = 52;
 
     private final Path target;
@@ -64,11 +63,11 @@ final class GoldenCapture {
         for (RedisServer server : servers.subList(1, 5)) {
             first.call("cluster", "meet", "127.0.0.1", server.port(), server.busPort());
         }
-        Await.until("all know all", TIMEOUT_MS, () -> allKnow(6, peer));
+        Await.until("all know all", () -> allKnow(6, peer));
         RedisServer replica = servers.get(3);
         RedisServer follower = servers.get(4);
-        Await.until("replica", TIMEOUT_MS, () -> did(replica, "replicate", first.id()));
-        Await.until("follower", TIMEOUT_MS, () -> did(follower, "replicate", peer.id()));
+        Await.until("replica", () -> did(replica, "replicate", first.id()));
+        Await.until("follower", () -> did(follower, "replicate", peer.id()));
         peer.frames.clear();
         var firstId = new NodeId(first.id());
         var replicaId = new NodeId(replica.id());
@@ -110,12 +109,9 @@ final class GoldenCapture {
                 _ -> true,
                 "UPDATE to the peer, which claimed slots 5500-10999 with epoch 0");
         peer.primary(SlotSet.EMPTY, 0, 0);
-        Await.until(
-                "linked",
-                TIMEOUT_MS,
-                () -> follower.line(peer.id().value()).contains(" connected"));
+        Await.until("linked", () -> follower.line(peer.id().value()).contains(" connected"));
 
-        Await.until("failover", TIMEOUT_MS, () -> did(follower, "failover"));
+        Await.until("failover", () -> did(follower, "failover"));
         keep(
                 peer,
                 "mfstart",
@@ -130,7 +126,6 @@ final class GoldenCapture {
         for (RedisServer server : List.of(first, second)) {
             Await.until(
                     "seen as replica",
-                    TIMEOUT_MS,
                     () -> server.line(peer.id().value()).contains("slave " + firstId));
         }
         first.call("spublish", "chan", "hello"); // slot 5474
@@ -152,7 +147,6 @@ final class GoldenCapture {
 
         Await.until(
                 "replica is synced",
-                TIMEOUT_MS,
                 () -> replica.call("info", "replication").contains("master_link_status:up"));
         peer.primary(SlotSet.EMPTY, 0, 11);
         first.kill();
@@ -208,7 +202,6 @@ final class GoldenCapture {
         var found = new ArrayList<FakePeer.Frame>();
         Await.until(
                 name,
-                TIMEOUT_MS,
                 () -> {
                     for (FakePeer.Frame frame : peer.frames) {
                         if (kind.isInstance(frame.message()) && wanted.test(frame.message())) {

@@ -13,7 +13,7 @@ import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.io.IOException;
 import java.util.ArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -21,8 +21,8 @@ class KubernetesPlatformTest {
     private static final String SETS = "/apis/apps/v1/namespaces/shop/statefulsets/";
     private static final String CORE = "/api/v1/namespaces/shop/";
 
-    private final FakeApiServer api;
-    private final KubernetesPlatform platform;
+    @AutoClose private final FakeApiServer api;
+    @AutoClose private final KubernetesPlatform platform;
     private String strategy = "Ordered";
     private long nowNs;
 
@@ -49,12 +49,6 @@ class KubernetesPlatformTest {
             pod(shard, 0, "new", false);
             pod(shard, 1, "new", false);
         }
-    }
-
-    @AfterEach
-    void stop() {
-        platform.close();
-        api.close();
     }
 
     @Test

@@ -33,7 +33,7 @@ class NodeLoginTest {
             node.call("acl", "setuser", "default", "#" + HexFormat.of().formatHex(hash));
             node.call("client", "kill", "type", "normal");
 
-            Await.until("the client is back", 30_000, () -> answers(client, node));
+            Await.until("the client is back", () -> answers(client, node));
         }
     }
 

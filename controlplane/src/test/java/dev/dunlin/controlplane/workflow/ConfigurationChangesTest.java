@@ -19,7 +19,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +38,7 @@ class ConfigurationChangesTest {
 
     @TempDir Path temp;
     private final FakeCluster cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
-    private Harness harness;
+    @AutoClose private Harness harness;
     private ConfigurationChanges configuration;
 
     @BeforeEach
@@ -46,11 +46,6 @@ class ConfigurationChangesTest {
         cluster.runDunlin();
         harness = controlPlane("first");
         configuration = new ConfigurationChanges(harness.changes);
-    }
-
-    @AfterEach
-    void stop() throws Exception {
-        harness.close();
     }
 
     private Harness controlPlane(String name) throws Exception {

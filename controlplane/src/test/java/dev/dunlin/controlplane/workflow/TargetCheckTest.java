@@ -18,7 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +36,7 @@ class TargetCheckTest {
     private final FakeCluster.Node source = cluster.at(at(7001));
     private final FakeCluster.Node target = cluster.at(at(7002));
     private final FakeCluster.Node replica = cluster.at(at(7005));
-    private Harness harness;
+    @AutoClose private Harness harness;
 
     @BeforeEach
     void start(@TempDir Path temp) throws IOException {
@@ -45,11 +45,6 @@ class TargetCheckTest {
             cluster.acknowledged.put("{b}" + i, "v");
         }
         harness = new Harness(temp, cluster, client);
-    }
-
-    @AfterEach
-    void stop() throws IOException {
-        harness.close();
     }
 
     private Plan reshard() throws Refused {

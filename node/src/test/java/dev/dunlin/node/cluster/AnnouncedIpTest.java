@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.cluster;
 
+import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -61,22 +63,21 @@ class AnnouncedIpTest {
         try (Node node =
                 TestNodes.start(
                         dir, "cluster-enabled", "yes", "cluster-announce-ip", "localhost")) {
-            assertThat(TestNodes.ask(node, "CLUSTER", "NODES"))
-                    .contains(" 127.0.0.1:" + node.port() + "@");
-            assertThat(TestNodes.ask(node, "CONFIG", "GET", "cluster-announce-ip"))
+            assertThat(ask(node, "CLUSTER", "NODES")).contains(" 127.0.0.1:" + node.port() + "@");
+            assertThat(ask(node, "CONFIG", "GET", "cluster-announce-ip"))
                     .isEqualTo("[$cluster-announce-ip $localhost]");
 
-            assertThat(TestNodes.ask(node, "CONFIG", "SET", "cluster-announce-ip", "127.0.0.9"))
+            assertThat(ask(node, "CONFIG", "SET", "cluster-announce-ip", "127.0.0.9"))
                     .isEqualTo("+OK");
-            TestNodes.await(
+            Await.until(
                     "the other is announced",
-                    10,
-                    () -> TestNodes.ask(node, "CLUSTER", "NODES").contains(" 127.0.0.9:"));
-            TestNodes.ask(node, "CONFIG", "SET", "cluster-announce-ip", "localhost");
-            TestNodes.await(
+                    10_000,
+                    () -> ask(node, "CLUSTER", "NODES").contains(" 127.0.0.9:"));
+            ask(node, "CONFIG", "SET", "cluster-announce-ip", "localhost");
+            Await.until(
                     "the name's address is announced",
-                    10,
-                    () -> TestNodes.ask(node, "CLUSTER", "NODES").contains(" 127.0.0.1:"));
+                    10_000,
+                    () -> ask(node, "CLUSTER", "NODES").contains(" 127.0.0.1:"));
         }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,9 +19,9 @@ class HumanNodenameTest {
         try (Node node = TestNodes.start(dir, "cluster-enabled", "yes")) {
             assertThat(name(node, "rack 7")).contains("name contained invalid character");
             assertThat(name(node, "rack-7")).isEqualTo("+OK");
-            TestNodes.await(
+            Await.until(
                     "the name is saved",
-                    10,
+                    10_000,
                     () -> read(dir.resolve("nodes.conf")).contains("nodename=rack-7"));
         }
     }

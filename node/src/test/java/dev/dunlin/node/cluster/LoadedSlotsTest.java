@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.ServerProcess;
 import dev.dunlin.node.server.ServerProcess.Kind;
-import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,11 +31,12 @@ class LoadedSlotsTest {
 
     /// {@return a node that owns all slots, has saved four keys, and was stopped}
     private ServerProcess withData(Kind kind) throws Exception {
-        var server = new ServerProcess(kind, dir, 15_000, "--cluster-require-full-coverage", "no");
-        TestNodes.await("it serves", 30, server::answers);
+        var server =
+                new ServerProcess(kind, dir, 15_000, "--cluster-require-full-coverage no")
+                        .answering();
         server.ask("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
         for (String key : List.of("b", "c", "bar", "foo")) {
-            TestNodes.await("it takes writes", 30, () -> server.ask("SET", key, "1").equals("+OK"));
+            Await.until("it takes writes", () -> server.ask("SET", key, "1").equals("+OK"));
         }
         server.shutDown();
         return server;
@@ -59,9 +60,9 @@ class LoadedSlotsTest {
         try (var server = withData(kind)) {
             Files.delete(server.home().resolve("nodes.conf"));
             server.start();
-            TestNodes.await("it serves", 30, server::answers);
+            Await.until("it serves", server::answers);
 
-            TestNodes.await("it answers for them", 30, () -> server.ask("GET", "foo").equals("$1"));
+            Await.until("it answers for them", () -> server.ask("GET", "foo").equals("$1"));
             assertThat(mySlots(server))
                     .containsExactlyElementsOf(SLOTS.stream().map(s -> "" + s).sorted().toList());
         }
@@ -76,9 +77,9 @@ class LoadedSlotsTest {
             Files.writeString(
                     file, OTHER + " 127.0.0.1:1@10001 master - 0 0 9 connected 0-16383\n" + mine);
             server.start();
-            TestNodes.await("it serves", 30, server::answers);
+            Await.until("it serves", server::answers);
 
-            TestNodes.await("they are gone", 30, () -> server.ask("DBSIZE").equals(":0"));
+            Await.until("they are gone", () -> server.ask("DBSIZE").equals(":0"));
             assertThat(mySlots(server)).isEmpty();
         }
     }

@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,7 @@ class AclDifferentialTest {
 
     @TempDir private Path folder;
 
-    private NodeAndRedis both;
+    @AutoClose private NodeAndRedis both;
     private Peer peer;
     private final List<String> differences = new ArrayList<>();
     private int refusals;
@@ -42,11 +42,6 @@ class AclDifferentialTest {
     void start() throws Exception {
         both = NodeAndRedis.startNewest(folder);
         peer = Peer.of(both.theirs);
-    }
-
-    @AfterEach
-    void stop() throws IOException {
-        both.close();
     }
 
     @Test

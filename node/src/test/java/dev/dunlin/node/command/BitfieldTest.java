@@ -3,17 +3,12 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class BitfieldTest {
-    private final CommandHarness harness = new CommandHarness(false);
+    @AutoClose private final CommandHarness harness = new CommandHarness(false);
     private final Client client = harness.client();
-
-    @AfterEach
-    void close() {
-        harness.close();
-    }
 
     /// Redis treats a number that is far too small as too large. Found by the differential test with seed 3901.
     @Test

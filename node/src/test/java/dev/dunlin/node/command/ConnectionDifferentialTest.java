@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.dunlin.node.config.Directives;
-import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
+import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Judge;
-import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
@@ -18,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,8 +38,8 @@ class ConnectionDifferentialTest {
 
     @TempDir static Path folder;
 
-    private static Node node;
-    private static RedisServer redis;
+    @AutoClose private static Node node;
+    @AutoClose private static RedisServer redis;
     private static Peer peer;
     private static KnownDifferences known;
 
@@ -60,26 +58,18 @@ class ConnectionDifferentialTest {
             peer = Peer.of(client);
             known = new KnownDifferences(peer);
         }
-        var settings = new Settings();
-        settings.set(Directives.PORT, Ports.free());
-        settings.set(Directives.BIND, List.of("127.0.0.1"));
-        settings.set(Directives.DIR, folder.toString());
         // Without save points, like the other server.
-        settings.set(Directives.SAVE, List.of());
-        settings.set(Directives.DATABASES, DATABASES);
-        settings.set(Directives.IO_TRANSPORT, "nio");
-        settings.set(Directives.REQUIRE_PASS, ConnectionGenerator.PASSWORD);
-        node = Node.start(settings, () -> {});
-    }
-
-    @AfterAll
-    static void stop() {
-        if (redis != null) {
-            redis.close();
-        }
-        if (node != null) {
-            node.close();
-        }
+        node =
+                TestNodes.start(
+                        folder,
+                        "save",
+                        "",
+                        "databases",
+                        DATABASES,
+                        "io-transport",
+                        "nio",
+                        "requirepass",
+                        ConnectionGenerator.PASSWORD);
     }
 
     /// Each new connection begins without a password, with one, or with one in RESP3.

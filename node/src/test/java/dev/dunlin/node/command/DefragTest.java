@@ -3,18 +3,16 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.config.Directives;
-import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
+import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
-import dev.dunlin.testkit.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,27 +22,23 @@ class DefragTest {
     private static final int KEYS = 60_000;
 
     @TempDir private Path folder;
-    private Node node;
-    private RespConnection client;
+    @AutoClose private Node node;
+    @AutoClose private RespConnection client;
 
     @BeforeEach
     void start() throws Exception {
-        var settings = new Settings();
-        settings.set(Directives.PORT, Ports.free());
-        settings.set(Directives.BIND, List.of("127.0.0.1"));
-        settings.set(Directives.DIR, folder.toString());
-        settings.set(Directives.ACTIVE_DEFRAG, false);
-        settings.set(Directives.DEFRAG_IGNORE_BYTES, 1L);
-        settings.set(Directives.DEFRAG_CYCLE_MIN, 50);
-        settings.set(Directives.DEFRAG_CYCLE_MAX, 99);
-        node = Node.start(settings, () -> {});
+        node =
+                TestNodes.start(
+                        folder,
+                        "activedefrag",
+                        "no",
+                        "active-defrag-ignore-bytes",
+                        1,
+                        "active-defrag-cycle-min",
+                        50,
+                        "active-defrag-cycle-max",
+                        99);
         client = new RespConnection(node.port());
-    }
-
-    @AfterEach
-    void stop() throws IOException {
-        client.close();
-        node.close();
     }
 
     private long info(String field) {
@@ -92,10 +86,6 @@ class DefragTest {
         }
     }
 
-    private void await(String what, java.util.function.BooleanSupplier condition) {
-        Await.until(what, 30_000, condition::getAsBoolean);
-    }
-
     @Test
     void givenMostKeysDeleted_whenDefragIsTurnedOn_thenTheirMemoryGoesBack() throws Exception {
         fillAndDeleteMost();
@@ -107,7 +97,8 @@ class DefragTest {
         client.call("CONFIG", "SET", "activedefrag", "yes");
 
         // Each of the 75 size classes may keep one slab that is not full, and one more.
-        await("given back", () -> info("allocator_resident") < used + 150 * 65_536L + 1_000_000);
+        Await.until(
+                "given back", () -> info("allocator_resident") < used + 150 * 65_536L + 1_000_000);
         assertThat(info("active_defrag_hits")).isPositive();
         assertThat(info("active_defrag_key_hits")).isPositive();
         assertThat(info("total_active_defrag_time")).isNotNegative();
@@ -135,6 +126,6 @@ class DefragTest {
 
         assertThat(client.call("MEMORY", "PURGE").text()).isEqualTo("OK");
 
-        await("given back", () -> info("allocator_resident") < used + 2_500_000);
+        Await.until("given back", () -> info("allocator_resident") < used + 2_500_000);
     }
 }

@@ -4,23 +4,18 @@ package dev.dunlin.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// INFO's `errorstats`: each error counts once, whoever had it first. The numbers are those of Redis 7.0.
 class ErrorCountTest {
-    private final CommandHarness harness = new CommandHarness(false);
+    @AutoClose private final CommandHarness harness = new CommandHarness(false);
     private final Client client = harness.client();
 
     @BeforeEach
     void makeAList() {
         harness.call(client, "RPUSH", "l", "1");
-    }
-
-    @AfterEach
-    void close() {
-        harness.close();
     }
 
     private Map<String, Long> after(String script) {

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,18 +23,13 @@ class EvictionTest {
     private static final long MEGABYTE = 1 << 20;
 
     @TempDir private Path folder;
-    private NodeAndRedis servers;
+    @AutoClose private NodeAndRedis servers;
     private RespConnection ours;
 
     @BeforeEach
     void start() throws Exception {
         servers = NodeAndRedis.startNewest(folder);
         ours = servers.ours;
-    }
-
-    @AfterEach
-    void stop() throws IOException {
-        servers.close();
     }
 
     private static long info(RespConnection server, String field) throws IOException {

@@ -3,20 +3,16 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.config.Directives;
-import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Judge;
-import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Expiring fields on replicas. A replica of ours knows their expiry times, redis-server 7.0 does not, and both delete a
 /// field when the primary says so.
 class HashExpiryReplicationTest {
-    private static final long TIMEOUT_MS = 30_000;
 
     @TempDir private Path folder;
 
@@ -39,39 +34,29 @@ class HashExpiryReplicationTest {
             replica.call("REPLICAOF", "127.0.0.1", "" + first.port());
             Await.until(
                     "the link is up",
-                    TIMEOUT_MS,
                     () -> replica.call("INFO", "replication").string().contains("status:up"));
             assertThat(times(replica)).isEqualTo(times(primary));
             assertThat(digest(replica)).isEqualTo(digest(primary));
             streamed(primary);
 
-            Await.until(
-                    "both have the same data",
-                    TIMEOUT_MS,
-                    () -> digest(replica).equals(digest(primary)));
+            Await.until("both have the same data", () -> digest(replica).equals(digest(primary)));
             Await.until(
                     "brief has expired on the primary",
-                    TIMEOUT_MS,
                     () -> primary.call("HLEN", "brief").integer() == 0);
             Await.until(
                     "brief is gone on the replica",
-                    TIMEOUT_MS,
                     () -> replica.call("EXISTS", "brief").integer() == 0);
             Await.until(
                     "fields of large have expired on the primary",
-                    TIMEOUT_MS,
                     () -> primary.call("HLEN", "large").integer() == 1998);
             Await.until(
                     "they are gone on the replica",
-                    TIMEOUT_MS,
                     () -> replica.call("HLEN", "large").integer() == 1998);
             Await.until(
                     "fields of streamed have expired on the primary",
-                    TIMEOUT_MS,
                     () -> primary.call("HLEN", "streamed").integer() == 1);
             Await.until(
                     "they are gone on the replica",
-                    TIMEOUT_MS,
                     () -> replica.call("HLEN", "streamed").integer() == 1);
             // Nothing expires any more while the two are asked.
             assertThat(times(replica)).isEqualTo(times(primary));
@@ -99,7 +84,6 @@ class HashExpiryReplicationTest {
             replica.call("REPLICAOF", "127.0.0.1", "" + node.port());
             Await.until(
                     "the link is up",
-                    TIMEOUT_MS,
                     () -> replica.call("INFO", "replication").string().contains("status:up"));
             assertThat(pairs(replica, "small")).isEqualTo(pairs(primary, "small"));
             assertThat(pairs(replica, "large")).isEqualTo(pairs(primary, "large"));
@@ -112,15 +96,12 @@ class HashExpiryReplicationTest {
 
             Await.until(
                     "the late write is replicated",
-                    TIMEOUT_MS,
                     () -> replica.call("HGET", "streamed", "late").string().equals("2"));
             Await.until(
                     "brief is gone on the replica",
-                    TIMEOUT_MS,
                     () -> replica.call("EXISTS", "brief").integer() == 0);
             Await.until(
                     "both have the same fields",
-                    TIMEOUT_MS,
                     () -> pairs(replica, "streamed").equals(pairs(primary, "streamed")));
             assertThat(replica.call("HGETALL", "streamed").elements()).hasSize(2);
             assertThat(replica.call("EXISTS", "refused").integer()).isZero();
@@ -238,15 +219,13 @@ class HashExpiryReplicationTest {
     }
 
     private Node start(String name) throws Exception {
-        var settings = new Settings();
-        settings.set(Directives.PORT, Ports.free());
-        settings.set(Directives.BIND, List.of("127.0.0.1"));
-        settings.set(
-                Directives.DIR,
-                Objects.requireNonNull(Files.createDirectory(folder.resolve(name))).toString());
-        settings.set(Directives.IO_TRANSPORT, "nio");
-        settings.set(Directives.REPL_DISKLESS_SYNC_DELAY, 0);
-        settings.set(Directives.ENABLE_DEBUG_COMMAND, "yes");
-        return Node.start(settings, () -> {});
+        return TestNodes.start(
+                folder.resolve(name),
+                "io-transport",
+                "nio",
+                "repl-diskless-sync-delay",
+                0,
+                "enable-debug-command",
+                "yes");
     }
 }

@@ -3,19 +3,14 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// What the differential test does not show: how good the estimates are, when a new count is logged, and what
 /// a failing command has changed.
 class HyperLogLogTest {
-    private final CommandHarness harness = new CommandHarness(false);
+    @AutoClose private final CommandHarness harness = new CommandHarness(false);
     private final Client client = harness.client();
-
-    @AfterEach
-    void close() {
-        harness.close();
-    }
 
     @Test
     void givenSelfTest_whenRun_thenAllIsWell() {

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class InvalidationTest {
     @TempDir private Path dir;
-    private Node node;
-    private RespConnection cache;
+    @AutoClose private Node node;
+    @AutoClose private RespConnection cache;
 
     @BeforeEach
     void start() throws Exception {
@@ -27,12 +29,6 @@ class InvalidationTest {
         cache = new RespConnection(node.port());
         cache.call("HELLO", "3");
         cache.call("CLIENT", "TRACKING", "ON");
-    }
-
-    @AfterEach
-    void stop() throws IOException {
-        cache.close();
-        node.close();
     }
 
     private String nextInvalidatedKey() throws IOException {
@@ -46,7 +42,7 @@ class InvalidationTest {
             throws IOException {
         cache.call("EVAL_RO", "return redis.call('get', KEYS[2])", "2", "unread", "read");
 
-        TestNodes.ask(node, "MSET", "unread", "1", "read", "1");
+        ask(node, "MSET", "unread", "1", "read", "1");
 
         assertThat(nextInvalidatedKey()).isEqualTo("read");
     }
@@ -55,7 +51,7 @@ class InvalidationTest {
     void givenTrackedKeys_whenTheLimitIsLowered_thenTheOldestAreInvalidated() throws IOException {
         cache.call("MGET", "k1", "k2", "k3");
 
-        TestNodes.ask(node, "CONFIG", "SET", "tracking-table-max-keys", "1");
+        ask(node, "CONFIG", "SET", "tracking-table-max-keys", "1");
 
         assertThat(TestNodes.info(node, "tracking_total_keys")).isEqualTo("1");
         assertThat(List.of(nextInvalidatedKey(), nextInvalidatedKey())).containsExactly("k1", "k2");
@@ -66,12 +62,10 @@ class InvalidationTest {
             throws IOException {
         cache.call("LRANGE", "target", "0", "-1");
         cache.sendRaw("BLMOVE source target LEFT LEFT 0\r\n");
-        TestNodes.await(
-                "the client is blocked",
-                30,
-                () -> TestNodes.info(node, "blocked_clients").equals("1"));
+        Await.until(
+                "the client is blocked", () -> TestNodes.info(node, "blocked_clients").equals("1"));
 
-        TestNodes.ask(node, "RPUSH", "source", "v");
+        ask(node, "RPUSH", "source", "v");
 
         assertThat(cache.read().string()).isEqualTo("v");
         assertThat(nextInvalidatedKey()).isEqualTo("target");

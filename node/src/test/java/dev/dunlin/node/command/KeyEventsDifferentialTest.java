@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,18 +30,13 @@ class KeyEventsDifferentialTest {
     /// They would end the subscription or hide what follows.
     private static final String NOT_FOR_THIS = "(?i)multi|client|reset|hello|quit|flush.*";
 
-    private NodeAndRedis both;
+    @AutoClose private NodeAndRedis both;
     private Peer peer;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         both = NodeAndRedis.startNewest(folder);
         peer = Peer.of(both.theirs);
-    }
-
-    @AfterAll
-    void stop() throws IOException {
-        both.close();
     }
 
     private RespConnection listener(RespConnection client) throws IOException {

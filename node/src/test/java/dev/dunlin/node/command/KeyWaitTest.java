@@ -3,12 +3,10 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.config.Directives;
-import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
+import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Judge;
-import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.RedisServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,7 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,30 +31,15 @@ class KeyWaitTest {
 
     @TempDir static Path folder;
 
-    private static Node node;
-    private static RedisServer redis;
+    @AutoClose private static Node node;
+    @AutoClose private static RedisServer redis;
 
     @BeforeAll
     static void start() throws Exception {
 
         redis = Judge.startNewest(folder);
-        var settings = new Settings();
-        settings.set(Directives.PORT, Ports.free());
-        settings.set(Directives.BIND, List.of("127.0.0.1"));
-        settings.set(Directives.DIR, folder.toString());
         // Without save points, like the other server.
-        settings.set(Directives.SAVE, List.of());
-        node = Node.start(settings, () -> {});
-    }
-
-    @AfterAll
-    static void stop() {
-        if (redis != null) {
-            redis.close();
-        }
-        if (node != null) {
-            node.close();
-        }
+        node = TestNodes.start(folder, "save", "");
     }
 
     @ParameterizedTest

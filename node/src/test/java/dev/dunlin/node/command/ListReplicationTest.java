@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ class ListReplicationTest {
 
     @TempDir Path folder;
 
-    private NodeAndRedis both;
+    @AutoClose private NodeAndRedis both;
     private RespConnection ours;
     private RespConnection theirs;
 
@@ -34,13 +34,6 @@ class ListReplicationTest {
         both = NodeAndRedis.start(folder);
         ours = both.ours;
         theirs = both.theirs;
-    }
-
-    @AfterEach
-    void stop() throws Exception {
-        if (both != null) {
-            both.close();
-        }
     }
 
     @Test

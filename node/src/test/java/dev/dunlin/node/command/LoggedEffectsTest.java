@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,13 +31,8 @@ public class LoggedEffectsTest {
     /// run a command at different times.
     private static final BigInteger SOME_TIME_AGO_MS = BigInteger.valueOf(1_500_000_000_000L);
 
-    private final CommandHarness harness = new CommandHarness(false);
+    @AutoClose private final CommandHarness harness = new CommandHarness(false);
     private final Client client = harness.client();
-
-    @AfterEach
-    void close() {
-        harness.close();
-    }
 
     private List<String> logOf(String... command) {
         harness.takeLog();

@@ -3,16 +3,13 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.config.Directives;
-import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
+import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Judge;
-import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.RedisServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -48,14 +45,16 @@ final class NodeAndRedis implements AutoCloseable {
     }
 
     private static NodeAndRedis beside(RedisServer redis, Path folder) throws Exception {
-        var settings = new Settings();
-        settings.set(Directives.PORT, Ports.free());
-        settings.set(Directives.BIND, List.of("127.0.0.1"));
-        settings.set(Directives.IO_TRANSPORT, "nio");
-        settings.set(Directives.ENABLE_DEBUG_COMMAND, "yes");
-        settings.set(Directives.REPL_DISKLESS_SYNC_DELAY, 0);
-        settings.set(Directives.DIR, folder.toString());
-        return new NodeAndRedis(Node.start(settings, () -> {}), redis);
+        return new NodeAndRedis(
+                TestNodes.start(
+                        folder,
+                        "io-transport",
+                        "nio",
+                        "enable-debug-command",
+                        "yes",
+                        "repl-diskless-sync-delay",
+                        0),
+                redis);
     }
 
     /// {@return the client of the other server}

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,24 +31,14 @@ class PubSubDifferentialTest {
 
     @TempDir static Path folder;
 
-    private static Node node;
-    private static RedisServer redis;
+    @AutoClose private static Node node;
+    @AutoClose private static RedisServer redis;
 
     @BeforeAll
     static void start() throws Exception {
 
         redis = Judge.startNewest(folder);
         node = TestNodes.start(folder);
-    }
-
-    @AfterAll
-    static void stop() {
-        if (redis != null) {
-            redis.close();
-        }
-        if (node != null) {
-            node.close();
-        }
     }
 
     /// Three clients of one server: two that subscribe, one for each protocol, and one that only publishes and asks.

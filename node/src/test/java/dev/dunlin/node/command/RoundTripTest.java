@@ -17,9 +17,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +36,7 @@ class RoundTripTest {
     };
 
     @TempDir static Path sourceFolder;
-    private static RedisServer source;
+    @AutoClose private static RedisServer source;
     private static Map<String, String> expected;
 
     @TempDir private Path ourFolder;
@@ -51,13 +50,6 @@ class RoundTripTest {
             expected = DataSetText.of(redis, Detail.EXACT);
             redis.call("SAVE");
             rewrite(redis);
-        }
-    }
-
-    @AfterAll
-    static void stopSource() {
-        if (source != null) {
-            source.close();
         }
     }
 
@@ -107,16 +99,10 @@ class RoundTripTest {
                                 .contains("aof_rewrite_in_progress:0"));
     }
 
-    private Node startNode(String... directives) throws Exception {
-        Node node = TestNodes.start(ourFolder, directives);
-        node.ready().get(60, TimeUnit.SECONDS);
-        return node;
-    }
-
     @Test
     void givenADump_whenANodeLoadsAndSavesIt_thenRedisLoadsTheSame() throws Exception {
         Files.copy(sourceFolder.resolve("dump.rdb"), ourFolder.resolve("dump.rdb"));
-        try (Node node = startNode();
+        try (Node node = TestNodes.ready(ourFolder);
                 var ours = new RespConnection(node.port())) {
             check("the node", ours);
             ours.call("SAVE");
@@ -129,7 +115,7 @@ class RoundTripTest {
     void givenAnAppendOnlyDirectory_whenANodeLoadsAndRewritesIt_thenRedisLoadsTheSame()
             throws Exception {
         copyAppendOnly(sourceFolder, ourFolder);
-        try (Node node = startNode("appendonly", "yes");
+        try (Node node = TestNodes.ready(ourFolder, "appendonly", "yes");
                 var ours = new RespConnection(node.port())) {
             check("the node", ours);
             rewrite(ours);
@@ -142,12 +128,14 @@ class RoundTripTest {
     void givenABaseOfCommands_whenANodeAndRedisLoadIt_thenTheyHaveTheNewDataTypes()
             throws Exception {
         Files.copy(sourceFolder.resolve("dump.rdb"), ourFolder.resolve("dump.rdb"));
-        try (Node node = startNode("appendonly", "yes", "aof-use-rdb-preamble", "no");
+        try (Node node =
+                        TestNodes.ready(
+                                ourFolder, "appendonly", "yes", "aof-use-rdb-preamble", "no");
                 var ours = new RespConnection(node.port())) {
             rewrite(ours);
         }
         copyAppendOnly(ourFolder, targetFolder);
-        try (Node node = startNode("appendonly", "yes");
+        try (Node node = TestNodes.ready(ourFolder, "appendonly", "yes");
                 RedisServer target = Judge.REDIS_8_8.start(targetFolder, DIRECTIVES);
                 var ours = new RespConnection(node.port());
                 var theirs = new RespConnection(target.port());
@@ -170,7 +158,13 @@ class RoundTripTest {
 
     @Test
     void givenReplication_whenTheDataPassesThroughANode_thenRedisGetsTheSame() throws Exception {
-        try (Node node = startNode("repl-diskless-sync-delay", "0", "rdb-format", "redis-8.8");
+        try (Node node =
+                        TestNodes.ready(
+                                ourFolder,
+                                "repl-diskless-sync-delay",
+                                "0",
+                                "rdb-format",
+                                "redis-8.8");
                 RedisServer target = Judge.REDIS_8_8.start(targetFolder);
                 var ours = new RespConnection(node.port());
                 var theirs = new RespConnection(target.port())) {
@@ -185,7 +179,7 @@ class RoundTripTest {
     @Test
     void givenPayloads_whenTheyAreRestoredOnANodeAndDumpedAgain_thenRedisGetsTheSame()
             throws Exception {
-        try (Node node = startNode("rdb-format", "redis-8.8");
+        try (Node node = TestNodes.ready(ourFolder, "rdb-format", "redis-8.8");
                 RedisServer target = Judge.REDIS_8_8.start(targetFolder);
                 var first = new RespConnection(source.port());
                 var ours = new RespConnection(node.port());

@@ -18,7 +18,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -49,18 +49,13 @@ class ScriptDifferentialTest {
     /// With these in front, a script has more lines than a class file can name, so all of it is interpreted.
     private static final String EMPTY_LINES = "\n".repeat(70_000);
 
-    private NodeAndRedis both;
+    @AutoClose private NodeAndRedis both;
     private boolean besideValkey;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         both = NodeAndRedis.startNewest(folder);
         besideValkey = Peer.of(both.theirs).isValkey();
-    }
-
-    @AfterAll
-    void stop() throws IOException {
-        both.close();
     }
 
     private static List<String> scripts(String file) throws IOException {

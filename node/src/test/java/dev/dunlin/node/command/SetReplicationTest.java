@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 class SetReplicationTest {
     private static final int COMMANDS = Repetition.of(2000, 6000);
     private static final long SEED = Seeds.LONG_RUN;
-    private static final long TIMEOUT_MS = 30_000;
 
     @TempDir private Path folder;
 
@@ -48,12 +47,10 @@ class SetReplicationTest {
         change(primary, random);
         Await.until(
                 "the link is up",
-                TIMEOUT_MS,
                 () -> replica.call("INFO", "replication").string().contains("status:up"));
         change(primary, random);
         Await.until(
                 "the replica has caught up",
-                TIMEOUT_MS,
                 () -> offset(primary, "master_repl").equals(offset(replica, "slave_repl")));
         assertThat(replica.call("DEBUG", "DIGEST"))
                 .as("-Dseed=%d", SEED)

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +34,7 @@ class StreamReplicationTest {
 
     @TempDir Path folder;
 
-    private NodeAndRedis both;
+    @AutoClose private NodeAndRedis both;
     private RespConnection ours;
     private RespConnection theirs;
 
@@ -43,13 +43,6 @@ class StreamReplicationTest {
         both = NodeAndRedis.start(folder);
         ours = both.ours;
         theirs = both.theirs;
-    }
-
-    @AfterEach
-    void stop() throws Exception {
-        if (both != null) {
-            both.close();
-        }
     }
 
     @Test

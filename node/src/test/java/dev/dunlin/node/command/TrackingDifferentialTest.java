@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -27,7 +27,7 @@ class TrackingDifferentialTest {
     private static final String END = "end";
     private static final String[] KEYS = {"a", "b", "user:1", "user:2", "job:1"};
 
-    private NodeAndRedis both;
+    @AutoClose private NodeAndRedis both;
 
     /// Whether FLUSHALL replies only when it has told all clients, as in Redis 8.
     private boolean repliesLast;
@@ -38,11 +38,6 @@ class TrackingDifferentialTest {
         repliesLast = Peer.of(both.theirs).redis() >= 800;
         // With save points, FLUSHALL replies only when it has saved.
         both.ours.call("CONFIG", "SET", "save", "");
-    }
-
-    @AfterAll
-    void stop() throws IOException {
-        both.close();
     }
 
     /// A client with a cache: what it hears besides the replies to its commands.

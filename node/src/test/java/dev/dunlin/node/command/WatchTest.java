@@ -5,19 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.config.Directives;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// WATCH with two clients and a clock: what aborts whose transaction.
 class WatchTest {
-    private final CommandHarness harness = new CommandHarness(false);
+    @AutoClose private final CommandHarness harness = new CommandHarness(false);
     private final Client watcher = harness.client();
     private final Client other = harness.client();
-
-    @AfterEach
-    void close() {
-        harness.close();
-    }
 
     private void watch(String key) {
         harness.call(watcher, "WATCH", key);

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.health;
 
+import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.Freeze;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,11 +36,7 @@ class HttpPortTest {
 
     private Node start(String... directives) throws Exception {
         port = Ports.free();
-        String[] all = new String[directives.length + 2];
-        all[0] = "http-port";
-        all[1] = Integer.toString(port);
-        System.arraycopy(directives, 0, all, 2, directives.length);
-        return TestNodes.start(dir, all);
+        return TestNodes.start(dir, "http-port", port, directives);
     }
 
     /// {@return the first line of the answer and its text}
@@ -63,15 +61,14 @@ class HttpPortTest {
     void givenANodeAlone_whenAsked_thenItIsAliveAndReady(String transport) throws Exception {
         try (Node _ = start("io-transport", transport)) {
             assertThat(get("/live")).isEqualTo(OK + " | alive\n");
-            TestNodes.await("ready", 10, () -> get("/ready").equals(OK + " | ready\n"));
+            Await.until("ready", 10_000, () -> get("/ready").equals(OK + " | ready\n"));
         }
     }
 
     @Test
     void givenNoDirective_whenStarted_thenThereIsNoHttpPort() throws Exception {
         try (Node node = TestNodes.start(dir)) {
-            assertThat(TestNodes.ask(node, "CONFIG", "GET", "http-port"))
-                    .isEqualTo("[$http-port $0]");
+            assertThat(ask(node, "CONFIG", "GET", "http-port")).isEqualTo("[$http-port $0]");
         }
     }
 
@@ -80,8 +77,8 @@ class HttpPortTest {
         try (Node node = start("requirepass", "secret", "maxclients", "1");
                 var only = new RawConnection(node.port())) {
             assertThat(only.call("AUTH", "secret")).isEqualTo("+OK");
-            assertThat(TestNodes.ask(node, "PING")).startsWith("-ERR max number of clients");
-            TestNodes.await("ready", 10, () -> get("/ready").startsWith(OK));
+            assertThat(ask(node, "PING")).startsWith("-ERR max number of clients");
+            Await.until("ready", 10_000, () -> get("/ready").startsWith(OK));
             assertThat(get("/live")).startsWith(OK);
         }
     }
@@ -89,19 +86,18 @@ class HttpPortTest {
     @Test
     void givenANodeOfNoCluster_whenItGetsAllSlots_thenItIsReady() throws Exception {
         try (Node node = start("cluster-enabled", "yes")) {
-            TestNodes.await(
+            Await.until(
                     "it says why",
-                    10,
+                    10_000,
                     () -> get("/ready").equals(UNAVAILABLE + " | the node is in no cluster yet\n"));
             assertThat(get("/live")).startsWith(OK);
 
-            TestNodes.ask(node, "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+            ask(node, "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
 
-            TestNodes.await("ready", 20, () -> get("/ready").startsWith(OK));
-            TestNodes.ask(node, "CLUSTER", "DELSLOTS", "7");
-            TestNodes.await(
+            Await.until("ready", () -> get("/ready").startsWith(OK));
+            ask(node, "CLUSTER", "DELSLOTS", "7");
+            Await.until(
                     "a slot is missing",
-                    20,
                     () -> get("/ready").contains("the cluster state is fail: slots"));
         }
     }
@@ -110,15 +106,15 @@ class HttpPortTest {
     void givenALoopThatDoesNotTurn_whenAskedAgainAndAgain_thenItIsNotAliveForThatTime()
             throws Exception {
         try (Node node = start()) {
-            TestNodes.await("alive", 20, () -> get("/live").startsWith(OK));
+            Await.until("alive", () -> get("/live").startsWith(OK));
             long beganNs = System.nanoTime();
             try (var _ = new Freeze(node)) {
-                TestNodes.await("not alive", 60, () -> get("/live").startsWith(UNAVAILABLE));
+                Await.until("not alive", () -> get("/live").startsWith(UNAVAILABLE));
                 assertThat(System.nanoTime() - beganNs)
                         .isGreaterThan((NodeHealth.STALLED_MS - 500) * 1_000_000);
                 assertThat(get("/ready")).contains("busy with one thing for");
             }
-            TestNodes.await("alive again", 20, () -> get("/live").startsWith(OK));
+            Await.until("alive again", () -> get("/live").startsWith(OK));
         }
     }
 

@@ -2,11 +2,13 @@
 package dev.dunlin.node.metrics;
 
 import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
@@ -46,8 +48,7 @@ class MetricsTest {
             assertThat(page.value("redis_db_keys{db=\"db0\"}")).isEqualTo(2);
             assertThat(page.value("redis_db_keys_expiring{db=\"db0\"}")).isOne();
             assertThat(page.value("dunlin_command_duration_seconds_count")).isEqualTo(4);
-            assertThat(Double.parseDouble(TestNodes.info(node, "allocator_frag_ratio")))
-                    .isBetween(1.0, 1.1);
+            assertThat(Double.parseDouble(info(node, "allocator_frag_ratio"))).isBetween(1.0, 1.1);
         }
     }
 
@@ -91,9 +92,9 @@ class MetricsTest {
 
             refused.forEach((reason, command) -> {
                 String field = "acl_access_denied_" + reason;
-                assertThat(TestNodes.info(node, field)).isEqualTo("0");
+                assertThat(info(node, field)).isEqualTo("0");
                 client.call(command.split(" "));
-                assertThat(TestNodes.info(node, field)).isEqualTo("1");
+                assertThat(info(node, field)).isEqualTo("1");
                 assertThat(Scrape.with(port, "redis_" + field + "_total", 1).text())
                         .doesNotContain("planted");
             });
@@ -106,7 +107,7 @@ class MetricsTest {
         try (Node node = start();
                 var client = new RawConnection(node.port())) {
             client.send("EVAL \"while true do end\" 0\r\n");
-            TestNodes.await("busy", 30, () -> ask(node, "GET", "a").startsWith("-BUSY"));
+            Await.until("busy", () -> ask(node, "GET", "a").startsWith("-BUSY"));
             try {
                 assertThat(Scrape.with(port, "redis_up", 0).names())
                         .contains("process_open_fds")

@@ -4,7 +4,7 @@ package dev.dunlin.node.metrics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
@@ -16,9 +16,8 @@ record Scrape(String text) {
     static Scrape when(int port, Predicate<Scrape> condition) {
         Scrape[] last = {new Scrape("")};
         try {
-            TestNodes.await(
+            Await.until(
                     "the page that was expected",
-                    30,
                     () -> {
                         last[0] = of(port);
                         return condition.test(last[0]);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Files;
@@ -64,9 +64,8 @@ class LogTest {
             node.log("WARNING", "a warning");
             Started.ask(node.port + 1, "CONFIG", "SET", "loglevel", "verbose");
             node.log("VERBOSE", "a detail");
-            TestNodes.await(
+            Await.until(
                     "both show it",
-                    30,
                     () -> node.ask("CONFIG", "GET", "loglevel").contains("verbose"));
             node.set("loglevel", "nothing");
             node.log("WARNING", "hidden");
@@ -133,9 +132,8 @@ class LogTest {
             node.ask("EVAL", "for i = 1, 3000 do redis.log(redis.LOG_NOTICE, i) end", "0");
             assertThat(node.output()).containsOnlyOnce("syslog does not accept log lines");
             syslog.reading(true);
-            TestNodes.await(
+            Await.until(
                     "syslog is told",
-                    30,
                     () -> {
                         node.log("NOTICE", "again");
                         return syslog.find("lines were dropped count=").isPresent();

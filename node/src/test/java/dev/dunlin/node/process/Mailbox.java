@@ -3,7 +3,7 @@ package dev.dunlin.node.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Await;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -55,7 +55,7 @@ final class Mailbox implements AutoCloseable {
     }
 
     String await(String part) {
-        TestNodes.await(part, 60, () -> find(part).isPresent());
+        Await.until(part, () -> find(part).isPresent());
         return find(part).orElseThrow();
     }
 

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.RawConnection;
-import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.SystemTest;
 import java.net.InetAddress;
@@ -124,7 +124,7 @@ class ServiceTest {
                 assertThat(pidFile).hasContent(pid);
 
                 daemon.destroy();
-                TestNodes.await("the daemon ends", 60, () -> !Files.exists(pidFile));
+                Await.until("the daemon ends", () -> !Files.exists(pidFile));
             } finally {
                 daemon.destroyForcibly();
             }
@@ -143,8 +143,7 @@ class ServiceTest {
             node.ask("REPLICAOF", "127.0.0.1", "" + primary.getLocalPort());
             assertThat(score(pid)).isEqualTo(Math.min(1000, inherited + 10));
             Started.ask(node.port + 1, "REPLICAOF", "127.0.0.1", "" + primary.getLocalPort());
-            TestNodes.await(
-                    "a replica's score", 30, () -> score(pid) == Math.min(1000, inherited + 20));
+            Await.until("a replica's score", () -> score(pid) == Math.min(1000, inherited + 20));
 
             node.ask(
                     "CONFIG",

@@ -4,7 +4,7 @@ package dev.dunlin.node.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.RawConnection;
-import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.NodeProgram;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
@@ -44,9 +44,8 @@ final class Started implements AutoCloseable {
 
     /// Sends a command, as soon as the node on this port serves.
     static String ask(int port, String... words) {
-        TestNodes.await(
+        Await.until(
                 "the node serves",
-                60,
                 () -> {
                     try (var client = new RawConnection(port)) {
                         return !client.call("DBSIZE").startsWith("-LOADING");
@@ -85,7 +84,7 @@ final class Started implements AutoCloseable {
     }
 
     void awaitOutput(String text) {
-        TestNodes.await(text, 60, () -> output().contains(text));
+        Await.until(text, () -> output().contains(text));
     }
 
     static String read(Path file) {

@@ -3,7 +3,7 @@ package dev.dunlin.node.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -91,7 +91,7 @@ class WarmUpTest {
             node.awaitOutput("ready port");
             long before = wakeUps(node);
 
-            TestNodes.await("it wakes up again and again", 30, () -> wakeUps(node) > before + 500);
+            Await.until("it wakes up again and again", () -> wakeUps(node) > before + 500);
 
             node.signal("TERM");
             assertThat(node.status()).isZero();

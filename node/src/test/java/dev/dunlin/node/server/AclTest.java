@@ -3,9 +3,10 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import java.nio.file.Path;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,9 +17,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Rights that change while clients are connected, and keys that commands hide. `AclDifferentialTest` has the rules themselves.
 class AclTest {
     @TempDir private Path dir;
-    private Node node;
-    private RawConnection admin;
-    private RawConnection ann;
+    @AutoClose private Node node;
+    @AutoClose private RawConnection admin;
+    @AutoClose private RawConnection ann;
 
     @BeforeEach
     void start() throws Exception {
@@ -27,13 +28,6 @@ class AclTest {
         ann = new RawConnection(node.port());
         allow("on >secret +@all ~* &*");
         assertThat(ann.call("AUTH", "ann", "secret")).isEqualTo("+OK");
-    }
-
-    @AfterEach
-    void stop() {
-        admin.close();
-        ann.close();
-        node.close();
     }
 
     private void allow(String rules) {
@@ -100,7 +94,7 @@ class AclTest {
     @ValueSource(strings = {"jobs", "other"})
     void givenABlockedClient_whenItLosesTheKey_thenItGetsAnErrorAndNoElement(String filled) {
         ann.send("BLPOP jobs 0\r\n");
-        TestNodes.await("it waits", 20, () -> TestNodes.info(node, "blocked_clients").equals("1"));
+        Await.until("it waits", () -> TestNodes.info(node, "blocked_clients").equals("1"));
 
         admin.send("ACL SETUSER ann resetkeys\r\nRPUSH " + filled + " 1\r\n");
 

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.config.Settings;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
-import dev.dunlin.testkit.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -31,27 +30,16 @@ class AofDiskFaultsTest {
     private final FaultyDisk disk = new FaultyDisk();
 
     private Node start(String policy) throws Exception {
-        var settings = new Settings();
-        settings.parse("port", List.of(Integer.toString(Ports.free())));
-        settings.parse("bind", List.of("127.0.0.1"));
-        settings.parse("dir", List.of(dir.toString()));
-        settings.parse("save", List.of(""));
-        settings.parse("appendonly", List.of("yes"));
-        settings.parse("appendfsync", List.of(policy));
+        var settings =
+                TestNodes.settings(dir, "save", "", "appendonly", "yes", "appendfsync", policy);
         Node node = Node.start(settings, () -> {}, disk);
-        TestNodes.await("it serves", 20, () -> ask(node, "PING").equals("+PONG"));
+        Await.until("it serves", () -> ask(node, "PING").equals("+PONG"));
         return node;
-    }
-
-    private static String ask(Node node, String... words) {
-        try (var c = new RawConnection(node.port())) {
-            return c.call(words);
-        }
     }
 
     private void assertKept(String... keys) throws Exception {
         try (Node node = TestNodes.start(dir, "appendonly", "yes", "save", "")) {
-            TestNodes.await("it serves", 20, () -> TestNodes.ask(node, "PING").equals("+PONG"));
+            Await.until("it serves", () -> TestNodes.ask(node, "PING").equals("+PONG"));
             for (String key : keys) {
                 assertThat(TestNodes.ask(node, "GET", key)).as(key).isEqualTo("$1");
             }
@@ -83,8 +71,7 @@ class AofDiskFaultsTest {
         try (Node primary =
                 TestNodes.start(dir.resolve("other"), "repl-diskless-sync-delay", "0")) {
             Node replica = start("everysec");
-            ask(replica, "REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
-            TestNodes.await("it follows", 20, () -> TestNodes.isSynced(replica));
+            TestNodes.follow(replica, primary.port());
             TestNodes.awaitRewritten(replica);
             disk.syncMayEnd = new CountDownLatch(1);
             var closed = CompletableFuture.runAsync(replica::close, Thread.ofPlatform()::start);
@@ -111,12 +98,12 @@ class AofDiskFaultsTest {
             // As in Redis, the write that causes the failure is
             // answered before the failure is known.
             assertThat(ask(node, "SET", "first", "1")).isEqualTo("+OK");
-            TestNodes.await("it is refused", 10, () -> ask(node, "SET", "x", "1").equals(refused));
+            Await.until("it is refused", 10_000, () -> ask(node, "SET", "x", "1").equals(refused));
             assertThat(ask(node, "PING")).isEqualTo(refused);
             assertThat(ask(node, "GET", "first")).isEqualTo("$1");
             assertThat(ask(node, "INFO", "persistence")).contains("aof_last_write_status:err");
             disk.writeError = "";
-            TestNodes.await("it goes on", 10, () -> ask(node, "SET", "after", "1").equals("+OK"));
+            Await.until("it goes on", 10_000, () -> ask(node, "SET", "after", "1").equals("+OK"));
             assertThat(ask(node, "INFO", "persistence")).contains("aof_last_write_status:ok");
         }
         assertKept("before", "first", "after");
@@ -136,9 +123,9 @@ class AofDiskFaultsTest {
                 disk.writeError = reason;
             }
             writer.send("SET unsure 1\r\n");
-            TestNodes.await(
+            Await.until(
                     "the failure is seen",
-                    10,
+                    10_000,
                     () -> ask(node, "INFO", "persistence").contains("aof_last_write_status:err"));
             assertThat(ask(node, "SET", "x", "1"))
                     .isEqualTo("-MISCONF Errors writing to the AOF file: " + reason);
@@ -159,15 +146,15 @@ class AofDiskFaultsTest {
                 var writer = new RawConnection(node.port())) {
             disk.syncMayEnd = new CountDownLatch(1);
             assertThat(writer.call("SET", "a", "1")).isEqualTo("+OK");
-            TestNodes.await(
+            Await.until(
                     "the sync has begun",
-                    10,
+                    10_000,
                     () -> ask(node, "INFO", "persistence").contains("aof_pending_bio_fsync:1"));
             assertThat(writer.call("SET", "b", "1")).isEqualTo("+OK");
             assertThat(ask(node, "INFO", "persistence")).doesNotContain("aof_buffer_length:0");
-            TestNodes.await(
+            Await.until(
                     "writes wait",
-                    10,
+                    10_000,
                     () -> ask(node, "INFO", "persistence").contains("aof_delayed_fsync:1"));
             writer.send("SET c 1\r\n");
             assertThat(writer.hasReplyWithin(200)).isFalse();

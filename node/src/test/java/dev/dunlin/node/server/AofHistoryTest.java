@@ -4,6 +4,8 @@ package dev.dunlin.node.server;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,16 +44,12 @@ class AofHistoryTest {
                 0,
                 6);
         System.arraycopy(options, 0, all, 6, options.length);
-        var server = new ServerProcess(ServerProcess.Kind.DUNLIN, dir, 0, all);
-        TestNodes.await("it serves", 30, server::answers);
-        return server;
+        return new ServerProcess(Kind.DUNLIN, dir, 0, all).answering();
     }
 
     private void awaitLink() {
-        TestNodes.await(
-                "the replica's link is up",
-                60,
-                () -> replica.info("master_link_status").equals("up"));
+        Await.until(
+                "the replica's link is up", () -> replica.info("master_link_status").equals("up"));
     }
 
     private void stopAll() {
@@ -61,7 +59,7 @@ class AofHistoryTest {
 
     private static void startAgain(ServerProcess server) throws Exception {
         server.start();
-        TestNodes.await("it serves", 30, server::answers);
+        Await.until("it serves", server::answers);
     }
 
     @Test
@@ -70,9 +68,8 @@ class AofHistoryTest {
             // After a full sync the replica's file is valid only once its first base is written.
             try (var c = new RawConnection(primary.port())) {
                 c.call("SET", "before0", "1");
-                TestNodes.await(
+                Await.until(
                         "the replica's file has all",
-                        60,
                         () -> c.call("WAITAOF", "0", "1", "1000").endsWith(" :1]"));
             }
             replica.kill();
@@ -81,12 +78,11 @@ class AofHistoryTest {
             awaitLink();
             assertThat(primary.info("sync_full")).isEqualTo("1");
             assertThat(primary.info("sync_partial_ok")).isEqualTo("1");
-            TestNodes.await(
-                    "it has caught up", 60, () -> replica.ask("EXISTS", "missed").equals(":1"));
+            Await.until("it has caught up", () -> replica.ask("EXISTS", "missed").equals(":1"));
             assertThat(replica.ask("MGET", "before19", "missed")).isEqualTo("[$1 $2]");
 
             primary.terminate();
-            TestNodes.await("it has ended", 30, primary::hasEnded);
+            Await.until("it has ended", primary::hasEnded);
             startAgain(primary);
             awaitLink();
             assertThat(primary.info("sync_full")).isEqualTo("0");
@@ -106,7 +102,7 @@ class AofHistoryTest {
         try {
             primary.writeAndWait("FLUSHALL");
             primary.terminate();
-            TestNodes.await("it has ended", 30, primary::hasEnded);
+            Await.until("it has ended", primary::hasEnded);
             takeOut("*1\r\n$8\r\nFLUSHALL\r\n");
 
             startAgain(primary);

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.RandomCommands;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.RedisServer;
@@ -16,7 +18,6 @@ import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -59,13 +60,17 @@ class AofInteropTest {
     }
 
     private static Node dunlin(Path dir, String... more) throws Exception {
-        var directives = new ArrayList<>(List.of("appendonly", "yes", "save", ""));
-        directives.addAll(List.of("enable-debug-command", "yes"));
-        directives.addAll(List.of("auto-aof-rewrite-percentage", "0"));
-        directives.addAll(List.of(more));
-        Node node = TestNodes.start(dir, directives.toArray(String[]::new));
-        TestNodes.await("it serves", 20, () -> TestNodes.ask(node, "PING").equals("+PONG"));
-        return node;
+        return TestNodes.ready(
+                dir,
+                "appendonly",
+                "yes",
+                "save",
+                "",
+                "enable-debug-command",
+                "yes",
+                "auto-aof-rewrite-percentage",
+                0,
+                more);
     }
 
     private static void write(int port, long seed, int commands) throws Exception {
@@ -75,9 +80,8 @@ class AofInteropTest {
     private static void rewrite(int port) {
         try (var c = new RawConnection(port)) {
             assertThat(c.call("BGREWRITEAOF")).startsWith("+Background append only file");
-            TestNodes.await(
+            Await.until(
                     "it is rewritten",
-                    30,
                     () -> {
                         String info = c.call("INFO", "persistence");
                         return info.contains("aof_rewrite_in_progress:0")
@@ -113,14 +117,12 @@ class AofInteropTest {
         Map<String, String> ours;
         try (Node node = dunlin(dir);
                 Node replica = TestNodes.start(dir.resolve("replica"))) {
-            TestNodes.ask(replica, "REPLICAOF", "127.0.0.1", "" + node.port());
-            TestNodes.await(
-                    "link is up",
-                    30,
-                    () -> TestNodes.info(replica, "master_link_status").equals("up"));
+            ask(replica, "REPLICAOF", "127.0.0.1", "" + node.port());
+            Await.until(
+                    "link is up", () -> TestNodes.info(replica, "master_link_status").equals("up"));
             write(node.port(), 31, 500);
             // Replicas get this, but the file does not.
-            TestNodes.ask(node, "PUBLISH", "channel", "message");
+            ask(node, "PUBLISH", "channel", "message");
             write(node.port(), 32, 500);
             ours = RandomCommands.contents(node.port());
         }
@@ -161,7 +163,7 @@ class AofInteropTest {
         Map<String, String> ours;
         try (Node node = dunlin(dir)) {
             assertThat(RandomCommands.contents(node.port())).isEqualTo(its);
-            assertThat(TestNodes.ask(node, "DEBUG", "LOADAOF")).isEqualTo("+OK");
+            assertThat(ask(node, "DEBUG", "LOADAOF")).isEqualTo("+OK");
             assertThat(RandomCommands.contents(node.port())).isEqualTo(its);
             write(node.port(), seed + 200, COMMANDS / 2);
             ours = RandomCommands.contents(node.port());
@@ -181,7 +183,7 @@ class AofInteropTest {
         Files.move(increment, dir.resolve("appendonly.aof"), StandardCopyOption.REPLACE_EXISTING);
         Map<String, String> ours;
         try (Node node = dunlin(dir)) {
-            TestNodes.ask(node, "SET", "after", "1");
+            ask(node, "SET", "after", "1");
             ours = RandomCommands.contents(node.port());
         }
         assertThat(dir.resolve("appendonly.aof")).doesNotExist();

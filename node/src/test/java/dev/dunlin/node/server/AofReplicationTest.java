@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.node.server.TestNodes.follow;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.RedisServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,27 +23,14 @@ class AofReplicationTest {
     @TempDir private Path dir;
 
     private Node start(String name, String... more) throws Exception {
-        var directives = new ArrayList<>(List.of("save", "", "repl-diskless-sync-delay", "0"));
-        directives.addAll(List.of(more));
-        Node node = TestNodes.start(dir.resolve(name), directives.toArray(String[]::new));
-        TestNodes.await("it serves", 20, () -> TestNodes.ask(node, "PING").equals("+PONG"));
-        return node;
-    }
-
-    private static void follow(Node replica, int port) {
-        TestNodes.ask(replica, "REPLICAOF", "127.0.0.1", Integer.toString(port));
-        TestNodes.await(
-                "replica is synced",
-                20,
-                () -> TestNodes.ask(replica, "ROLE").contains("$connected"));
+        return TestNodes.ready(dir.resolve(name), "save", "", "repl-diskless-sync-delay", 0, more);
     }
 
     private static void awaitOn(Node node) {
-        TestNodes.await(
+        Await.until(
                 "its file is on",
-                20,
                 () -> {
-                    String info = TestNodes.ask(node, "INFO", "persistence");
+                    String info = ask(node, "INFO", "persistence");
                     return info.contains("aof_rewrite_in_progress:0")
                             && info.contains("aof_rewrites:1");
                 });
@@ -70,7 +58,7 @@ class AofReplicationTest {
             }
         }
         try (Node alone = start("r", "appendonly", "yes")) {
-            assertThat(TestNodes.ask(alone, "MGET", "old", "a")).isEqualTo("[$1 $1]");
+            assertThat(ask(alone, "MGET", "old", "a")).isEqualTo("[$1 $1]");
         }
     }
 
@@ -111,8 +99,7 @@ class AofReplicationTest {
             }
             redis.ask("EVAL", "redis.call('incr','n') redis.call('incr','n')", "0");
             long offset = Long.parseLong(redis.info("master_repl_offset"));
-            TestNodes.await(
-                    "a ping has come", 20, () -> Long.parseLong(offsetOf(replica)) > offset);
+            Await.until("a ping has come", () -> Long.parseLong(offsetOf(replica)) > offset);
         }
         Path increment = dir.resolve("r/appendonlydir");
         String text = "";
@@ -126,7 +113,7 @@ class AofReplicationTest {
                 .doesNotContain("ping")
                 .doesNotContain("getack");
         try (Node alone = start("r", "appendonly", "yes")) {
-            assertThat(TestNodes.ask(alone, "GET", "old")).isEqualTo("$1");
+            assertThat(ask(alone, "GET", "old")).isEqualTo("$1");
             try (var c = new RawConnection(alone.port())) {
                 c.call("SELECT", "3");
                 assertThat(c.call("MGET", "k0", "k19", "n")).isEqualTo("[$1 $1 $2]");
@@ -135,7 +122,7 @@ class AofReplicationTest {
     }
 
     private static String offsetOf(Node node) {
-        return TestNodes.ask(node, "INFO", "replication")
+        return ask(node, "INFO", "replication")
                 .lines()
                 .filter(line -> line.startsWith("slave_repl_offset:"))
                 .map(line -> line.substring("slave_repl_offset:".length()).strip())

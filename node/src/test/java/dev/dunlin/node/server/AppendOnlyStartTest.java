@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,16 +27,7 @@ class AppendOnlyStartTest {
     @TempDir private Path dir;
 
     private Node start(String... more) throws Exception {
-        var directives = new ArrayList<>(List.of("save", ""));
-        directives.addAll(List.of(more));
-        Node node = TestNodes.start(dir, directives.toArray(String[]::new));
-        try {
-            node.ready().get(20, TimeUnit.SECONDS);
-        } catch (Exception refused) {
-            node.close();
-            throw refused;
-        }
-        return node;
+        return TestNodes.ready(dir, "save", "", more);
     }
 
     private Path appendOnly(String name) {
@@ -47,16 +38,16 @@ class AppendOnlyStartTest {
     void givenOnlyADump_whenStartedWithAppendOnly_thenItIsLoadedAndTheFileBeginsWithIt()
             throws Exception {
         try (Node node = start()) {
-            TestNodes.ask(node, "SET", "saved", "1");
-            TestNodes.ask(node, "SAVE");
+            ask(node, "SET", "saved", "1");
+            ask(node, "SAVE");
         }
         try (Node node = start("appendonly", "yes")) {
-            assertThat(TestNodes.ask(node, "GET", "saved")).isEqualTo("$1");
-            TestNodes.ask(node, "INCR", "saved");
+            assertThat(ask(node, "GET", "saved")).isEqualTo("$1");
+            ask(node, "INCR", "saved");
         }
         Files.delete(dir.resolve("dump.rdb"));
         try (Node node = start("appendonly", "yes")) {
-            assertThat(TestNodes.ask(node, "GET", "saved")).isEqualTo("$2");
+            assertThat(ask(node, "GET", "saved")).isEqualTo("$2");
         }
     }
 
@@ -66,21 +57,20 @@ class AppendOnlyStartTest {
     void givenAFileThatWasNotLoaded_whenAnotherTakesItsPlace_thenItIsKept(String command)
             throws Exception {
         try (Node node = start("appendonly", "yes")) {
-            TestNodes.ask(node, "SET", "old", "1");
+            ask(node, "SET", "old", "1");
         }
         try (Node node = start()) {
-            TestNodes.ask(node, "SET", "new", "2");
-            TestNodes.ask(node, command.split(" "));
-            TestNodes.await(
-                    "rewritten", 20, () -> TestNodes.info(node, "aof_rewrites").equals("1"));
-            TestNodes.ask(node, "BGREWRITEAOF");
-            TestNodes.await("again", 20, () -> TestNodes.info(node, "aof_rewrites").equals("2"));
+            ask(node, "SET", "new", "2");
+            ask(node, command.split(" "));
+            Await.until("rewritten", () -> TestNodes.info(node, "aof_rewrites").equals("1"));
+            ask(node, "BGREWRITEAOF");
+            Await.until("again", () -> TestNodes.info(node, "aof_rewrites").equals("2"));
         }
         try (Node node = start("appendonly", "yes")) {
-            assertThat(TestNodes.ask(node, "MGET", "old", "new")).isEqualTo("[$-1 $2]");
+            assertThat(ask(node, "MGET", "old", "new")).isEqualTo("[$-1 $2]");
         }
         try (Node node = start("appendonly", "yes", "appenddirname", "appendonlydir.old")) {
-            assertThat(TestNodes.ask(node, "MGET", "old", "new")).isEqualTo("[$1 $-1]");
+            assertThat(ask(node, "MGET", "old", "new")).isEqualTo("[$1 $-1]");
         }
     }
 
@@ -90,22 +80,20 @@ class AppendOnlyStartTest {
     void givenAnOlderFile_whenTheNodeEndsBeforeTheFirstBaseIsComplete_thenTheDumpIsLoaded()
             throws Exception {
         try (Node node = start("appendonly", "yes")) {
-            TestNodes.ask(node, "SET", "old", "1");
+            ask(node, "SET", "old", "1");
         }
         var options = new String[] {"--cluster-enabled", "no", "--dir", dir.toString()};
-        try (var node = new ServerProcess(ServerProcess.Kind.DUNLIN, dir, 0, options)) {
-            TestNodes.await("it serves", 30, node::answers);
+        try (var node = new ServerProcess(Kind.DUNLIN, dir, 0, options).answering()) {
             node.ask("EVAL", "for i = 1, " + KEYS + " do redis.call('SET', i, i) end", "0");
             assertThat(node.ask("SAVE")).isEqualTo("+OK");
             assertThat(node.ask("CONFIG", "SET", "appendonly", "yes")).isEqualTo("+OK");
-            TestNodes.await(
+            Await.until(
                     "the older file is moved",
-                    20,
                     () -> Files.exists(dir.resolve("appendonlydir.old")));
             node.kill();
         }
         try (Node node = start("appendonly", "yes")) {
-            assertThat(TestNodes.ask(node, "DBSIZE")).isEqualTo(":" + KEYS);
+            assertThat(ask(node, "DBSIZE")).isEqualTo(":" + KEYS);
         }
     }
 
@@ -124,8 +112,8 @@ class AppendOnlyStartTest {
     void givenAnEmptyAppendOnlyFileBesideADump_whenSaved_thenTheDumpIsKept() throws Exception {
         Path dump = dir.resolve("dump.rdb");
         try (Node node = start()) {
-            TestNodes.ask(node, "SET", "saved", "1");
-            TestNodes.ask(node, "SAVE");
+            ask(node, "SET", "saved", "1");
+            ask(node, "SAVE");
         }
         byte[] saved = Files.readAllBytes(dump);
         Files.delete(dump);
@@ -133,8 +121,8 @@ class AppendOnlyStartTest {
         Files.write(dump, saved);
         for (int round = 0; round < 2; round++) {
             try (Node node = start("appendonly", "yes")) {
-                assertThat(TestNodes.ask(node, "DBSIZE")).isEqualTo(":0");
-                assertThat(TestNodes.ask(node, "SAVE")).isEqualTo("+OK");
+                assertThat(ask(node, "DBSIZE")).isEqualTo(":0");
+                assertThat(ask(node, "SAVE")).isEqualTo("+OK");
             }
             assertThat(Files.readAllBytes(dump)).isNotEqualTo(saved);
             assertThat(Files.readAllBytes(dir.resolve("dump.rdb.old"))).isEqualTo(saved);
@@ -145,13 +133,13 @@ class AppendOnlyStartTest {
     void givenABackupWithoutTheManifest_whenStarted_thenItsFilesAreLoadedAndContinued()
             throws Exception {
         try (Node node = start("appendonly", "yes")) {
-            TestNodes.ask(node, "SET", "n", "1");
+            ask(node, "SET", "n", "1");
         }
         Files.delete(appendOnly("appendonly.aof.manifest"));
         for (int n = 1; n < 3; n++) {
             try (Node node = start("appendonly", "yes")) {
-                assertThat(TestNodes.ask(node, "GET", "n")).isEqualTo("$" + n);
-                TestNodes.ask(node, "INCR", "n");
+                assertThat(ask(node, "GET", "n")).isEqualTo("$" + n);
+                ask(node, "INCR", "n");
             }
             assertThat(appendOnly("appendonly.aof.manifest")).exists();
         }

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.formats.aof.AofChecksum;
+import dev.dunlin.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,11 +22,7 @@ class AppendOnlyTest {
     @TempDir private Path dir;
 
     private Node start(String... more) throws Exception {
-        var directives = new java.util.ArrayList<>(List.of("appendonly", "yes", "save", ""));
-        directives.addAll(List.of(more));
-        Node node = TestNodes.start(dir, directives.toArray(String[]::new));
-        TestNodes.await("it serves", 20, () -> TestNodes.ask(node, "PING").equals("+PONG"));
-        return node;
+        return TestNodes.ready(dir, "appendonly", "yes", "save", "", more);
     }
 
     private List<String> files() throws Exception {
@@ -93,9 +92,8 @@ class AppendOnlyTest {
                     .isEqualTo("+Background append only file rewriting started");
             c.call("SELECT", "2");
             c.call("SET", "during", "1");
-            TestNodes.await(
-                    "rewritten", 20, () -> TestNodes.info(node, "aof_rewrites").equals("1"));
-            TestNodes.await("tidied", 20, () -> manifestHas(2));
+            Await.until("rewritten", () -> info(node, "aof_rewrites").equals("1"));
+            Await.until("tidied", () -> manifestHas(2));
             c.call("SET", "after", "1");
         }
         String base = "appendonly.aof.2.base." + (preamble.equals("yes") ? "rdb" : "aof");
@@ -137,8 +135,7 @@ class AppendOnlyTest {
             assertThat(c.reply()).isEqualTo("+OK");
             assertThat(c.reply()).contains("aof_rewrite_in_progress:1");
             c.call("SET", "during", "1");
-            TestNodes.await(
-                    "rewritten", 20, () -> TestNodes.info(node, "aof_rewrites").equals("1"));
+            Await.until("rewritten", () -> info(node, "aof_rewrites").equals("1"));
             c.call("SET", "after", "1");
         }
         assertThat(files())
@@ -152,8 +149,7 @@ class AppendOnlyTest {
             assertThat(c.call("CONFIG", "SET", "appendonly", "no")).isEqualTo("+OK");
             c.call("SET", "not", "logged");
             assertThat(c.call("CONFIG", "SET", "appendonly", "yes")).isEqualTo("+OK");
-            TestNodes.await(
-                    "rewritten", 20, () -> TestNodes.info(node, "aof_rewrites").equals("1"));
+            Await.until("rewritten", () -> info(node, "aof_rewrites").equals("1"));
         }
         assertThat(manifest())
                 .contains("appendonly.aof.2.base.rdb seq 2 type b")
@@ -176,7 +172,7 @@ class AppendOnlyTest {
         Node refused =
                 TestNodes.start(dir, "appendonly", "yes", "save", "", "aof-load-truncated", "no");
         try (refused) {
-            TestNodes.await("it is refused", 20, () -> isLoading(refused));
+            Await.until("it is refused", () -> isLoading(refused));
         }
         assertThat(Files.size(increment)).isEqualTo(all.length - 3);
         try (Node node = start();
@@ -196,8 +192,8 @@ class AppendOnlyTest {
     void givenZerosAtTheEnd_whenStarted_thenTheyAreTakenAwayWithTheCommandThatTheyCutOff(int cut)
             throws Exception {
         try (Node node = start()) {
-            TestNodes.ask(node, "SET", "a", "1");
-            TestNodes.ask(node, "SET", "b", "1");
+            ask(node, "SET", "a", "1");
+            ask(node, "SET", "b", "1");
         }
         Path increment = dir.resolve("appendonlydir/appendonly.aof.1.incr.aof");
         byte[] all = upToTheLastCommand(increment);
@@ -205,7 +201,7 @@ class AppendOnlyTest {
         Files.write(increment, java.util.Arrays.copyOf(all, all.length + 5000));
         for (int round = 0; round < 2; round++) {
             try (Node node = start()) {
-                assertThat(TestNodes.ask(node, "MGET", "a", "b"))
+                assertThat(ask(node, "MGET", "a", "b"))
                         .isEqualTo(cut == 0 ? "[$1 $1]" : "[$1 $-1]");
             }
         }
@@ -218,7 +214,7 @@ class AppendOnlyTest {
     }
 
     private static boolean isLoading(Node node) {
-        return TestNodes.ask(node, "GET", "a").startsWith("-LOADING");
+        return ask(node, "GET", "a").startsWith("-LOADING");
     }
 
     @Test
@@ -271,7 +267,7 @@ class AppendOnlyTest {
                 if (round == 0) {
                     c.call("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
                 }
-                TestNodes.await("its cluster is up", 20, () -> TestNodes.isOk(node));
+                Await.until("its cluster is up", () -> TestNodes.isOk(node));
                 for (int i = 0; i < 50; i++) {
                     if (round == 0) {
                         assertThat(c.call("SET", "k" + i, "v" + i)).isEqualTo("+OK");
@@ -280,8 +276,7 @@ class AppendOnlyTest {
                 }
                 if (round == 0) {
                     assertThat(c.call("BGREWRITEAOF")).startsWith("+");
-                    TestNodes.await(
-                            "done", 20, () -> TestNodes.info(node, "aof_rewrites").equals("1"));
+                    Await.until("done", () -> info(node, "aof_rewrites").equals("1"));
                     c.call("DEL", "k0");
                     c.call("SET", "k0", "v0");
                 }
@@ -293,10 +288,9 @@ class AppendOnlyTest {
     @Test
     void givenHistoryThatIsKept_whenStartedWithoutThatWish_thenItIsDeleted() throws Exception {
         try (Node node = start("aof-disable-auto-gc", "yes")) {
-            TestNodes.ask(node, "SET", "a", "1");
-            TestNodes.ask(node, "BGREWRITEAOF");
-            TestNodes.await(
-                    "rewritten", 20, () -> TestNodes.info(node, "aof_rewrites").equals("1"));
+            ask(node, "SET", "a", "1");
+            ask(node, "BGREWRITEAOF");
+            Await.until("rewritten", () -> info(node, "aof_rewrites").equals("1"));
         }
         assertThat(manifest())
                 .isEqualTo(
@@ -307,8 +301,8 @@ class AppendOnlyTest {
                         file appendonly.aof.2.incr.aof seq 2 type i
                         """);
         try (Node node = start()) {
-            TestNodes.await("tidied", 20, () -> manifestHas(2));
-            assertThat(TestNodes.ask(node, "GET", "a")).isEqualTo("$1");
+            Await.until("tidied", () -> manifestHas(2));
+            assertThat(ask(node, "GET", "a")).isEqualTo("$1");
         }
         assertThat(files())
                 .containsExactly(
@@ -320,15 +314,14 @@ class AppendOnlyTest {
     @Test
     void givenNodeThatAppendsNothing_whenRewritten_thenThereIsABaseToStartFrom() throws Exception {
         try (Node node = start("appendonly", "no")) {
-            TestNodes.ask(node, "SET", "a", "1");
-            assertThat(TestNodes.ask(node, "BGREWRITEAOF"))
+            ask(node, "SET", "a", "1");
+            assertThat(ask(node, "BGREWRITEAOF"))
                     .isEqualTo("+Background append only file rewriting started");
-            TestNodes.await(
-                    "rewritten", 20, () -> TestNodes.info(node, "aof_rewrites").equals("1"));
+            Await.until("rewritten", () -> info(node, "aof_rewrites").equals("1"));
         }
         assertThat(manifest()).isEqualTo("file appendonly.aof.1.base.rdb seq 1 type b\n");
         try (Node node = start()) {
-            assertThat(TestNodes.ask(node, "GET", "a")).isEqualTo("$1");
+            assertThat(ask(node, "GET", "a")).isEqualTo("$1");
         }
     }
 
@@ -337,11 +330,10 @@ class AppendOnlyTest {
         try (Node node = start("auto-aof-rewrite-min-size", "20kb");
                 var c = new RawConnection(node.port())) {
             String value = "v".repeat(1000);
-            for (int i = 0; i < 100 && TestNodes.info(node, "aof_rewrites").equals("0"); i++) {
+            for (int i = 0; i < 100 && info(node, "aof_rewrites").equals("0"); i++) {
                 assertThat(c.call("SET", "k", value)).isEqualTo("+OK");
             }
-            TestNodes.await(
-                    "rewritten", 20, () -> !TestNodes.info(node, "aof_rewrites").equals("0"));
+            Await.until("rewritten", () -> !info(node, "aof_rewrites").equals("0"));
             // Writes during the rewrite go to another file, so the base stays small.
             assertThat(dir.resolve("appendonlydir/appendonly.aof.2.base.rdb"))
                     .isRegularFile()

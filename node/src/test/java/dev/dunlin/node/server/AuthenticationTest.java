@@ -4,7 +4,7 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,16 +17,11 @@ class AuthenticationTest {
     private static final int UNAUTHENTICATED_BULK_BYTES_MAX = 16384;
 
     @TempDir private Path dir;
-    private Node node;
+    @AutoClose private Node node;
 
     @BeforeEach
     void start() throws Exception {
         node = TestNodes.start(dir, "requirepass", PASSWORD);
-    }
-
-    @AfterEach
-    void stop() {
-        node.close();
     }
 
     private RawConnection connect() {

@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,9 +28,8 @@ class BlockedAtFailoverTest {
                 try (var client = new RawConnection(primary.port())) {
                     assertThat(client.call("DEL", "b")).isEqualTo(":0");
                     client.send("BLPOP b 0\r\n");
-                    TestNodes.await(
+                    Await.until(
                             "the client is blocked",
-                            20,
                             () -> TestNodes.info(primary, "blocked_clients").equals("1"));
 
                     assertThat(TestNodes.ask(replica, "CLUSTER", "FAILOVER")).isEqualTo("+OK");
@@ -37,9 +37,8 @@ class BlockedAtFailoverTest {
                     assertThat(client.reply()).isEqualTo("-MOVED 3300 127.0.0.1:" + replica.port());
                     assertThat(client.call("PING")).isEqualTo("+PONG");
                 }
-                TestNodes.await(
+                Await.until(
                         "the new primary serves, and the old one follows",
-                        30,
                         () ->
                                 TestNodes.ask(replica, "DEL", "b").equals(":0")
                                         && TestNodes.isSynced(primary));

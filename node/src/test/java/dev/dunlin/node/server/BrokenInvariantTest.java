@@ -31,11 +31,9 @@ class BrokenInvariantTest {
     private final CountDownLatch ended = new CountDownLatch(1);
 
     private Node start() throws Exception {
-        Node node =
+        return TestNodes.ready(
                 TestNodes.start(
-                        dir, ended::countDown, "enable-debug-command", "yes", "appendonly", "yes");
-        node.ready().get(60, TimeUnit.SECONDS);
-        return node;
+                        dir, ended::countDown, "enable-debug-command", "yes", "appendonly", "yes"));
     }
 
     @Test

@@ -3,12 +3,13 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,16 +21,11 @@ class ClientControlTest {
     private static final String LONG_MS = "60000";
 
     @TempDir private Path dir;
-    private Node node;
+    @AutoClose private Node node;
 
     @BeforeEach
     void start() throws Exception {
         node = TestNodes.start(dir);
-    }
-
-    @AfterEach
-    void stop() {
-        node.close();
     }
 
     private RawConnection connect() {
@@ -53,7 +49,7 @@ class ClientControlTest {
             // With quotes and escapes, because the held command is parsed a second
             // time and must give the same words.
             writer.send("SET k \"a v\\x21\"\r\nGET k\r\n");
-            TestNodes.await("write is held", 10, () -> isBlocked(admin, writerId));
+            Await.until("write is held", 10_000, () -> isBlocked(admin, writerId));
             assertThat(admin.call("GET", "k")).isEqualTo("$-1");
             // UNBLOCK cannot end the wait of a paused client.
             assertThat(admin.call("CLIENT", "UNBLOCK", writerId)).isEqualTo(":0");
@@ -100,7 +96,7 @@ class ClientControlTest {
                 var admin = connect();
                 var follower = new RawConnection(replica.port())) {
             follower.call("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
-            TestNodes.await("synced", 30, () -> follower.call("ROLE").contains("$connected"));
+            Await.until("synced", () -> follower.call("ROLE").contains("$connected"));
             admin.call("SET", "k", "v");
             assertThat(admin.call("CLIENT", "PAUSE", LONG_MS, "WRITE")).isEqualTo("+OK");
 
@@ -110,8 +106,7 @@ class ClientControlTest {
             assertThat(admin.call("CLIENT", "UNPAUSE")).isEqualTo("+OK");
             assertThat(admin.call("CLIENT", "KILL", "TYPE", "slave")).isEqualTo(":1");
             admin.call("SET", "k", "again");
-            TestNodes.await(
-                    "replica comes back", 30, () -> follower.call("GET", "k").equals("$again"));
+            Await.until("replica comes back", () -> follower.call("GET", "k").equals("$again"));
         }
     }
 
@@ -122,7 +117,7 @@ class ClientControlTest {
                 var follower = new RawConnection(replica.port())) {
             assertThat(follower.call("CLIENT", "LIST", "TYPE", "master")).isEqualTo("$");
             follower.call("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
-            TestNodes.await("synced", 30, () -> follower.call("ROLE").contains("$connected"));
+            Await.until("synced", () -> follower.call("ROLE").contains("$connected"));
             String primary = follower.call("CLIENT", "LIST", "TYPE", "master");
             assertThat(primary)
                     .contains(" addr=127.0.0.1:" + node.port() + " ", " flags=M ")
@@ -130,7 +125,7 @@ class ClientControlTest {
 
             assertThat(follower.call("CLIENT", "KILL", "TYPE", "master")).isEqualTo(":1");
 
-            TestNodes.await("synced", 30, () -> follower.call("ROLE").contains("$connected"));
+            Await.until("synced", () -> follower.call("ROLE").contains("$connected"));
             assertThat(TestNodes.info(node, "sync_partial_ok")).isEqualTo("1");
             assertThat(follower.call("CLIENT", "LIST", "TYPE", "master"))
                     .startsWith("$id=")
@@ -144,7 +139,7 @@ class ClientControlTest {
                 var waiting = connect()) {
             String id = id(waiting);
             waiting.send("WAIT 1 0\r\nPING next\r\n");
-            TestNodes.await("it waits", 10, () -> isBlocked(admin, id));
+            Await.until("it waits", 10_000, () -> isBlocked(admin, id));
 
             // Both in one batch: the second finds no blocked client.
             admin.send("CLIENT UNBLOCK " + id + "\r\nCLIENT UNBLOCK " + id + "\r\n");
@@ -155,7 +150,7 @@ class ClientControlTest {
             assertThat(waiting.reply()).isEqualTo("$next");
 
             waiting.send("WAIT 1 0\r\n");
-            TestNodes.await("it waits again", 10, () -> isBlocked(admin, id));
+            Await.until("it waits again", 10_000, () -> isBlocked(admin, id));
             assertThat(admin.call("CLIENT", "UNBLOCK", id, "ERROR")).isEqualTo(":1");
             assertThat(waiting.reply()).isEqualTo("-UNBLOCKED client unblocked via CLIENT UNBLOCK");
         }
@@ -200,7 +195,7 @@ class ClientControlTest {
                 var victim = connect()) {
             String id = id(victim);
             victim.send("MULTI\r\nSET a b\r\nDISCARD\r\nWATCH a\r\nWAIT 1 0\r\n");
-            TestNodes.await("it waits", 10, () -> isBlocked(admin, id));
+            Await.until("it waits", 10_000, () -> isBlocked(admin, id));
 
             assertThat(admin.call("CLIENT", "KILL", "ID", id)).isEqualTo(":1");
 

@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,28 +22,18 @@ import org.junit.jupiter.api.io.TempDir;
 class ClientHeapTest {
     private static final int KEYS = 150_000;
 
-    private static ServerProcess node;
+    @AutoClose private static ServerProcess node;
 
     @BeforeAll
     static void start(@TempDir Path dir) throws IOException {
         node =
-                new ServerProcess(
-                        ServerProcess.Kind.DUNLIN,
-                        List.of(
-                                "-Xmx32m",
-                                "-XX:MaxDirectMemorySize=512m",
-                                "-XX:+ExitOnOutOfMemoryError"),
+                ServerProcess.standalone(
+                        ServerProcess.memory("32m", "512m"),
                         dir,
-                        1000,
-                        "--cluster-enabled",
-                        "no",
-                        "--appendonly",
-                        "yes",
-                        "--appendfsync",
-                        "no",
+                        "--appendonly yes",
+                        "--appendfsync no",
                         "--client-output-buffer-limit",
                         "pubsub 0 0 0");
-        TestNodes.await("it answers", 60, node::answers);
     }
 
     @AfterEach
@@ -50,11 +41,6 @@ class ClientHeapTest {
         node.ask("CLIENT", "KILL", "SKIPME", "yes", "USER", "default");
         node.ask("CONFIG", "SET", "notify-keyspace-events", "", "maxmemory-clients", "0");
         node.ask("FLUSHALL");
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
     }
 
     private static String[] words(String start, String prefix, int count) {
@@ -170,7 +156,7 @@ class ClientHeapTest {
             long before = Long.parseLong(node.info("evicted_clients"));
             try (var client =
                     Flood.reading(node.port()).add(command, 5000, Integer::toString).send()) {
-                TestNodes.await(command + " is closed", 30, client::hasEnded);
+                Await.until(command + " is closed", client::hasEnded);
             }
             assertThat(node.info("evicted_clients"))
                     .as(command)
@@ -217,7 +203,7 @@ class ClientHeapTest {
 
         node.shutDown();
         node.start();
-        TestNodes.await("it has loaded the file", 60, node::answers);
+        Await.until("it has loaded the file", node::answers);
 
         assertThat(node.ask("SCARD", "set")).isEqualTo(":10");
         assertThat(node.ask("SORT", "set", "ALPHA")).isEqualTo(left);

@@ -11,7 +11,7 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,7 +31,7 @@ class ClientLibrariesTest {
     private static final Map<String, String> FIELDS = Map.of("f1", "v1", "f2", "v2");
 
     @TempDir private Path dir;
-    private Node node;
+    @AutoClose private Node node;
 
     /// When both native transports are on the class path, as in this module, Lettuce combines the channels of one
     /// with the event loops of the other.
@@ -43,11 +43,6 @@ class ClientLibrariesTest {
     @BeforeEach
     void start() throws Exception {
         node = TestNodes.start(dir, "requirepass", PASSWORD);
-    }
-
-    @AfterEach
-    void stop() {
-        node.close();
     }
 
     /// Lettuce uses RESP3 if HELLO works, and sends its name and version with CLIENT SETINFO.

@@ -3,11 +3,12 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,19 +19,13 @@ class ClientLimitsTest {
     private static final int MEGABYTE = 1 << 20;
 
     @TempDir private Path dir;
-    private Node node;
-    private RawConnection other;
+    @AutoClose private Node node;
+    @AutoClose private RawConnection other;
 
     @BeforeEach
     void start() throws Exception {
         node = TestNodes.start(dir);
         other = new RawConnection(node.port());
-    }
-
-    @AfterEach
-    void stop() {
-        other.close();
-        node.close();
     }
 
     @Test
@@ -61,7 +56,7 @@ class ClientLimitsTest {
             }
         }
 
-        TestNodes.await("all are gone", 10, () -> clients() == 1);
+        Await.until("all are gone", 10_000, () -> clients() == 1);
         assertThat(other.call("DBSIZE")).isEqualTo(":0");
         assertThat(usedBytes() - before).isLessThan(MEGABYTE);
         assertOthersAreServed();
@@ -78,8 +73,8 @@ class ClientLimitsTest {
                         new RawConnection(node.port())
                                 .send("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$536870912\r\nabc"));
             }
-            TestNodes.await(
-                    "all are read", 10, () -> info("total_net_input_bytes") > heard + 200 * 35);
+            Await.until(
+                    "all are read", 10_000, () -> info("total_net_input_bytes") > heard + 200 * 35);
 
             // 100 GiB were announced.
             assertThat(usedBytes() - before).isLessThan(8L * MEGABYTE);
@@ -118,14 +113,14 @@ class ClientLimitsTest {
         long before = usedBytes();
         try (var slow = new RawConnection(node.port())) {
             slow.send("GET v\r\n".repeat(100));
-            TestNodes.await("its replies wait", 60, () -> usedBytes() > before + 50L * MEGABYTE);
+            Await.until("its replies wait", () -> usedBytes() > before + 50L * MEGABYTE);
 
             assertOthersAreServed();
             for (int i = 0; i < 100; i++) {
                 assertThat(slow.reply()).hasSize(MEGABYTE + 1);
             }
         }
-        TestNodes.await("given back", 10, () -> usedBytes() < before + MEGABYTE);
+        Await.until("given back", 10_000, () -> usedBytes() < before + MEGABYTE);
     }
 
     @Test
@@ -136,7 +131,7 @@ class ClientLimitsTest {
         try (var slow = new RawConnection(node.port())) {
             slow.send("GET v\r\n".repeat(2000));
 
-            TestNodes.await("dropped", 10, () -> clients() == 1);
+            Await.until("dropped", 10_000, () -> clients() == 1);
             assertThat(usedBytes() - before).isLessThan(16L * MEGABYTE);
             assertThat(slow.isClosedByPeer()).isTrue();
         }
@@ -151,7 +146,7 @@ class ClientLimitsTest {
             slow.send("GET v\r\n".repeat(30));
 
             assertOthersAreServed();
-            TestNodes.await("dropped", 10, () -> clients() == 1);
+            Await.until("dropped", 10_000, () -> clients() == 1);
             assertThat(slow.isClosedByPeer()).isTrue();
         }
         // A client that reads its replies may exceed the limit as often as it likes.
@@ -172,7 +167,7 @@ class ClientLimitsTest {
             assertThat(info("rejected_connections")).isEqualTo(1);
             assertOthersAreServed();
         }
-        TestNodes.await("a seat is free", 10, () -> clients() == 1);
+        Await.until("a seat is free", 10_000, () -> clients() == 1);
         assertThat(TestNodes.ask(node, "PING")).isEqualTo("+PONG");
     }
 

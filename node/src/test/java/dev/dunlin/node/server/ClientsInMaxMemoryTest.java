@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.RespConnection;
+import dev.dunlin.testkit.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,9 +47,8 @@ class ClientsInMaxMemoryTest {
                 var writer = new RespConnection(node.port())) {
             writer.call("SETRANGE", "long", "1000000", "x");
             reader.sendRaw("MGET" + " long".repeat(32) + "\r\n");
-            TestNodes.await(
+            Await.until(
                     "the reply counts",
-                    30,
                     () -> TestNodes.ask(node, "SET", "k", "v").startsWith("-OOM"));
 
             assertThat(reader.read().elements()).hasSize(32);

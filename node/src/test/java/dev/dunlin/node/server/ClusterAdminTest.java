@@ -2,7 +2,6 @@
 package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.JudgedCluster.ask;
-import static dev.dunlin.node.server.JudgedCluster.await;
 import static dev.dunlin.node.server.JudgedCluster.id;
 import static dev.dunlin.node.server.JudgedCluster.info;
 import static dev.dunlin.node.server.JudgedCluster.ok;
@@ -10,6 +9,7 @@ import static dev.dunlin.node.server.JudgedCluster.replicate;
 import static dev.dunlin.node.server.JudgedCluster.size;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.Repetition;
@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,16 +28,11 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class ClusterAdminTest {
     @TempDir private Path dir;
-    private JudgedCluster cluster;
+    @AutoClose private JudgedCluster cluster;
 
     @BeforeEach
     void create() throws Exception {
         cluster = new JudgedCluster(dir);
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Test
@@ -70,10 +65,10 @@ class ClusterAdminTest {
         ok(replica, "CLUSTER REPLICATE NO ONE");
         ok(primary, "CLUSTER REPLICATE NO ONE");
 
-        await(
+        Await.until(
                 "it is an empty primary",
                 () -> info(replica, "role").equals("master") && size(replica) == 0);
-        await(
+        Await.until(
                 "its primary knows",
                 () -> ask(primary, "CLUSTER REPLICAS " + id(primary)).equals("[]"));
         assertThat(ask(replica, "CLUSTER MYSHARDID"))
@@ -85,14 +80,14 @@ class ClusterAdminTest {
     private static void disturbBus(int node, int other) {
         long beforeMs = newestLinkMs(node);
         ok(node, "DEBUG CLUSTERLINK KILL ALL " + id(other));
-        await("the links are new", () -> newestLinkMs(node) > beforeMs);
+        Await.until("the links are new", () -> newestLinkMs(node) > beforeMs);
 
         ok(node, "CONFIG SET cluster-node-timeout 500");
         ok(node, "DEBUG CLOSE-CLUSTER-LINK-ON-PACKET-DROP 1");
         ok(node, "DEBUG DROP-CLUSTER-PACKET-FILTER -2");
-        await("the others are suspected", () -> ask(node, "CLUSTER NODES").contains("fail?"));
+        Await.until("the others are suspected", () -> ask(node, "CLUSTER NODES").contains("fail?"));
         ok(node, "DEBUG DROP-CLUSTER-PACKET-FILTER -1");
-        await("the others are back", () -> !ask(node, "CLUSTER NODES").contains("fail"));
+        Await.until("the others are back", () -> !ask(node, "CLUSTER NODES").contains("fail"));
     }
 
     private static long newestLinkMs(int node) {

@@ -18,7 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -44,7 +44,7 @@ class ClusterClientsTest {
 
     @TempDir private static Path dir;
 
-    private @Nullable DunlinCluster formed;
+    @AutoClose private final ProcessCluster cluster = new ProcessCluster();
     private @Nullable ServerProcess killed;
     private final List<FailoverStory> stories = new ArrayList<>();
     private final List<Benchmark> benchmarks = new ArrayList<>();
@@ -59,11 +59,10 @@ class ClusterClientsTest {
         // When both native transports are on the class path, as in this module, Lettuce combines
         // the channels of one with the event loops of the other.
         System.setProperty("io.lettuce.core.iouring", "false");
-        DunlinCluster cluster = DunlinCluster.form(dir, NODE_TIMEOUT_MS);
-        formed = cluster;
+        cluster.formOfDunlins(dir, NODE_TIMEOUT_MS);
         benchmarks.add(benchmark(cluster.nodes().getFirst().port()));
         List<ServerProcess> primaries = cluster.primaries();
-        startClients(cluster);
+        startClients();
         for (FailoverStory story : stories) {
             story.awaitWriting();
         }
@@ -75,7 +74,7 @@ class ClusterClientsTest {
         stories.forEach(FailoverStory::takeoverSeen);
     }
 
-    private void startClients(DunlinCluster cluster) throws Exception {
+    private void startClients() throws Exception {
         int port = cluster.nodes().getFirst().port();
         List<String> keys = keyOfEveryNthSlot(STRIDE);
         Path keysFile = Files.write(dir.resolve("keys"), keys);
@@ -136,13 +135,6 @@ class ClusterClientsTest {
         return IntStream.range(0, keys.length / stride).mapToObj(i -> keys[i * stride]).toList();
     }
 
-    @AfterAll
-    void stop() {
-        if (formed != null) {
-            formed.close();
-        }
-    }
-
     @Test
     void givenRedisCli_whenAPrimaryHandsOverAndAnotherIsKilled_thenItGoesOnAndNothingIsLost()
             throws Exception {
@@ -193,10 +185,7 @@ class ClusterClientsTest {
     void givenRedisBenchmarkInClusterMode_whenRunBeforeAndAfterTheTakeover_thenItHasNoErrors()
             throws Exception {
         ServerProcess alive =
-                Objects.requireNonNull(formed).nodes().stream()
-                        .filter(ServerProcess::answers)
-                        .findFirst()
-                        .orElseThrow();
+                cluster.nodes().stream().filter(ServerProcess::answers).findFirst().orElseThrow();
         benchmarks.add(benchmark(alive.port()));
 
         String noSlots =

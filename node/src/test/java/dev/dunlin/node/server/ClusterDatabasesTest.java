@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Opened;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,12 +16,7 @@ class ClusterDatabasesTest {
     private static final String[] OPTIONS = {"cluster-databases", "4", "appendonly", "yes"};
 
     @TempDir private Path dir;
-    private final List<Node> nodes = new ArrayList<>();
-
-    @AfterEach
-    void stop() {
-        nodes.forEach(Node::close);
-    }
+    @AutoClose private final Opened<Node> nodes = new Opened<>();
 
     @Test
     void givenSeveralDatabases_whenUsed_thenEachIsCountedAloneAndSlotsAreFlushedInAll()
@@ -52,9 +48,7 @@ class ClusterDatabasesTest {
             throws Exception {
         nodes.addAll(TestNodes.primaries(dir, OPTIONS, "0 8191", "8192 16383"));
         String[] ids =
-                nodes.stream()
-                        .map(node -> TestNodes.ask(node, "CLUSTER", "MYID"))
-                        .toArray(String[]::new);
+                nodes.stream().map(node -> ask(node, "CLUSTER", "MYID")).toArray(String[]::new);
         String source = ids[0].substring(1);
         String target = ids[1].substring(1);
         String port = Integer.toString(nodes.get(1).port());
@@ -84,7 +78,7 @@ class ClusterDatabasesTest {
         nodes.set(1, TestNodes.clustered(dir.resolve("node1"), OPTIONS));
 
         try (var c = new RawConnection(nodes.get(1).port())) {
-            TestNodes.await("it serves", 30, () -> c.call("GET", "{b}").equals("$0"));
+            Await.until("it serves", () -> c.call("GET", "{b}").equals("$0"));
             c.call("SELECT", "2");
             assertThat(c.call("GET", "{b}")).isEqualTo("$2");
         }
@@ -98,27 +92,24 @@ class ClusterDatabasesTest {
             c.call("SELECT", "1");
             c.call("SET", "{b}before", "1");
         }
-        Node replica = TestNodes.clustered(dir.resolve("replica"), OPTIONS);
-        nodes.add(replica);
+        Node replica = nodes.keep(TestNodes.clustered(dir.resolve("replica"), OPTIONS));
         TestNodes.meet(nodes);
-        String id = TestNodes.ask(primary, "CLUSTER", "MYID").substring(1);
-        TestNodes.await(
-                "replica accepts",
-                30,
-                () -> TestNodes.ask(replica, "CLUSTER", "REPLICATE", id).equals("+OK"));
+        String id = TestNodes.id(primary);
+        Await.until(
+                "replica accepts", () -> ask(replica, "CLUSTER", "REPLICATE", id).equals("+OK"));
         try (var c = new RawConnection(primary.port())) {
             c.call("SELECT", "3");
             c.call("SET", "{b}after", "3");
             c.call("SET", "a", "3");
-            TestNodes.await("it follows", 30, () -> c.call("WAIT", "1", "100").equals(":1"));
-            assertThat(TestNodes.ask(replica, "INFO", "keyspace"))
+            Await.until("it follows", () -> c.call("WAIT", "1", "100").equals(":1"));
+            assertThat(ask(replica, "INFO", "keyspace"))
                     .contains("db1:keys=1,")
                     .contains("db3:keys=2,");
 
             c.call("CLUSTER", "FLUSHSLOT", "3300");
 
             assertThat(c.call("WAIT", "1", "10000")).isEqualTo(":1");
-            assertThat(TestNodes.ask(replica, "INFO", "keyspace"))
+            assertThat(ask(replica, "INFO", "keyspace"))
                     .doesNotContain("db1:")
                     .contains("db3:keys=1,");
         }

@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Repetition;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -53,7 +54,7 @@ final class ClusterLoad implements AutoCloseable {
     /// Waits until this many more writes are acknowledged.
     void awaitWrites(int count) {
         long goal = written.get() + count;
-        TestNodes.await("writes go on, trouble: " + lastTrouble, 60, () -> written.get() >= goal);
+        Await.until("writes go on, trouble: " + lastTrouble, () -> written.get() >= goal);
     }
 
     private void run() {
@@ -135,7 +136,7 @@ final class ClusterLoad implements AutoCloseable {
     /// Stops writing; after that [#acknowledged] is complete.
     void end() {
         ended = true;
-        TestNodes.await("the load has ended", 60, () -> !thread.isAlive());
+        Await.until("the load has ended", () -> !thread.isAlive());
     }
 
     @Override

@@ -2,7 +2,6 @@
 package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.JudgedCluster.ask;
-import static dev.dunlin.node.server.JudgedCluster.await;
 import static dev.dunlin.node.server.JudgedCluster.awaitReplicated;
 import static dev.dunlin.node.server.JudgedCluster.awaitTask;
 import static dev.dunlin.node.server.JudgedCluster.beginImport;
@@ -15,6 +14,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.model.InternalSecret;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Repetition;
 import java.io.BufferedReader;
@@ -26,7 +26,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,16 +35,11 @@ import org.junit.jupiter.api.io.TempDir;
 /// CLUSTER MIGRATION between Dunlin nodes and Redis 8.8.
 class ClusterMigrationTest {
     @TempDir private Path dir;
-    private JudgedCluster cluster;
+    @AutoClose private JudgedCluster cluster;
 
     @BeforeEach
     void create() throws Exception {
         cluster = new JudgedCluster(dir);
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     private void migrate(int source, int target, String ranges) {
@@ -199,7 +194,7 @@ class ClusterMigrationTest {
     private static void refuseUnknownType(int dunlin, int redis) {
         assertThat(ask(dunlin, "BF.ADD {b}filter x")).isEqualTo(":1");
         String id = beginImport(redis, "3300 3300");
-        await(
+        Await.until(
                 "the source refuses",
                 () ->
                         ask(dunlin, "CLUSTER MIGRATION STATUS ID " + id)
@@ -210,7 +205,7 @@ class ClusterMigrationTest {
 
     /// The tag `foo` belongs to slot 12182.
     private static void trim(int dunlin, int redis) {
-        await(
+        Await.until(
                 "the slot opens",
                 () -> ask(dunlin, "CLUSTER SETSLOT 12182 IMPORTING " + id(redis)).equals("+OK"));
         try (var c = new RawConnection(dunlin)) {
@@ -232,7 +227,7 @@ class ClusterMigrationTest {
         int own = size(dunlin);
 
         beginImport(dunlin, "0 8000");
-        await("some keys have arrived", () -> size(dunlin) > own);
+        Await.until("some keys have arrived", () -> size(dunlin) > own);
         assertThat(ask(dunlin, "CLUSTER MIGRATION CANCEL ALL")).isEqualTo(":1");
         cluster.assertAllKeysAt(redis, dunlin);
 
@@ -242,10 +237,10 @@ class ClusterMigrationTest {
         cluster.assertAllKeysAt(redis, dunlin);
 
         String id = beginImport(dunlin, "0 8000");
-        await("some keys have arrived", () -> size(dunlin) > own);
+        Await.until("some keys have arrived", () -> size(dunlin) > own);
         cluster.stop(redis);
         assertThat(awaitTask(dunlin, id, "failed")).contains("Connection lost to source");
-        await("the copies are deleted", () -> size(dunlin) == own);
+        Await.until("the copies are deleted", () -> size(dunlin) == own);
     }
 
     @Test
@@ -273,7 +268,7 @@ class ClusterMigrationTest {
                         .isEqualTo("-WRONGPASS invalid internal password");
                 assertThat(c.call("CLUSTER", "SYNCSLOTS", "CONF", "NODE-ID", id(redis)))
                         .startsWith("-NOAUTH");
-                await(
+                Await.until(
                         "the secret is known",
                         () -> c.call("AUTH", InternalSecret.USER, secret).equals("+OK"));
 
@@ -311,9 +306,9 @@ class ClusterMigrationTest {
     /// Lets the Dunlin announce a port of this test, so that the Redis logs in there.
     private static String secretSentBy(int redis, int dunlin) throws IOException {
         try (var port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port.setSoTimeout(JudgedCluster.WAIT_SECONDS * 1000);
+            port.setSoTimeout(60_000);
             ok(dunlin, "CONFIG SET cluster-announce-port " + port.getLocalPort());
-            await(
+            Await.until(
                     "Redis knows the port",
                     () ->
                             JudgedCluster.isOk(redis)
@@ -339,12 +334,12 @@ class ClusterMigrationTest {
         cluster.dunlin("appendonly", "yes");
         cluster.form(first, second);
         for (int port : List.of(first, second)) {
-            await(
+            Await.until(
                     "the mode is accepted",
                     () -> ask(port, "CLUSTER DURABILITY LOSSLESS").equals("+OK"));
         }
         for (int port : List.of(first, second)) {
-            await(
+            Await.until(
                     "the shard is lossless",
                     () ->
                             ask(port, "CLUSTER DURABILITY STATUS")

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Opened;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,16 +23,11 @@ class ClusterTest {
     private static final String FIRST_SHARD_KEY = "bar";
 
     @TempDir private Path dir;
-    private List<Node> nodes = new ArrayList<>();
+    @AutoClose private final Opened<Node> nodes = new Opened<>();
 
     @BeforeEach
     void start() throws Exception {
-        nodes = TestNodes.cluster(dir, NODE_TIMEOUT_MS);
-    }
-
-    @AfterEach
-    void stop() {
-        nodes.forEach(Node::close);
+        nodes.addAll(TestNodes.cluster(dir, NODE_TIMEOUT_MS));
     }
 
     @Test
@@ -65,13 +61,13 @@ class ClusterTest {
 
     @Test
     void givenReplica_whenRead_thenOnlyAfterReadonly() {
-        TestNodes.ask(nodes.get(0), "SET", FIRST_SHARD_KEY, "value");
+        ask(nodes.get(0), "SET", FIRST_SHARD_KEY, "value");
         try (var replica = new RawConnection(nodes.get(3).port())) {
             assertThat(replica.call("GET", FIRST_SHARD_KEY)).startsWith("-MOVED 5061 ");
             assertThat(replica.call("READONLY")).isEqualTo("+OK");
-            TestNodes.await(
+            Await.until(
                     "write arrives",
-                    10,
+                    10_000,
                     () -> replica.call("GET", FIRST_SHARD_KEY).equals("$value"));
             assertThat(replica.call("SET", FIRST_SHARD_KEY, "x")).startsWith("-MOVED 5061 ");
         }
@@ -90,25 +86,23 @@ class ClusterTest {
         nodes.get(0).close();
 
         Node heir = nodes.get(3);
-        TestNodes.await(
+        Await.until(
                 "replica serves the slots",
-                30,
-                () -> TestNodes.ask(heir, "SET", FIRST_SHARD_KEY, "new").equals("+OK"));
+                () -> ask(heir, "SET", FIRST_SHARD_KEY, "new").equals("+OK"));
         for (int i = 0; i < 200; i++) {
-            assertThat(TestNodes.ask(heir, "GET", "{bar}" + i)).isEqualTo("$v" + i);
+            assertThat(ask(heir, "GET", "{bar}" + i)).isEqualTo("$v" + i);
         }
-        TestNodes.await(
+        Await.until(
                 "others follow",
-                30,
                 () ->
-                        TestNodes.ask(nodes.get(1), "GET", FIRST_SHARD_KEY)
+                        ask(nodes.get(1), "GET", FIRST_SHARD_KEY)
                                 .equals("-MOVED 5061 127.0.0.1:" + heir.port()));
     }
 
     @Test
     void givenSlotOnTheMove_whenKeysAreMigrated_thenClientsAreSentAfterThem() {
-        String source = TestNodes.ask(nodes.get(0), "CLUSTER", "MYID").substring(1);
-        String target = TestNodes.ask(nodes.get(1), "CLUSTER", "MYID").substring(1);
+        String source = TestNodes.id(nodes.get(0));
+        String target = TestNodes.id(nodes.get(1));
         String targetPort = Integer.toString(nodes.get(1).port());
         try (var from = new RawConnection(nodes.get(0).port());
                 var to = new RawConnection(nodes.get(1).port())) {
@@ -159,7 +153,7 @@ class ClusterTest {
     void givenPrimaryCutOff_whenItsLeaseIsGone_thenItStillSaysHowItIs() {
         nodes.subList(1, 6).forEach(Node::close);
         Node alone = nodes.getFirst();
-        TestNodes.await("it knows", 30, () -> !TestNodes.isOk(alone));
+        Await.until("it knows", () -> !TestNodes.isOk(alone));
 
         try (var c = new RawConnection(alone.port())) {
             // Enough commands that the loop's clock advances within the batch.
@@ -182,7 +176,7 @@ class ClusterTest {
                 return redis.call('INCR', KEYS[2])
                 """;
         Node healthy = nodes.getFirst();
-        TestNodes.ask(healthy, "CONFIG", "SET", "cluster-allow-reads-when-down", "yes");
+        ask(healthy, "CONFIG", "SET", "cluster-allow-reads-when-down", "yes");
         nodes.get(5).close();
         try (var c = new RawConnection(healthy.port())) {
             var otherShardFails = CompletableFuture.runAsync(nodes.get(2)::close);
@@ -202,50 +196,42 @@ class ClusterTest {
     void givenRunningCluster_whenSettingsOfTheBusChange_thenItFollowsThem() throws Exception {
         Node first = nodes.get(0);
         Node second = nodes.get(1);
-        assertThat(
-                        TestNodes.ask(
-                                first, "CONFIG", "SET", "cluster-announce-hostname", "one.example"))
+        assertThat(ask(first, "CONFIG", "SET", "cluster-announce-hostname", "one.example"))
                 .isEqualTo("+OK");
-        assertThat(TestNodes.ask(first, "CONFIG", "SET", "cluster-announce-port", "7777"))
-                .isEqualTo("+OK");
-        TestNodes.await(
+        assertThat(ask(first, "CONFIG", "SET", "cluster-announce-port", "7777")).isEqualTo("+OK");
+        Await.until(
                 "the others know how the first is to be reached",
-                20,
                 () -> {
-                    String nodesOfSecond = TestNodes.ask(second, "CLUSTER", "NODES");
+                    String nodesOfSecond = ask(second, "CLUSTER", "NODES");
                     return nodesOfSecond.contains("127.0.0.1:7777@")
                             && nodesOfSecond.contains(",one.example");
                 });
-        assertThat(TestNodes.ask(first, "CONFIG", "SET", "cluster-node-timeout", "0"))
+        assertThat(ask(first, "CONFIG", "SET", "cluster-node-timeout", "0"))
                 .startsWith("-ERR CONFIG SET failed");
 
-        assertThat(TestNodes.ask(first, "CLUSTER", "DELSLOTS", "5061")).isEqualTo("+OK");
-        TestNodes.await("a slot is missing", 20, () -> !TestNodes.isOk(first));
-        TestNodes.ask(first, "CONFIG", "SET", "cluster-require-full-coverage", "no");
-        TestNodes.await("and is not needed any more", 20, () -> TestNodes.isOk(first));
+        assertThat(ask(first, "CLUSTER", "DELSLOTS", "5061")).isEqualTo("+OK");
+        Await.until("a slot is missing", () -> !TestNodes.isOk(first));
+        ask(first, "CONFIG", "SET", "cluster-require-full-coverage", "no");
+        Await.until("and is not needed any more", () -> TestNodes.isOk(first));
     }
 
     @Test
     void givenNoFailoverWasWanted_whenThatAndTheTimeoutChange_thenTheReplicaTakesOver()
             throws Exception {
         for (Node node : nodes) {
-            TestNodes.ask(node, "CONFIG", "SET", "cluster-replica-no-failover", "yes");
-            TestNodes.ask(node, "CONFIG", "SET", "cluster-node-timeout", "1000");
+            ask(node, "CONFIG", "SET", "cluster-replica-no-failover", "yes");
+            ask(node, "CONFIG", "SET", "cluster-node-timeout", "1000");
         }
         nodes.get(0).close();
         Node heir = nodes.get(3);
-        TestNodes.await(
+        Await.until(
                 "failure is noticed",
-                30,
-                () ->
-                        TestNodes.ask(heir, "CLUSTER", "NODES")
-                                .matches("(?s).* master[a-z,]*,fail[ ,].*"));
-        assertThat(TestNodes.ask(heir, "ROLE")).startsWith("[$slave");
+                () -> ask(heir, "CLUSTER", "NODES").matches("(?s).* master[a-z,]*,fail[ ,].*"));
+        assertThat(ask(heir, "ROLE")).startsWith("[$slave");
 
-        TestNodes.ask(heir, "CONFIG", "SET", "cluster-replica-no-failover", "no");
-        TestNodes.await(
+        ask(heir, "CONFIG", "SET", "cluster-replica-no-failover", "no");
+        Await.until(
                 "replica serves the slots",
-                30,
-                () -> TestNodes.ask(heir, "SET", FIRST_SHARD_KEY, "new").equals("+OK"));
+                () -> ask(heir, "SET", FIRST_SHARD_KEY, "new").equals("+OK"));
     }
 }

@@ -2,10 +2,10 @@
 package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.LosslessCluster.TAG;
-import static dev.dunlin.node.server.LosslessCluster.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -100,6 +100,6 @@ class CommittedBackupTest {
             LosslessCluster cluster, RawConnection writer, String value) {
         cluster.disk(3).syncMayEnd = new CountDownLatch(1);
         writer.send("SET " + TAG + " " + value + "\r\n");
-        await("the write has run", () -> !cluster.status(0, "uncommitted_bytes").equals("0"));
+        Await.until("the write has run", () -> !cluster.status(0, "uncommitted_bytes").equals("0"));
     }
 }

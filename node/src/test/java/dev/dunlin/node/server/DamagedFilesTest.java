@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.node.server.TestNodes.info;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.node.tools.CheckAof;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
-import dev.dunlin.testkit.InfoField;
+import dev.dunlin.testkit.Opened;
 import dev.dunlin.testkit.Ports;
 import java.io.BufferedReader;
 import java.io.OutputStream;
@@ -21,7 +24,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,22 +42,12 @@ class DamagedFilesTest {
 
     @TempDir private Path dir;
 
-    private final List<AutoCloseable> open = new ArrayList<>();
-
-    @AfterEach
-    void close() throws Exception {
-        for (AutoCloseable each : open) {
-            each.close();
-        }
-    }
+    @AutoClose private final Opened<AutoCloseable> open = new Opened<>();
 
     private Node start(Path home, Runnable onStop, String... more) throws Exception {
-        var directives = new ArrayList<>(List.of("appendonly", "yes", "save", ""));
-        directives.addAll(List.of(more));
-        Node node = TestNodes.start(home, onStop, directives.toArray(String[]::new));
-        open.add(node);
-        node.ready().get(60, TimeUnit.SECONDS);
-        return node;
+        return open.keep(
+                TestNodes.ready(
+                        TestNodes.start(home, onStop, "appendonly", "yes", "save", "", more)));
     }
 
     private Node start(String... more) throws Exception {
@@ -63,8 +56,7 @@ class DamagedFilesTest {
 
     private static void fill(Node node) {
         for (String key : List.of("before", "page", "after")) {
-            assertThat(TestNodes.ask(node, "SET", key, key.equals("page") ? PAGE : "1"))
-                    .isEqualTo("+OK");
+            assertThat(ask(node, "SET", key, key.equals("page") ? PAGE : "1")).isEqualTo("+OK");
         }
     }
 
@@ -75,7 +67,7 @@ class DamagedFilesTest {
     }
 
     private static void rewrite(Node node) {
-        TestNodes.ask(node, "BGREWRITEAOF");
+        ask(node, "BGREWRITEAOF");
         TestNodes.awaitRewritten(node);
     }
 
@@ -105,7 +97,7 @@ class DamagedFilesTest {
 
         assertThat(checkAof(manifest.toString())).isOne();
         assertThat(checkAof("--fix", manifest.toString())).isZero();
-        assertThat(TestNodes.ask(start(), "KEYS", "*")).isEqualTo("[$before]");
+        assertThat(ask(start(), "KEYS", "*")).isEqualTo("[$before]");
     }
 
     private static int checkAof(String... words) {
@@ -128,7 +120,7 @@ class DamagedFilesTest {
         Path manifest = dir.resolve("appendonlydir/appendonly.aof.manifest");
         List<String> lines = Files.readAllLines(manifest);
         Files.write(manifest, lines.subList(1, lines.size()));
-        assertThat(TestNodes.ask(start(), "GET", "later")).isEqualTo("$1");
+        assertThat(ask(start(), "GET", "later")).isEqualTo("$1");
     }
 
     /// One bit makes an increment history, which is deleted at startup.
@@ -150,9 +142,9 @@ class DamagedFilesTest {
         String appendOnly = ending.equals("dump.rdb") ? "no" : "yes";
         try (Node node = start("appendonly", appendOnly, "save", "3600 1")) {
             fill(node);
-            TestNodes.ask(node, "SAVE");
-            TestNodes.ask(node, "CONFIG", "SET", "file-check-interval", "1");
-            TestNodes.await("a check ends", 60, () -> !info(node, "file_checks").equals("0"));
+            ask(node, "SAVE");
+            ask(node, "CONFIG", "SET", "file-check-interval", "1");
+            Await.until("a check ends", () -> !info(node, "file_checks").equals("0"));
             assertThat(info(node, "file_damages")).isEqualTo("0");
 
             FileDamage.FLIPPED_BIT.applyTo(
@@ -162,23 +154,16 @@ class DamagedFilesTest {
                             .orElseThrow(),
                     new SplittableRandom(1));
 
-            TestNodes.await(
+            Await.until(
                     "it is repaired",
-                    60,
                     () ->
                             info(node, "aof_rewrites").equals("1")
                                     || (info(node, "rdb_saves").equals("2")
                                             && info(node, "rdb_bgsave_in_progress").equals("0")));
             assertThat(info(node, "file_damages")).isNotEqualTo("0");
         }
-        assertThat(
-                        TestNodes.ask(
-                                start("appendonly", appendOnly), "MGET", "before", "page", "after"))
+        assertThat(ask(start("appendonly", appendOnly), "MGET", "before", "page", "after"))
                 .isEqualTo("[$1 $" + PAGE + " $1]");
-    }
-
-    private static String info(Node node, String field) {
-        return InfoField.value(TestNodes.ask(node, "INFO", "persistence"), field);
     }
 
     /// An asynchronous shard whose replica is down when its damaged primary starts.
@@ -216,20 +201,17 @@ class DamagedFilesTest {
         var stopped = new CompletableFuture<Boolean>();
         try (Node alone = start(home, () -> stopped.complete(true), directives.get(0))) {
             assertThat(info(alone, "file_awaiting_repair")).isEqualTo("1");
-            assertThat(TestNodes.ask(alone, "DBSIZE")).startsWith("-LOADING The files");
-            assertThat(TestNodes.ask(alone, "SAVE")).startsWith("-");
+            assertThat(ask(alone, "DBSIZE")).startsWith("-LOADING The files");
+            assertThat(ask(alone, "SAVE")).startsWith("-");
             assertThat(stopped.get(60, TimeUnit.SECONDS)).isTrue();
         }
         assertUnchanged(before);
 
         Node replica = start(dir.resolve("node3"), () -> {}, directives.get(3));
         Node repaired = start(home, () -> {}, directives.get(0));
-        TestNodes.await("it has a copy", 60, () -> TestNodes.isSynced(repaired));
-        TestNodes.await(
-                "the replica serves",
-                60,
-                () -> TestNodes.ask(replica, "GET", "{bar}").equals("$" + PAGE));
-        assertThat(TestNodes.ask(repaired, "DBSIZE")).isEqualTo(":1");
+        Await.until("it has a copy", () -> TestNodes.isSynced(repaired));
+        Await.until("the replica serves", () -> ask(replica, "GET", "{bar}").equals("$" + PAGE));
+        assertThat(ask(repaired, "DBSIZE")).isEqualTo(":1");
         TestNodes.awaitRewritten(repaired);
         assertThat(home.resolve("appendonlydir.damaged/appendonly.aof.1.incr.aof"))
                 .hasBinaryContent(before.get(home.resolve(INCREMENT)));
@@ -247,7 +229,7 @@ class DamagedFilesTest {
         for (int node : SHARD) {
             cluster.ask(node, "CONFIG", "SET", "aof-use-rdb-preamble", "no");
             cluster.ask(node, "BGREWRITEAOF");
-            LosslessCluster.await(
+            Await.until(
                     "it is rewritten",
                     () -> {
                         String info = cluster.ask(node, "INFO", "persistence");

@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -14,10 +15,9 @@ final class DataSets {
     /// Fails unless the replica has the same data as its primary. Nothing may write in the meantime.
     ///
     /// @return how many keys were compared
-    static int assertSame(MixedCluster.Shard shard) {
-        TestNodes.await(
+    static int assertSame(ProcessCluster.Shard shard) {
+        Await.until(
                 "brief keys have expired on " + shard,
-                20,
                 () ->
                         noneBrief(shard.primary())
                                 && noneBrief(shard.replica())

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.Reply;
 import dev.dunlin.node.command.RespConnection;
+import dev.dunlin.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,16 +23,11 @@ class DebugCommandsTest {
     private static final String PUSH = ">2\r\n$16\r\nserver-cpu-usage\r\n:42\r\n";
 
     @TempDir private Path dir;
-    private Node node;
+    @AutoClose private Node node;
 
     @BeforeEach
     void start() throws Exception {
         node = TestNodes.start(dir, "enable-debug-command", "yes");
-    }
-
-    @AfterEach
-    void stop() {
-        node.close();
     }
 
     /// {@return the bytes that a server sends for these inline commands}
@@ -72,9 +69,9 @@ class DebugCommandsTest {
                         .isEqualTo(row[protocol - 1] + " ");
             }
         }
-        assertThat(TestNodes.ask(node, "DEBUG", "PROTOCOL", "x"))
+        assertThat(ask(node, "DEBUG", "PROTOCOL", "x"))
                 .startsWith("-ERR Wrong protocol type name.");
-        assertThat(TestNodes.ask(node, "DEBUG", "PROTOCOL"))
+        assertThat(ask(node, "DEBUG", "PROTOCOL"))
                 .startsWith("-ERR unknown subcommand or wrong number");
     }
 
@@ -114,7 +111,7 @@ class DebugCommandsTest {
     void givenAWatchedKey_whenPopulateCreatesIt_thenTheTransactionFails() {
         try (var c = new RawConnection(node.port())) {
             c.call("WATCH", "key:0");
-            TestNodes.ask(node, "DEBUG", "POPULATE", "1");
+            ask(node, "DEBUG", "POPULATE", "1");
             c.call("MULTI");
             assertThat(c.call("EXEC")).isEqualTo("*-1");
         }
@@ -141,11 +138,9 @@ class DebugCommandsTest {
 
     @Test
     void givenMaxmemory_whenPopulatedBeyondIt_thenItStopsBelowTheLimit() {
-        TestNodes.ask(
-                node, "CONFIG", "SET", "maxmemory", "10000000", "maxmemory-policy", "allkeys-lru");
+        ask(node, "CONFIG", "SET", "maxmemory", "10000000", "maxmemory-policy", "allkeys-lru");
 
-        assertThat(TestNodes.ask(node, "DEBUG", "POPULATE", "100000", "k", "1000"))
-                .startsWith("-OOM");
+        assertThat(ask(node, "DEBUG", "POPULATE", "100000", "k", "1000")).startsWith("-OOM");
 
         assertThat(Long.parseLong(TestNodes.info(node, "used_memory")))
                 .isBetween(5_000_000L, 10_000_000L);
@@ -154,34 +149,31 @@ class DebugCommandsTest {
 
     @Test
     void givenAnAppendOnlyFile_whenPopulated_thenItIsRefused() {
-        TestNodes.ask(node, "CONFIG", "SET", "appendonly", "yes");
+        ask(node, "CONFIG", "SET", "appendonly", "yes");
         TestNodes.awaitRewritten(node);
 
-        assertThat(TestNodes.ask(node, "DEBUG", "POPULATE", "1")).contains("is not replicated");
+        assertThat(ask(node, "DEBUG", "POPULATE", "1")).contains("is not replicated");
     }
 
     @Test
     void givenAReplica_whenEitherNodeIsPopulated_thenItIsRefused(@TempDir Path other)
             throws Exception {
-        TestNodes.ask(node, "CONFIG", "SET", "repl-diskless-sync-delay", "0");
-        TestNodes.ask(node, "DEBUG", "POPULATE", "100");
+        ask(node, "CONFIG", "SET", "repl-diskless-sync-delay", "0");
+        ask(node, "DEBUG", "POPULATE", "100");
         try (Node replica = TestNodes.start(other, "enable-debug-command", "yes")) {
-            TestNodes.ask(replica, "REPLICAOF", "127.0.0.1", "" + node.port());
-            TestNodes.await("the replica is in sync", 30, () -> TestNodes.isSynced(replica));
+            ask(replica, "REPLICAOF", "127.0.0.1", "" + node.port());
+            Await.until("the replica is in sync", () -> TestNodes.isSynced(replica));
 
-            assertThat(TestNodes.ask(node, "DEBUG", "POPULATE", "200"))
-                    .contains("is not replicated");
-            assertThat(TestNodes.ask(replica, "DEBUG", "POPULATE", "200"))
-                    .contains("is not replicated");
-            assertThat(TestNodes.ask(replica, "DBSIZE")).isEqualTo(":100");
+            assertThat(ask(node, "DEBUG", "POPULATE", "200")).contains("is not replicated");
+            assertThat(ask(replica, "DEBUG", "POPULATE", "200")).contains("is not replicated");
+            assertThat(ask(replica, "DBSIZE")).isEqualTo(":100");
         }
     }
 
     @Test
     void givenAClusterNode_whenPopulated_thenItIsRefused(@TempDir Path other) throws Exception {
         try (Node member = TestNodes.clustered(other, "enable-debug-command", "yes")) {
-            assertThat(TestNodes.ask(member, "DEBUG", "POPULATE", "1"))
-                    .contains("is not replicated");
+            assertThat(ask(member, "DEBUG", "POPULATE", "1")).contains("is not replicated");
         }
     }
 
@@ -191,8 +183,8 @@ class DebugCommandsTest {
         try (Node plain = TestNodes.start(other)) {
             assertThat(
                             List.of(
-                                    TestNodes.ask(plain, "DEBUG", "POPULATE", "1"),
-                                    TestNodes.ask(plain, "DEBUG", "PROTOCOL", "null")))
+                                    ask(plain, "DEBUG", "POPULATE", "1"),
+                                    ask(plain, "DEBUG", "PROTOCOL", "null")))
                     .allMatch(reply -> reply.startsWith("-ERR DEBUG command not allowed"));
         }
     }

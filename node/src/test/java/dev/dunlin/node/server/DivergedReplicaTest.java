@@ -2,19 +2,17 @@
 package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.TestNodes.ask;
-import static dev.dunlin.node.server.TestNodes.await;
 import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
+import dev.dunlin.testkit.Opened;
 import dev.dunlin.testkit.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,36 +30,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DivergedReplicaTest {
     @TempDir private Path dir;
 
-    private final List<Node> nodes = new ArrayList<>();
+    @AutoClose private final Opened<Node> nodes = new Opened<>();
 
-    @AfterEach
-    void stop() {
-        nodes.forEach(Node::close);
-    }
-
-    private Node start(String name, String... directives) throws Exception {
-        List<String> all = new ArrayList<>(List.of("repl-diskless-sync-delay", "0", "save", ""));
-        all.addAll(List.of(directives));
-        Node node = TestNodes.start(dir.resolve(name), all.toArray(String[]::new));
-        nodes.add(node);
-        node.ready().get(30, TimeUnit.SECONDS);
-        return node;
+    private Node start(String name, Object... directives) throws Exception {
+        return nodes.keep(
+                TestNodes.ready(
+                        dir.resolve(name), "repl-diskless-sync-delay", 0, "save", "", directives));
     }
 
     private static void awaitField(Node node, String field, String value) {
-        await(field + " is " + value, 30, () -> info(node, field).equals(value));
+        Await.until(field + " is " + value, () -> info(node, field).equals(value));
     }
 
     private Node replicaOf(Node primary, String name, String... directives) throws Exception {
-        List<String> all =
-                new ArrayList<>(
-                        List.of(
-                                "replicaof",
-                                "127.0.0.1 " + primary.port(),
-                                "replica-read-only",
-                                "no"));
-        all.addAll(List.of(directives));
-        return start(name, all.toArray(String[]::new));
+        return start(
+                name,
+                "replicaof",
+                "127.0.0.1 " + primary.port(),
+                "replica-read-only",
+                "no",
+                directives);
     }
 
     /// Makes RPUSH to `k` fail on the replica, and delays the full sync that would repair it.
@@ -101,13 +89,11 @@ class DivergedReplicaTest {
         assertThat(info(replica, "total_divergences")).isEqualTo("1");
         awaitField(second, "master_link_status", "down");
         ask(primary, "CONFIG", "SET", "min-replicas-to-write", "1");
-        await(
-                "writes are refused",
-                30,
-                () -> ask(primary, "DEL", "none").startsWith("-NOREPLICAS"));
+        Await.until(
+                "writes are refused", () -> ask(primary, "DEL", "none").startsWith("-NOREPLICAS"));
 
         repair(primary, replica);
-        await("its replica has it too", 30, () -> ask(second, "LLEN", "k").equals(":1"));
+        Await.until("its replica has it too", () -> ask(second, "LLEN", "k").equals(":1"));
     }
 
     @ParameterizedTest
@@ -144,9 +130,8 @@ class DivergedReplicaTest {
             assertThat(c.call("WAIT", "1", "300")).isEqualTo(":0");
         }
 
-        await(
+        Await.until(
                 "two syncs have failed",
-                30,
                 () -> Integer.parseInt(info(replica, "master_sync_failures")) >= 2);
         assertThat(info(replica, "replica_diverged")).isEqualTo("1");
         assertThat(ask(replica, "GET", "old")).isEqualTo("$1");

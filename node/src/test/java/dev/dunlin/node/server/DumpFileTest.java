@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.config.Directives;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.Ports;
 import java.io.UncheckedIOException;
@@ -27,12 +30,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DumpFileTest {
     @TempDir private Path dir;
 
-    private Node start(String... directives) throws Exception {
-        Node node = TestNodes.start(dir, directives);
-        node.ready().get(20, TimeUnit.SECONDS);
-        return node;
-    }
-
     /// Gives so many keys the same value, in one pipeline.
     private static void fill(RawConnection c, int keys, String value) {
         for (int i = 0; i < keys; i++) {
@@ -46,24 +43,24 @@ class DumpFileTest {
     @Test
     void givenKeysOfAllDatabases_whenSavedAndStartedAgain_thenTheyAreThere() throws Exception {
         String digest;
-        try (Node node = start("enable-debug-command", "yes");
+        try (Node node = TestNodes.ready(dir, "enable-debug-command", "yes");
                 var c = new RawConnection(node.port())) {
             c.call("SET", "a", "1");
             c.call("RPUSH", "list", "x", "y");
             c.call("SET", "t", "gone later", "PX", "100000");
             c.call("SELECT", "3");
             c.call("HSET", "h", "f", "v");
-            assertThat(TestNodes.info(node, "rdb_changes_since_last_save")).isNotEqualTo("0");
+            assertThat(info(node, "rdb_changes_since_last_save")).isNotEqualTo("0");
             assertThat(c.call("SAVE")).isEqualTo("+OK");
-            assertThat(TestNodes.info(node, "rdb_changes_since_last_save")).isEqualTo("0");
-            assertThat(TestNodes.info(node, "rdb_saves")).isEqualTo("1");
+            assertThat(info(node, "rdb_changes_since_last_save")).isEqualTo("0");
+            assertThat(info(node, "rdb_saves")).isEqualTo("1");
             digest = c.call("DEBUG", "DIGEST");
         }
         assertThat(dir.resolve("dump.rdb")).exists();
-        try (Node node = start("enable-debug-command", "yes");
+        try (Node node = TestNodes.ready(dir, "enable-debug-command", "yes");
                 var c = new RawConnection(node.port())) {
             assertThat(c.call("DEBUG", "DIGEST")).isEqualTo(digest);
-            assertThat(TestNodes.info(node, "rdb_last_load_keys_loaded")).isEqualTo("4");
+            assertThat(info(node, "rdb_last_load_keys_loaded")).isEqualTo("4");
             assertThat(c.call("PTTL", "t")).matches(":\\d{4,}");
         }
     }
@@ -74,7 +71,7 @@ class DumpFileTest {
             String format, boolean kept) throws Exception {
         List<String> times = new ArrayList<>();
         for (int round = 0; round < 2; round++) {
-            try (Node node = start("rdb-format", format);
+            try (Node node = TestNodes.ready(dir, "rdb-format", format);
                     var c = new RawConnection(node.port())) {
                 if (round == 0) {
                     c.call("HSET", "small", "a", "1", "b", "2");
@@ -101,22 +98,19 @@ class DumpFileTest {
     @Test
     void givenWritesGoOn_whenSavedInBackground_thenTheFileIsOfOneInstantAndLastsaveTells()
             throws Exception {
-        try (Node node = start();
+        try (Node node = TestNodes.ready(dir);
                 var c = new RawConnection(node.port())) {
             fill(c, 20_000, "before");
             assertThat(c.call("BGSAVE")).isEqualTo("+Background saving started");
             assertThat(c.call("BGSAVE")).isEqualTo("-ERR Background save already in progress");
-            assertThat(TestNodes.info(node, "rdb_bgsave_in_progress")).isEqualTo("1");
+            assertThat(info(node, "rdb_bgsave_in_progress")).isEqualTo("1");
             fill(c, 20_000, "after");
-            TestNodes.await(
-                    "it is saved",
-                    20,
-                    () -> TestNodes.info(node, "rdb_bgsave_in_progress").equals("0"));
-            assertThat(TestNodes.info(node, "rdb_last_bgsave_status")).isEqualTo("ok");
-            assertThat(TestNodes.info(node, "rdb_changes_since_last_save")).isEqualTo("20000");
+            Await.until("it is saved", () -> info(node, "rdb_bgsave_in_progress").equals("0"));
+            assertThat(info(node, "rdb_last_bgsave_status")).isEqualTo("ok");
+            assertThat(info(node, "rdb_changes_since_last_save")).isEqualTo("20000");
             assertThat(c.call("LASTSAVE")).matches(":\\d{10}");
         }
-        try (Node node = start();
+        try (Node node = TestNodes.ready(dir);
                 var c = new RawConnection(node.port())) {
             assertThat(c.call("DBSIZE")).isEqualTo(":20000");
             for (int i = 0; i < 20_000; i++) {
@@ -130,7 +124,7 @@ class DumpFileTest {
 
     @Test
     void givenAFile_whenClientsComeBeforeItIsLoaded_thenNobodyFindsTheNodeEmpty() throws Exception {
-        try (Node node = start();
+        try (Node node = TestNodes.ready(dir);
                 var c = new RawConnection(node.port())) {
             c.call("SET", "a", "1");
             assertThat(c.call("SAVE")).isEqualTo("+OK");
@@ -139,9 +133,9 @@ class DumpFileTest {
         for (int round = 0; round < 10; round++) {
             var first = new CompletableFuture<String>();
             Thread early = Thread.ofPlatform().start(() -> firstReply(port, first));
-            try (Node node = start("port", Integer.toString(port))) {
+            try (Node node = TestNodes.ready(dir, "port", port)) {
                 assertThat(first.get(20, TimeUnit.SECONDS)).isIn("LOADING", "1");
-                assertThat(TestNodes.ask(node, "DBSIZE")).isEqualTo(":1");
+                assertThat(ask(node, "DBSIZE")).isEqualTo(":1");
             }
             early.join();
         }
@@ -162,7 +156,7 @@ class DumpFileTest {
 
     @Test
     void givenBrokenFile_whenStarted_thenItSaysWhereAndKeepsTheFile() throws Exception {
-        try (Node node = start();
+        try (Node node = TestNodes.ready(dir);
                 var c = new RawConnection(node.port())) {
             c.call("SET", "a", "some value of a length");
             c.call("SAVE");
@@ -192,18 +186,15 @@ class DumpFileTest {
             Files.delete(gone);
             c.call("SET", "a", "1");
             assertThat(c.call("SAVE")).isEqualTo("-ERR");
-            assertThat(TestNodes.info(node, "rdb_last_bgsave_status")).isEqualTo("ok");
+            assertThat(info(node, "rdb_last_bgsave_status")).isEqualTo("ok");
             assertThat(c.call("BGSAVE")).isEqualTo("+Background saving started");
-            TestNodes.await(
-                    "it has failed",
-                    20,
-                    () -> TestNodes.info(node, "rdb_last_bgsave_status").equals("err"));
+            Await.until("it has failed", () -> info(node, "rdb_last_bgsave_status").equals("err"));
             assertThat(c.call("SET", "a", "2")).startsWith("-MISCONF Redis is configured to save");
             assertThat(c.call("PING")).startsWith("-MISCONF ");
             assertThat(c.call("GET", "a")).isEqualTo("$1");
             Files.createDirectory(gone);
             assertThat(c.call("SAVE")).isEqualTo("+OK");
-            assertThat(TestNodes.info(node, "rdb_last_bgsave_status")).isEqualTo("ok");
+            assertThat(info(node, "rdb_last_bgsave_status")).isEqualTo("ok");
             assertThat(c.call("SET", "a", "2")).isEqualTo("+OK");
             assertThat(gone.resolve("dump.rdb")).exists();
         }
@@ -211,39 +202,39 @@ class DumpFileTest {
 
     @Test
     void givenSavePoints_whenTheNodeIsToldToEnd_thenTheLastWriteIsInTheFile() throws Exception {
-        Node node = start();
+        Node node = TestNodes.ready(dir);
         try (var c = new RawConnection(node.port())) {
             c.call("SET", "a", "1");
             c.send("SHUTDOWN\r\n");
-            TestNodes.await("it has ended", 10, () -> node.shutDown().isDone());
+            Await.until("it has ended", 10_000, () -> node.shutDown().isDone());
         } finally {
             node.close();
         }
-        try (Node again = start()) {
-            assertThat(TestNodes.ask(again, "GET", "a")).isEqualTo("$1");
-            TestNodes.ask(again, "SET", "a", "2");
+        try (Node again = TestNodes.ready(dir)) {
+            assertThat(ask(again, "GET", "a")).isEqualTo("$1");
+            ask(again, "SET", "a", "2");
             again.signal(Directives.SHUTDOWN_ON_SIGTERM);
             again.awaitDrained();
         }
-        try (Node again = start()) {
-            assertThat(TestNodes.ask(again, "GET", "a")).isEqualTo("$2");
+        try (Node again = TestNodes.ready(dir)) {
+            assertThat(ask(again, "GET", "a")).isEqualTo("$2");
         }
     }
 
     @Test
     void givenNoSavePoints_whenTheNodeIsToldToEnd_thenNothingIsSavedUnlessItIsAskedFor()
             throws Exception {
-        try (Node node = start("save", "")) {
-            TestNodes.ask(node, "SET", "a", "1");
+        try (Node node = TestNodes.ready(dir, "save", "")) {
+            ask(node, "SET", "a", "1");
             node.signal(Directives.SHUTDOWN_ON_SIGTERM);
             node.awaitDrained();
         }
         assertThat(dir.resolve("dump.rdb")).doesNotExist();
-        try (Node node = start("save", "");
+        try (Node node = TestNodes.ready(dir, "save", "");
                 var c = new RawConnection(node.port())) {
             c.call("SET", "a", "2");
             c.send("SHUTDOWN SAVE\r\n");
-            TestNodes.await("it has ended", 10, () -> node.shutDown().isDone());
+            Await.until("it has ended", 10_000, () -> node.shutDown().isDone());
         }
         assertThat(dir.resolve("dump.rdb")).exists();
     }
@@ -257,62 +248,59 @@ class DumpFileTest {
             assertThat(c.call("SHUTDOWN")).isEqualTo("-ERR Errors trying to SHUTDOWN. Check logs.");
             assertThat(c.call("SET", "a", "1")).isEqualTo("+OK");
             c.send("SHUTDOWN FORCE\r\n");
-            TestNodes.await("it has ended", 10, () -> node.shutDown().isDone());
+            Await.until("it has ended", 10_000, () -> node.shutDown().isDone());
         }
     }
 
     @Test
     void givenADumpFile_whenAllIsFlushed_thenTheFileIsEmptyBeforeTheAnswer() throws Exception {
-        try (Node node = start();
+        try (Node node = TestNodes.ready(dir);
                 var c = new RawConnection(node.port())) {
             c.call("SET", "a", "1");
             c.call("SAVE");
             assertThat(c.call("FLUSHALL")).isEqualTo("+OK");
-            assertThat(TestNodes.info(node, "rdb_changes_since_last_save")).isEqualTo("0");
+            assertThat(info(node, "rdb_changes_since_last_save")).isEqualTo("0");
         }
-        try (Node node = start()) {
-            assertThat(TestNodes.ask(node, "DBSIZE")).isEqualTo(":0");
+        try (Node node = TestNodes.ready(dir)) {
+            assertThat(ask(node, "DBSIZE")).isEqualTo(":0");
         }
     }
 
     @Test
     void givenASaveUnderWay_whenADatabaseIsFlushed_thenTheFileHasItsKeys() throws Exception {
-        try (Node node = start();
+        try (Node node = TestNodes.ready(dir);
                 var c = new RawConnection(node.port())) {
             fill(c, 50_000, "v");
             c.call("BGSAVE");
             c.call("FLUSHDB");
-            TestNodes.await(
-                    "it is saved",
-                    20,
-                    () -> TestNodes.info(node, "rdb_bgsave_in_progress").equals("0"));
-            assertThat(TestNodes.info(node, "rdb_last_bgsave_status")).isEqualTo("ok");
+            Await.until("it is saved", () -> info(node, "rdb_bgsave_in_progress").equals("0"));
+            assertThat(info(node, "rdb_last_bgsave_status")).isEqualTo("ok");
         }
-        try (Node node = start()) {
-            assertThat(TestNodes.ask(node, "DBSIZE")).isEqualTo(":50000");
+        try (Node node = TestNodes.ready(dir)) {
+            assertThat(ask(node, "DBSIZE")).isEqualTo(":50000");
         }
     }
 
     @Test
     void givenASaveUnderWay_whenAllIsFlushed_thenItIsCalledOffAndAnEmptyFileWritten()
             throws Exception {
-        try (Node node = start();
+        try (Node node = TestNodes.ready(dir);
                 var c = new RawConnection(node.port())) {
             fill(c, 50_000, "v");
             c.call("BGSAVE");
             assertThat(c.call("FLUSHALL")).isEqualTo("+OK");
-            assertThat(TestNodes.info(node, "rdb_bgsave_in_progress")).isEqualTo("0");
-            assertThat(TestNodes.info(node, "rdb_last_bgsave_status")).isEqualTo("ok");
+            assertThat(info(node, "rdb_bgsave_in_progress")).isEqualTo("0");
+            assertThat(info(node, "rdb_last_bgsave_status")).isEqualTo("ok");
         }
-        try (Node node = start()) {
-            assertThat(TestNodes.ask(node, "DBSIZE")).isEqualTo(":0");
+        try (Node node = TestNodes.ready(dir)) {
+            assertThat(ask(node, "DBSIZE")).isEqualTo(":0");
         }
     }
 
     @Test
     void givenDebugReload_whenAskedWithItsOptions_thenTheDataGoesAndComesAsInRedis()
             throws Exception {
-        try (Node node = start("enable-debug-command", "yes");
+        try (Node node = TestNodes.ready(dir, "enable-debug-command", "yes");
                 var c = new RawConnection(node.port())) {
             c.call("SET", "a", "1");
             assertThat(c.call("DEBUG", "RELOAD")).isEqualTo("+OK");

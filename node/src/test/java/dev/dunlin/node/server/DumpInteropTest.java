@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.RandomCommands;
 import dev.dunlin.node.tools.CheckRdb;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Programs;
 import java.io.PrintStream;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,9 +31,7 @@ class DumpInteropTest {
     @TempDir private Path dir;
 
     private static Node dunlin(Path dir) throws Exception {
-        Node node = TestNodes.start(dir, "save", "", "enable-debug-command", "yes");
-        node.ready().get(20, TimeUnit.SECONDS);
-        return node;
+        return TestNodes.ready(dir, "save", "", "enable-debug-command", "yes");
     }
 
     private static String digest(int port) {
@@ -88,9 +86,8 @@ class DumpInteropTest {
             before = digest(node.port());
             assertThat(c.call("BGSAVE")).isEqualTo("+Background saving started");
             RandomCommands.write(node.port(), 4, COMMANDS / 4);
-            TestNodes.await(
+            Await.until(
                     "it is saved",
-                    30,
                     () -> c.call("INFO", "persistence").contains("rdb_bgsave_in_progress:0"));
         }
         check();

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.RespConnection;
+import dev.dunlin.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,10 +22,7 @@ class EndedWaitTest {
 
     private static void block(Node node, RespConnection client) throws IOException {
         client.sendRaw("BLPOP k 0\r\n");
-        TestNodes.await(
-                "the client is blocked",
-                30,
-                () -> TestNodes.info(node, "blocked_clients").equals("1"));
+        Await.until("the client is blocked", () -> info(node, "blocked_clients").equals("1"));
     }
 
     @Test
@@ -34,10 +33,10 @@ class EndedWaitTest {
             block(node, client);
             TestNodes.ask(node, "CLIENT", "UNBLOCK", id, "ERROR");
             assertThat(client.read().text()).startsWith("UNBLOCKED");
-            assertThat(TestNodes.info(node, "cmdstat_blpop"))
+            assertThat(info(node, "cmdstat_blpop"))
                     .startsWith("calls=1,")
                     .endsWith("rejected_calls=0,failed_calls=1");
-            assertThat(TestNodes.info(node, "errorstat_UNBLOCKED")).isEqualTo("count=1");
+            assertThat(info(node, "errorstat_UNBLOCKED")).isEqualTo("count=1");
         }
     }
 
@@ -52,10 +51,10 @@ class EndedWaitTest {
             block(node, client);
             admin.sendRaw("ACL SETUSER ann resetkeys\r\n" + (pushed ? "RPUSH k v\r\n" : ""));
             assertThat(client.read().text()).startsWith("NOPERM");
-            assertThat(TestNodes.info(node, "cmdstat_blpop"))
+            assertThat(info(node, "cmdstat_blpop"))
                     .startsWith("calls=0,")
                     .endsWith("rejected_calls=1,failed_calls=0");
-            assertThat(TestNodes.info(node, "errorstat_NOPERM")).isEqualTo("count=1");
+            assertThat(info(node, "errorstat_NOPERM")).isEqualTo("count=1");
         }
     }
 

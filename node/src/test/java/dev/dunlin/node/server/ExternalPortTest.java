@@ -2,9 +2,9 @@
 package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.TestNodes.ask;
-import static dev.dunlin.node.server.TestNodes.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,9 +34,8 @@ class ExternalPortTest {
             ask(first, "CLUSTER", "ADDSLOTSRANGE", "0", "99");
             ask(second, "CLUSTER", "ADDSLOTSRANGE", "100", "16383");
             TestNodes.meet(List.of(first, second));
-            await(
+            Await.until(
                     "the cluster is up",
-                    60,
                     () -> outside.call("GET", "a").equals("-MOVED 15495 two.example:31010"));
 
             assertThat(ask(first, "GET", "a")).isEqualTo("-MOVED 15495 127.0.0.1:" + second.port());
@@ -49,9 +48,8 @@ class ExternalPortTest {
             assertThat(ask(first, "CLUSTER", "SLOTS")).doesNotContain("example");
 
             ask(second, "CONFIG", "SET", "cluster-announce-external", "moved.example:31010");
-            await(
+            Await.until(
                     "the new address is known",
-                    60,
                     () -> outside.call("GET", "a").equals("-MOVED 15495 moved.example:31010"));
         }
     }

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.node.server.TestNodes.follow;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.RedisServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,10 +20,7 @@ class FailoverTest {
     @TempDir private Path dir;
 
     private Node node(String name, String... directives) throws Exception {
-        String[] all = java.util.Arrays.copyOf(directives, directives.length + 2);
-        all[directives.length] = "repl-diskless-sync-delay";
-        all[directives.length + 1] = "0";
-        return TestNodes.start(dir.resolve(name), all);
+        return TestNodes.start(dir.resolve(name), directives, "repl-diskless-sync-delay", 0);
     }
 
     private static String info(RedisServer redis, String field) {
@@ -31,16 +31,9 @@ class FailoverTest {
         }
     }
 
-    private static void follow(Node replica, int port) {
-        TestNodes.ask(replica, "REPLICAOF", "127.0.0.1", Integer.toString(port));
-        TestNodes.await(
-                "link is up", 20, () -> TestNodes.info(replica, "master_link_status").equals("up"));
-    }
-
     private static void handedOver(Node from, Node to) {
-        TestNodes.await(
+        Await.until(
                 "roles have changed",
-                20,
                 () ->
                         TestNodes.info(to, "role").equals("master")
                                 && TestNodes.info(from, "role").equals("slave")
@@ -60,17 +53,15 @@ class FailoverTest {
             int written = 0;
             for (int turn = 0; turn < 4; turn++) {
                 for (int i = 0; i < 300; i++) {
-                    assertThat(TestNodes.ask(primary, "SET", "k" + written++, "v"))
-                            .isEqualTo("+OK");
+                    assertThat(ask(primary, "SET", "k" + written++, "v")).isEqualTo("+OK");
                 }
-                assertThat(TestNodes.ask(primary, "FAILOVER")).isEqualTo("+OK");
+                assertThat(ask(primary, "FAILOVER")).isEqualTo("+OK");
                 handedOver(primary, replica);
                 Node before = primary;
                 primary = replica;
                 replica = before;
-                assertThat(TestNodes.ask(primary, "DBSIZE")).isEqualTo(":" + written);
-                assertThat(TestNodes.ask(replica, "SET", "x", "y"))
-                        .startsWith("-READONLY You can't write");
+                assertThat(ask(primary, "DBSIZE")).isEqualTo(":" + written);
+                assertThat(ask(replica, "SET", "x", "y")).startsWith("-READONLY You can't write");
             }
             assertThat(TestNodes.info(one, "sync_full")).isEqualTo("1");
             assertThat(TestNodes.info(two, "sync_full")).isEqualTo("0");
@@ -102,7 +93,7 @@ class FailoverTest {
                 assertThat(writing.reply())
                         .isEqualTo("-READONLY You can't write against a read only replica.");
                 handedOver(one, two);
-                assertThat(TestNodes.ask(two, "GET", "a")).isEqualTo("$1");
+                assertThat(ask(two, "GET", "a")).isEqualTo("$1");
             }
         }
     }
@@ -135,18 +126,14 @@ class FailoverTest {
                 Node two = node("two")) {
             follow(two, one.port());
             String port = Integer.toString(two.port());
-            assertThat(TestNodes.ask(two, "REPLICAOF", "NO", "ONE")).isEqualTo("+OK");
-            TestNodes.ask(one, "SET", "a", "1");
+            assertThat(ask(two, "REPLICAOF", "NO", "ONE")).isEqualTo("+OK");
+            ask(one, "SET", "a", "1");
             // The target may still be on the list of replicas or not; in
             // either case it does not take over.
             String answer =
-                    TestNodes.ask(
-                            one, "FAILOVER", "TO", "127.0.0.1", port, "FORCE", "TIMEOUT", "100");
+                    ask(one, "FAILOVER", "TO", "127.0.0.1", port, "FORCE", "TIMEOUT", "100");
             assertThat(answer).startsWith(answer.startsWith("+") ? "+OK" : "-ERR FAILOVER ");
-            TestNodes.await(
-                    "primary serves writes",
-                    20,
-                    () -> TestNodes.ask(one, "SET", "a", "2").equals("+OK"));
+            Await.until("primary serves writes", () -> ask(one, "SET", "a", "2").equals("+OK"));
             assertThat(TestNodes.info(one, "role")).isEqualTo("master");
         }
     }
@@ -156,21 +143,14 @@ class FailoverTest {
         try (Node ours = node("ours");
                 var redis = RedisServer.below(dir)) {
             redis.ask("REPLICAOF", "127.0.0.1", Integer.toString(ours.port()));
-            TestNodes.await("link is up", 20, () -> info(redis, "master_link_status").equals("up"));
+            Await.until("link is up", () -> info(redis, "master_link_status").equals("up"));
             for (int i = 0; i < 500; i++) {
-                TestNodes.ask(ours, "SET", "k" + i, "v");
+                ask(ours, "SET", "k" + i, "v");
             }
-            assertThat(
-                            TestNodes.ask(
-                                    ours,
-                                    "FAILOVER",
-                                    "TO",
-                                    "127.0.0.1",
-                                    Integer.toString(redis.port())))
+            assertThat(ask(ours, "FAILOVER", "TO", "127.0.0.1", Integer.toString(redis.port())))
                     .isEqualTo("+OK");
-            TestNodes.await(
+            Await.until(
                     "redis is the primary",
-                    20,
                     () ->
                             info(redis, "role").equals("master")
                                     && TestNodes.info(ours, "master_link_status").equals("up"));
@@ -180,13 +160,12 @@ class FailoverTest {
             redis.ask("SET", "there", "1");
 
             assertThat(redis.ask("FAILOVER")).isEqualTo("OK");
-            TestNodes.await(
+            Await.until(
                     "we are the primary again",
-                    20,
                     () ->
                             TestNodes.info(ours, "role").equals("master")
                                     && info(redis, "master_link_status").equals("up"));
-            assertThat(TestNodes.ask(ours, "DBSIZE")).isEqualTo(":501");
+            assertThat(ask(ours, "DBSIZE")).isEqualTo(":501");
             assertThat(info(redis, "master_failover_state")).isEqualTo("no-failover");
         }
     }
@@ -217,11 +196,11 @@ class FailoverTest {
             }
         }
         try (Node clustered = TestNodes.start(dir.resolve("cluster"), "cluster-enabled", "yes")) {
-            TestNodes.await(
+            Await.until(
                     "joined",
-                    10,
+                    10_000,
                     () ->
-                            TestNodes.ask(clustered, "FAILOVER")
+                            ask(clustered, "FAILOVER")
                                     .equals(
                                             "-ERR FAILOVER not allowed in cluster mode. Use CLUSTER"
                                                     + " FAILOVER command instead."));
@@ -246,7 +225,7 @@ class FailoverTest {
             c.call("SET", "a", "1");
             assertThat(c.call("WAIT", "1", "10000")).isEqualTo(":1");
             // Wait until the replica has confirmed everything that this connection has seen.
-            TestNodes.await("counted", 10, () -> waitInTransaction(c).equals("[:1]"));
+            Await.until("counted", 10_000, () -> waitInTransaction(c).equals("[:1]"));
             c.call("MULTI");
             c.call("SET", "a", "2");
             c.call("WAIT", "5", "0");

@@ -3,6 +3,8 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,12 +22,7 @@ class FewFileDescriptorsTest {
     @TempDir private Path dir;
 
     private ServerProcess start(String... options) throws Exception {
-        List<String> all = new ArrayList<>(List.of("--cluster-enabled", "no"));
-        all.addAll(List.of(options));
-        var node =
-                new ServerProcess(ServerProcess.Kind.DUNLIN, dir, 1000, all.toArray(String[]::new));
-        TestNodes.await("it answers", 30, node::answers);
-        return node;
+        return ServerProcess.standalone(Kind.DUNLIN, dir, List.of(options));
     }
 
     /// The limit is lowered while the node runs, so that `maxclients` does not protect it.
@@ -44,7 +41,7 @@ class FewFileDescriptorsTest {
                 clients.add(new RawConnection(node.port()).send("PING\r\n"));
             }
 
-            TestNodes.await("it notices", 10, () -> node.log().contains("cannot accept clients"));
+            Await.until("it notices", 10_000, () -> node.log().contains("cannot accept clients"));
             assertThat(clients.getLast().hasReplyWithin(500)).isFalse();
             assertThat(first.call("PING")).isEqualTo("+PONG");
             clients.subList(0, CLIENTS / 2).forEach(RawConnection::close);

@@ -2,7 +2,6 @@
 package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.JudgedCluster.ask;
-import static dev.dunlin.node.server.JudgedCluster.await;
 import static dev.dunlin.node.server.JudgedCluster.awaitReplicated;
 import static dev.dunlin.node.server.JudgedCluster.beginImport;
 import static dev.dunlin.node.server.JudgedCluster.id;
@@ -12,11 +11,12 @@ import static dev.dunlin.node.server.JudgedCluster.replicate;
 import static dev.dunlin.node.server.JudgedCluster.size;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Repetition;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Dunlin replicas of Redis and Valkey primaries that migrate whole slots between each other.
 class ForeignMigrationReplicaTest {
     @TempDir private Path dir;
-    private JudgedCluster cluster;
+    @AutoClose private JudgedCluster cluster;
     private int source;
     private int target;
     private int sourceReplica;
@@ -34,11 +34,6 @@ class ForeignMigrationReplicaTest {
     @BeforeEach
     void create() throws Exception {
         cluster = new JudgedCluster(dir);
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     private void start(Judge judge) throws Exception {
@@ -61,7 +56,7 @@ class ForeignMigrationReplicaTest {
                 source,
                 "CONFIG SET rdb-key-save-delay " + (judge == Judge.REDIS_8_8 ? 300_000 : 20_000));
         migrate(judge);
-        await("some keys have arrived", () -> size(targetReplica) > before);
+        Await.until("some keys have arrived", () -> size(targetReplica) > before);
     }
 
     private void migrate(Judge judge) {
@@ -85,7 +80,7 @@ class ForeignMigrationReplicaTest {
         ok(source, "CONFIG SET rdb-key-save-delay 500");
         try (SlotLoad load = cluster.load(source)) {
             migrate(judge);
-            await(
+            Await.until(
                     "the slots have moved",
                     () -> ask(source, "CLUSTER NODES").contains(" 6001-8191"));
             load.awaitWrites(200);

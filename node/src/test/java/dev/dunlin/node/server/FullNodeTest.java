@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -45,15 +46,7 @@ class FullNodeTest {
     }
 
     private ServerProcess start(List<String> limits, String... options) throws Exception {
-        List<String> all =
-                new ArrayList<>(
-                        List.of("--cluster-enabled", "no", "--enable-debug-command", "yes"));
-        all.addAll(List.of(options));
-        var node =
-                new ServerProcess(
-                        ServerProcess.Kind.DUNLIN, limits, dir, 1000, all.toArray(String[]::new));
-        TestNodes.await("it answers", 30, node::answers);
-        return node;
+        return ServerProcess.standalone(limits, dir, "--enable-debug-command yes", options);
     }
 
     /// A client that sets keys until there is no room left.
@@ -128,9 +121,9 @@ class FullNodeTest {
     }
 
     private static void assertSynced(ServerProcess primary, ServerProcess replica) {
-        TestNodes.await(
+        Await.until(
                 "the replica has all",
-                120,
+                120_000,
                 () ->
                         replica.info("master_link_status").equals("up")
                                 && replica.info("slave_repl_offset")
@@ -141,7 +134,7 @@ class FullNodeTest {
     private static String digest(ServerProcess node) {
         try (var c = new RawConnection(node.port())) {
             c.send("DEBUG DIGEST\r\n");
-            TestNodes.await("the digest", 120, () -> c.hasReplyWithin(1000));
+            Await.until("the digest", 120_000, () -> c.hasReplyWithin(1000));
             return c.reply();
         }
     }
@@ -173,10 +166,8 @@ class FullNodeTest {
                                 DATA_MAX,
                                 "--replicaof",
                                 "127.0.0.1 " + primary.port())) {
-            TestNodes.await(
-                    "the replica follows",
-                    30,
-                    () -> replica.info("master_link_status").equals("up"));
+            Await.until(
+                    "the replica follows", () -> replica.info("master_link_status").equals("up"));
             try (var _ = new Pinger(primary.port())) {
                 replica.freeze(true);
                 var writer = new Writer(primary.port());
@@ -195,9 +186,8 @@ class FullNodeTest {
     private static void awaitHeldBack(Writer writer) {
         long startNs = System.nanoTime();
         long[] seen = {-1, 0};
-        TestNodes.await(
+        Await.until(
                 "the writer is held back",
-                60,
                 () -> {
                     long nowNs = System.nanoTime();
                     long written = writer.writtenBytes.get();
@@ -221,10 +211,8 @@ class FullNodeTest {
                                 DATA_MAX,
                                 "--replicaof",
                                 "127.0.0.1 " + primary.port())) {
-            TestNodes.await(
-                    "the replica follows",
-                    30,
-                    () -> replica.info("master_link_status").equals("up"));
+            Await.until(
+                    "the replica follows", () -> replica.info("master_link_status").equals("up"));
             try (var _ = new Pinger(primary.port())) {
                 replica.freeze(true);
                 var writer = new Writer(primary.port());
@@ -259,9 +247,8 @@ class FullNodeTest {
             try (var _ = new Pinger(node.port())) {
                 sendAlmostAll(node, senders);
                 // There is room for two of them.
-                TestNodes.await(
+                Await.until(
                         "the others are dropped",
-                        30,
                         () -> Integer.parseInt(node.info("evicted_clients")) >= 10);
                 try (var last = new RawConnection(node.port())) {
                     last.send(LONG_HEAD).send(LONG_VALUE);
@@ -282,7 +269,7 @@ class FullNodeTest {
                 var slow = new RawConnection(node.port());
                 var c = new RawConnection(node.port())) {
             slow.send("EVAL \"while true do end\" 0\r\n");
-            TestNodes.await("it is busy", 30, () -> c.call("PING").startsWith("-BUSY"));
+            Await.until("it is busy", () -> c.call("PING").startsWith("-BUSY"));
             sendAlmostAll(node, senders);
             assertThat(c.call("SCRIPT", "KILL")).isEqualTo("+OK");
             assertThat(slow.reply()).startsWith("-ERR Script killed");
@@ -383,7 +370,7 @@ class FullNodeTest {
 
             node.kill();
             node.start();
-            TestNodes.await("it has loaded", 60, () -> node.answers() || node.hasEnded());
+            Await.until("it has loaded", () -> node.answers() || node.hasEnded());
             assertThat(node.hasEnded()).as(node.log()).isFalse();
             assertThat(node.ask("DBSIZE")).isEqualTo(":9");
             assertThat(node.ask("GETRANGE", "huge", "80000000", "-1")).isEqualTo("$end");
@@ -393,12 +380,7 @@ class FullNodeTest {
     @Test
     void givenAValueThatTheHeapCannotHold_whenItIsMonitoredAndRestored_thenTheNodeGoesOn()
             throws Exception {
-        try (var node =
-                        start(
-                                List.of(
-                                        "-Xmx48m",
-                                        "-XX:MaxDirectMemorySize=256m",
-                                        "-XX:+ExitOnOutOfMemoryError"));
+        try (var node = start(ServerProcess.memory("48m", "256m"));
                 var monitor = new RawConnection(node.port());
                 var c = new RawConnection(node.port())) {
             monitor.call("MONITOR");

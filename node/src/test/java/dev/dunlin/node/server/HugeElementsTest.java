@@ -9,6 +9,7 @@ import dev.dunlin.formats.rdb.RdbReader;
 import dev.dunlin.formats.rdb.RdbRecord;
 import dev.dunlin.formats.rdb.RdbSource;
 import dev.dunlin.formats.rdb.RdbValue;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,23 +32,11 @@ class HugeElementsTest {
     @TempDir private Path dir;
 
     private ServerProcess start(String directMemory) throws IOException {
-        var node =
-                new ServerProcess(
-                        ServerProcess.Kind.DUNLIN,
-                        List.of(
-                                "-Xmx32m",
-                                "-XX:MaxDirectMemorySize=" + directMemory,
-                                "-XX:+ExitOnOutOfMemoryError"),
-                        dir,
-                        1000,
-                        "--cluster-enabled",
-                        "no",
-                        "--enable-debug-command",
-                        "yes",
-                        "--repl-diskless-sync-delay",
-                        "0");
-        TestNodes.await("it answers", 60, node::answers);
-        return node;
+        return ServerProcess.standalone(
+                ServerProcess.memory("32m", directMemory),
+                dir,
+                "--enable-debug-command yes",
+                "--repl-diskless-sync-delay 0");
     }
 
     private static String ask(ServerProcess node, String line) {
@@ -128,7 +117,7 @@ class HugeElementsTest {
             assertThat(contents).contains("[:1 :0]", "[:4000000000000]");
 
             ask(second, "REPLICAOF 127.0.0.1 " + first.port());
-            TestNodes.await("in sync", 120, () -> second.info("master_link_status").equals("up"));
+            Await.until("in sync", 120_000, () -> second.info("master_link_status").equals("up"));
             assertThat(contents(second)).as("after a full sync").isEqualTo(contents);
 
             ask(second, "REPLICAOF NO ONE");

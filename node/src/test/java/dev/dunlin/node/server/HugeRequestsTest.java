@@ -7,6 +7,7 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandTable;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.server.HugeRequests.Size;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
 import dev.dunlin.testkit.SystemTest;
@@ -102,9 +103,8 @@ class HugeRequestsTest {
             throws Exception {
         try (var primary = start("--appendonly", "yes", "--auto-aof-rewrite-min-size", "1gb");
                 var replica = start("--replicaof", "127.0.0.1", Integer.toString(primary.port()))) {
-            TestNodes.await(
+            Await.until(
                     "the replica is in sync",
-                    60,
                     () -> replica.info("master_link_status").equals("up"));
             step("make values", this::makeValues);
             long deadlineNs = System.nanoTime() + Duration.ofSeconds(SECONDS).toNanos();
@@ -122,24 +122,15 @@ class HugeRequestsTest {
     }
 
     private ServerProcess start(String... more) throws IOException {
-        List<String> options =
-                new ArrayList<>(
-                        List.of(
-                                "--cluster-enabled",
-                                "no",
-                                "--notify-keyspace-events",
-                                "KEAocSTIV",
-                                "--enable-debug-command",
-                                "yes",
-                                "--maxmemory",
-                                "3gb"));
-        options.addAll(List.of(more));
-        var node =
-                new ServerProcess(
-                        ServerProcess.Kind.DUNLIN, JVM, dir, 1000, options.toArray(String[]::new));
-        nodes.add(node);
-        TestNodes.await("it answers", 60, node::answers);
-        return node;
+        nodes.add(
+                ServerProcess.standalone(
+                        JVM,
+                        dir,
+                        "--notify-keyspace-events KEAocSTIV",
+                        "--enable-debug-command yes",
+                        "--maxmemory 3gb",
+                        more));
+        return nodes.getLast();
     }
 
     private ServerProcess primary() {
@@ -276,9 +267,9 @@ class HugeRequestsTest {
     }
 
     private void awaitAnswer(ServerProcess node) {
-        TestNodes.await(
+        Await.until(
                 "it answers",
-                STEP_SECONDS_MAX,
+                STEP_SECONDS_MAX * 1000L,
                 () -> {
                     assertThat(node.hasEnded()).as("%s has ended", node).isFalse();
                     try {
@@ -324,9 +315,9 @@ class HugeRequestsTest {
                     ServerProcess replica = nodes.getLast();
                     deleteTDigests();
                     // Keys may expire between the two digests.
-                    TestNodes.await(
+                    Await.until(
                             "the replica has the primary's data",
-                            STEP_SECONDS_MAX - 10,
+                            (STEP_SECONDS_MAX - 10) * 1000L,
                             () ->
                                     replica.info("master_link_status").equals("up")
                                             && replica.info("master_repl_offset")
@@ -621,9 +612,9 @@ class HugeRequestsTest {
         } finally {
             crowd.forEach(Flood::close);
         }
-        TestNodes.await(
+        Await.until(
                 "the crowd has left",
-                STEP_SECONDS_MAX,
+                STEP_SECONDS_MAX * 1000L,
                 () -> {
                     assertThat(primary().hasEnded()).isFalse();
                     return primary().answers()

@@ -3,6 +3,8 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,22 +32,15 @@ class IdleConnectionsTest {
         int count = Math.min(WANTED, descriptors() - SPARE_DESCRIPTORS);
         List<Socket> idle = new ArrayList<>();
         try (var node =
-                new ServerProcess(
-                        ServerProcess.Kind.DUNLIN,
-                        dir,
-                        1000,
-                        "--maxclients",
-                        Integer.toString(2 * WANTED))) {
-            TestNodes.await("it answers", 30, node::answers);
+                new ServerProcess(Kind.DUNLIN, dir, 1000, "--maxclients", 2 * WANTED).answering()) {
             // The first connections also pay for the startup, so they do not count.
             connect(idle, node.port(), count / 10);
             long before = node.residentBytes();
 
             connect(idle, node.port(), count - count / 10);
 
-            TestNodes.await(
+            Await.until(
                     "all are in",
-                    30,
                     () -> node.info("connected_clients").equals(Integer.toString(count + 1)));
             long each = (node.residentBytes() - before) / (count - count / 10);
             assertThat(each)

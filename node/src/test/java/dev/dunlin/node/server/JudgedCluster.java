@@ -3,14 +3,15 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.InfoField;
 import dev.dunlin.testkit.Judge;
+import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -18,12 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 
 /// A cluster of Dunlin nodes in the test's process and of real servers, each known by its port. A standalone node gets the same writes,
 /// so that every key can be compared.
 final class JudgedCluster implements AutoCloseable {
-    static final int WAIT_SECONDS = 60;
 
     private final Path dir;
     private final Node single;
@@ -45,17 +44,16 @@ final class JudgedCluster implements AutoCloseable {
     }
 
     int dunlinIn(Path home, String... directives) throws Exception {
-        var all =
-                new ArrayList<>(
-                        List.of(
-                                "enable-debug-command",
-                                "yes",
-                                "repl-diskless-sync-delay",
-                                "0",
-                                "cluster-node-timeout",
-                                "4000"));
-        all.addAll(List.of(directives));
-        Node node = TestNodes.clustered(home, all.toArray(String[]::new));
+        Node node =
+                TestNodes.clustered(
+                        home,
+                        "enable-debug-command",
+                        "yes",
+                        "repl-diskless-sync-delay",
+                        0,
+                        "cluster-node-timeout",
+                        4000,
+                        directives);
         stops.put(node.port(), node::close);
         homes.put(node.port(), home);
         return node.port();
@@ -63,20 +61,15 @@ final class JudgedCluster implements AutoCloseable {
 
     /// Starts a real server, and returns its port.
     int server(Judge judge, String... options) throws IOException {
-        var all =
-                new ArrayList<>(
-                        List.of(
-                                "--cluster-enabled",
-                                "yes",
-                                "--repl-diskless-sync-delay",
-                                "0",
-                                "--cluster-node-timeout",
-                                "4000",
-                                "--shutdown-timeout",
-                                "0"));
-        all.addAll(List.of(options));
+        String[] all =
+                Programs.words(
+                        "--cluster-enabled yes",
+                        "--repl-diskless-sync-delay 0",
+                        "--cluster-node-timeout 4000",
+                        "--shutdown-timeout 0",
+                        options);
         Path home = newHome();
-        RedisServer server = judge.start(home, all.toArray(String[]::new));
+        RedisServer server = judge.start(home, all);
         stops.put(server.port(), server::close);
         homes.put(server.port(), home);
         return server.port();
@@ -115,12 +108,13 @@ final class JudgedCluster implements AutoCloseable {
                     port, ask(port, "CONFIG GET cluster-node-timeout").replaceAll("[^0-9]", ""));
             ok(port, "CONFIG SET cluster-node-timeout 1000");
         }
-        await("all nodes are up", () -> stops.keySet().stream().allMatch(JudgedCluster::isOk));
+        Await.until(
+                "all nodes are up", () -> stops.keySet().stream().allMatch(JudgedCluster::isOk));
         timeouts.forEach((port, ms) -> ok(port, "CONFIG SET cluster-node-timeout " + ms));
     }
 
     void awaitAgreement() {
-        await(
+        Await.until(
                 "all nodes agree",
                 () -> {
                     List<String> layouts =
@@ -144,7 +138,7 @@ final class JudgedCluster implements AutoCloseable {
 
     static void replicate(int replica, int primary) {
         ok(replica, "CLUSTER REPLICATE " + id(primary));
-        await(
+        Await.until(
                 "the replica is in sync",
                 () ->
                         info(replica, "master_link_status").equals("up")
@@ -155,7 +149,7 @@ final class JudgedCluster implements AutoCloseable {
 
     static void awaitReplicated(int primary, int replica) {
         long offset = Long.parseLong(info(primary, "master_repl_offset"));
-        await(
+        Await.until(
                 "the replica has all writes",
                 () -> Long.parseLong(info(replica, "master_repl_offset")) >= offset);
     }
@@ -164,7 +158,7 @@ final class JudgedCluster implements AutoCloseable {
     void replace(int primary, int replica) {
         stop(primary);
         ok(replica, "CLUSTER FAILOVER TAKEOVER");
-        await("the replica is a primary", () -> info(replica, "role").equals("master"));
+        Await.until("the replica is a primary", () -> info(replica, "role").equals("master"));
     }
 
     SlotLoad load(int port) {
@@ -182,12 +176,12 @@ final class JudgedCluster implements AutoCloseable {
     /// Checks that these nodes together serve exactly the keys that were written, and have no others.
     void assertAllKeysAt(int... ports) {
         Map<String, String> expected = facts(single.port());
-        await(
+        Await.until(
                 "all copies are deleted",
                 () -> Arrays.stream(ports).map(JudgedCluster::size).sum() <= expected.size());
         Map<String, String> found = new TreeMap<>();
         for (int port : ports) {
-            await("the node serves", () -> isOk(port));
+            Await.until("the node serves", () -> isOk(port));
             found.putAll(facts(port));
         }
         assertThat(found).isEqualTo(expected).hasSizeGreaterThan(200);
@@ -224,17 +218,11 @@ final class JudgedCluster implements AutoCloseable {
 
     /// Sends a command whose words are separated by spaces.
     static String ask(int port, String command) {
-        try (var c = new RawConnection(port)) {
-            return c.call(command.split(" ", -1));
-        }
+        return RawConnection.once(port, command.split(" ", -1));
     }
 
     static void ok(int port, String command) {
         assertThat(ask(port, command)).as(command).isEqualTo("+OK");
-    }
-
-    static void await(String what, BooleanSupplier condition) {
-        TestNodes.await(what, WAIT_SECONDS, condition);
     }
 
     /// Begins CLUSTER MIGRATION IMPORT, and returns the id of the task.
@@ -248,7 +236,7 @@ final class JudgedCluster implements AutoCloseable {
     static String awaitTask(int port, String id, String state) {
         String command = "CLUSTER MIGRATION STATUS ID " + id;
         try {
-            await(
+            Await.until(
                     "the task is " + state,
                     () -> ask(port, command).contains("$state $" + state + " "));
         } catch (AssertionError late) {

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,17 +26,15 @@ class LeaseWaitTest {
         Node primary = nodes.getFirst();
         try {
             assertThat(write(primary)).isEqualTo("+OK");
-            assertThat(TestNodes.info(primary, "cluster_lease_waits")).isEqualTo("0");
+            assertThat(info(primary, "cluster_lease_waits")).isEqualTo("0");
             nodes.stream()
                     .filter(node -> node != primary && node != nodes.get(3))
                     .forEach(Node::close);
 
-            TestNodes.await(
-                    "the cluster is down", 30, () -> write(primary).startsWith("-CLUSTERDOWN"));
+            Await.until("the cluster is down", () -> write(primary).startsWith("-CLUSTERDOWN"));
 
-            assertThat(TestNodes.info(primary, "cluster_lease_waits")).isEqualTo("1");
-            assertThat(Integer.parseInt(TestNodes.info(primary, "cluster_lease_wait_max_ms")))
-                    .isPositive();
+            assertThat(info(primary, "cluster_lease_waits")).isEqualTo("1");
+            assertThat(Integer.parseInt(info(primary, "cluster_lease_wait_max_ms"))).isPositive();
         } finally {
             nodes.forEach(Node::close);
         }
@@ -52,10 +52,7 @@ class LeaseWaitTest {
         try (var consumer = new RawConnection(primary.port());
                 var producer = new RawConnection(primary.port())) {
             consumer.send("BLPOP b 0\r\n");
-            TestNodes.await(
-                    "the consumer waits",
-                    30,
-                    () -> TestNodes.info(primary, "blocked_clients").equals("1"));
+            Await.until("the consumer waits", () -> info(primary, "blocked_clients").equals("1"));
             nodes.subList(1, 3).forEach(Node::close);
 
             producer.send("RPUSH b job\r\nDEBUG SLEEP 4\r\n");

@@ -3,12 +3,13 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Opened;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,12 +18,7 @@ class LoadCommandsTest {
     private static final String FOO = "12182";
 
     @TempDir private Path dir;
-    private final List<Node> nodes = new ArrayList<>();
-
-    @AfterEach
-    void stop() {
-        nodes.forEach(Node::close);
-    }
+    @AutoClose private final Opened<Node> nodes = new Opened<>();
 
     private RawConnection connect(String... directives) throws Exception {
         nodes.addAll(TestNodes.primaries(dir, directives, "0 16383"));
@@ -88,8 +84,7 @@ class LoadCommandsTest {
                     .isEqualTo("[[:12182 [$key-count :1]]]");
 
             call(c, "CLUSTER DELSLOTS " + FOO);
-            TestNodes.await(
-                    "the slot is gone", 30, () -> call(c, "CLUSTER SLOT-LOAD").equals("[]"));
+            Await.until("the slot is gone", () -> call(c, "CLUSTER SLOT-LOAD").equals("[]"));
             call(c, "CLUSTER ADDSLOTS " + FOO);
             assertThat(call(c, "CLUSTER SLOT-LOAD")).startsWith("[[:" + FOO + " :0 ");
         }
@@ -128,9 +123,8 @@ class LoadCommandsTest {
                     "HOTKEYS START METRICS 1 NET DURATION 1 SLOTS 3 12182 5 6\r\nSET foo bar\r\nSET x y\r\n");
             IntStream.range(0, 3).forEach(_ -> c.reply());
 
-            TestNodes.await(
+            Await.until(
                     "the session ends",
-                    30,
                     () -> call(c, "HOTKEYS GET").contains("tracking-active :0"));
 
             assertThat(call(c, "HOTKEYS GET"))

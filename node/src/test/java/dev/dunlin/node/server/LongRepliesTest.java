@@ -6,12 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.args.NativeCopy;
 import dev.dunlin.node.resp.ReplyWriter;
+import dev.dunlin.testkit.Await;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,20 +28,14 @@ class LongRepliesTest {
     @Parameter private String transport;
     @TempDir private Path dir;
     private final SplittableRandom random = new SplittableRandom(1);
-    private Node node;
-    private RawConnection client;
+    @AutoClose private Node node;
+    @AutoClose private RawConnection client;
 
     @BeforeEach
     void start() throws Exception {
         node = TestNodes.start(dir, "io-transport", transport, "appendonly", "yes");
         client = new RawConnection(node.port());
-        TestNodes.await("the end of loading", 30, () -> client.call("PING").equals("+PONG"));
-    }
-
-    @AfterEach
-    void stop() {
-        client.close();
-        node.close();
+        Await.until("the end of loading", () -> client.call("PING").equals("+PONG"));
     }
 
     @Test

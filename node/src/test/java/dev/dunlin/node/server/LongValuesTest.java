@@ -6,13 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.formats.rdb.DumpPayload;
 import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.formats.rdb.RdbType;
+import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -69,16 +70,16 @@ class LongValuesTest {
                 var replica = TestNodes.start(dir.resolve("replica"), DEBUG);
                 var mover = new RawConnection(source.port())) {
             ask(replica, "REPLICAOF 127.0.0.1 " + target.port());
-            TestNodes.await("it follows", 60, () -> ask(replica, "ROLE").contains("$connected"));
+            Await.until("it follows", () -> ask(replica, "ROLE").contains("$connected"));
             assertThat(mover.call("EVAL", FILL, "0")).isEqualTo(":3000003");
             String digests = digests(source);
             var saves = new AtomicInteger();
 
             mover.send(
                     "MIGRATE 127.0.0.1 " + target.port() + " \"\" 0 60000 KEYS " + KEYS + "\r\n");
-            TestNodes.await(
+            Await.until(
                     "all have left",
-                    120,
+                    120_000,
                     () -> {
                         if (saves.getAndIncrement() < SAVES) {
                             ask(target, "BGSAVE");
@@ -88,9 +89,8 @@ class LongValuesTest {
 
             assertThat(mover.reply()).isEqualTo("+OK");
             assertThat(ask(target, "INFO commandstats")).contains("cmdstat_restore:calls=7,");
-            TestNodes.await("the replica has them", 60, () -> digests(replica).equals(digests));
-            TestNodes.await(
-                    "saved and loaded", 60, () -> ask(target, "DEBUG RELOAD").equals("+OK"));
+            Await.until("the replica has them", () -> digests(replica).equals(digests));
+            Await.until("saved and loaded", () -> ask(target, "DEBUG RELOAD").equals("+OK"));
             assertThat(digests(target)).isEqualTo(digests).endsWith("[:9000000000000 :-1]");
         }
     }
@@ -99,10 +99,7 @@ class LongValuesTest {
     void givenAllTypes_whenTheyMigrateToRedisAndBack_thenFieldTtlsAreLostOnlyOnRequest()
             throws Exception {
         try (var node = TestNodes.start(dir, DEBUG);
-                var redis =
-                        new ServerProcess(
-                                ServerProcess.Kind.REDIS, dir, 1000, "--cluster-enabled", "no")) {
-            TestNodes.await("it answers", 60, redis::answers);
+                var redis = ServerProcess.standalone(Kind.REDIS, dir)) {
             TestNodes.ask(node, "EVAL", FILL, "0");
             String digests = digests(node);
 
@@ -183,7 +180,7 @@ class LongValuesTest {
     void givenASmallHeap_whenCompressedStringsAreLonger_thenTheyAreStoredUpToTheBulkLimit()
             throws Exception {
         try (var node = withSmallHeap("256m")) {
-            TestNodes.await("it answers", 60, node::answers);
+            Await.until("it answers", node::answers);
             try (var c = new RawConnection(node.port())) {
                 assertThat(
                                 c.call(
@@ -218,7 +215,7 @@ class LongValuesTest {
     void givenASmallHeap_whenAScriptGetsMoreArgumentsThanFit_thenItIsRefusedAndTheClientStays()
             throws Exception {
         try (var node = withSmallHeap("1g")) {
-            TestNodes.await("it answers", 60, node::answers);
+            Await.until("it answers", node::answers);
             try (var c = new RawConnection(node.port())) {
                 c.call(
                         "FUNCTION",
@@ -237,15 +234,6 @@ class LongValuesTest {
     }
 
     private ServerProcess withSmallHeap(String directMemory) throws Exception {
-        return new ServerProcess(
-                ServerProcess.Kind.DUNLIN,
-                List.of(
-                        "-Xmx48m",
-                        "-XX:MaxDirectMemorySize=" + directMemory,
-                        "-XX:+ExitOnOutOfMemoryError"),
-                dir,
-                1000,
-                "--cluster-enabled",
-                "no");
+        return ServerProcess.standalone(ServerProcess.memory("48m", directMemory), dir);
     }
 }

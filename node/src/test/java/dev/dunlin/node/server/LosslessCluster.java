@@ -2,15 +2,14 @@
 package dev.dunlin.node.server;
 
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -38,12 +37,12 @@ final class LosslessCluster implements AutoCloseable {
             disks.add(new FaultyDisk());
             ports.add(Ports.free());
             nodes.add(open(i));
-            ids.add(ask(i, "CLUSTER", "MYID").substring(1));
+            ids.add(TestNodes.id(nodes.get(i)));
         }
         TestNodes.formCluster(nodes);
         for (int i = 0; i < 3; i++) {
             int primary = i;
-            await(
+            Await.until(
                     "the shard is lossless",
                     () ->
                             ask(primary, "CLUSTER", "DURABILITY", "LOSSLESS").equals("+OK")
@@ -57,7 +56,7 @@ final class LosslessCluster implements AutoCloseable {
                 TestNodes.settings(
                         home(index),
                         "port",
-                        Integer.toString(ports.get(index)),
+                        ports.get(index),
                         "cluster-enabled",
                         "yes",
                         "cluster-node-timeout",
@@ -70,14 +69,7 @@ final class LosslessCluster implements AutoCloseable {
                         "yes",
                         "repl-diskless-sync-delay",
                         "0");
-        Node node = Node.start(settings, () -> {}, disks.get(index));
-        try {
-            node.ready().get(SECONDS, TimeUnit.SECONDS);
-        } catch (Exception refused) {
-            node.close();
-            throw refused;
-        }
-        return node;
+        return TestNodes.ready(Node.start(settings, () -> {}, disks.get(index)));
     }
 
     void stop(int index) {
@@ -131,7 +123,7 @@ final class LosslessCluster implements AutoCloseable {
 
     /// Waits until every node is a member of its shard's in-sync set, and the cluster is up.
     void awaitComplete() {
-        await(
+        Await.until(
                 "all sets are complete",
                 () ->
                         IntStream.range(0, nodes.size())
@@ -148,13 +140,15 @@ final class LosslessCluster implements AutoCloseable {
     void migrateUntil(String state) {
         ask(0, "DEBUG", "HALT-SLOT-MIGRATIONS", state);
         run(List.of(0), "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "5061", "5061", "NODE", id(1));
-        await("the migration halts", () -> ask(0, "CLUSTER", "GETSLOTMIGRATIONS").contains(state));
+        Await.until(
+                "the migration halts",
+                () -> ask(0, "CLUSTER", "GETSLOTMIGRATIONS").contains(state));
     }
 
     /// Sends a command to each of `candidates` in turn, until one runs it. {@return the reply}
     String run(List<Integer> candidates, String... words) {
         var reply = new AtomicReference<>("");
-        await(
+        Await.until(
                 "a node runs " + words[0],
                 () ->
                         candidates.stream()
@@ -163,10 +157,6 @@ final class LosslessCluster implements AutoCloseable {
                                     return !reply.toString().startsWith("-");
                                 }));
         return reply.toString();
-    }
-
-    static void await(String what, BooleanSupplier condition) {
-        TestNodes.await(what, SECONDS, condition);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.InfoField;
 import dev.dunlin.testkit.Repetition;
@@ -159,7 +160,7 @@ class LosslessDamageTest {
         /// Waits until both nodes are members, and their directories do not change.
         private void settle() {
             for (int node : SHARD) {
-                LosslessCluster.await(
+                Await.until(
                         "no rewrite is running",
                         () ->
                                 info(node, "aof_rewrite_in_progress") == 0
@@ -206,8 +207,7 @@ class LosslessDamageTest {
         private void awaitChecks(int node) {
             long before = info(node, "file_checks");
             cluster.ask(node, "CONFIG", "SET", "file-check-interval", "1");
-            LosslessCluster.await(
-                    "it has checked twice", () -> info(node, "file_checks") >= before + 2);
+            Await.until("it has checked twice", () -> info(node, "file_checks") >= before + 2);
         }
 
         /// Stops nodes, and undoes what a clean stop adds to their append-only files.
@@ -271,7 +271,7 @@ class LosslessDamageTest {
                 c.call("READONLY");
                 acknowledged.forEach((key, value) -> {
                     var reply = new AtomicReference<>("");
-                    LosslessCluster.await(
+                    Await.until(
                             "it answers",
                             () -> {
                                 reply.set(c.call("GET", key));

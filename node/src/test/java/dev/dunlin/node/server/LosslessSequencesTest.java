@@ -2,7 +2,6 @@
 package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.LosslessCluster.TAG;
-import static dev.dunlin.node.server.LosslessCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
@@ -10,7 +9,7 @@ import dev.dunlin.testkit.Repetition;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,18 +23,13 @@ class LosslessSequencesTest {
     private static final List<Integer> SHARD = List.of(0, 3);
     private static final String KEY = TAG + "key";
 
-    private LosslessCluster cluster;
+    @AutoClose private LosslessCluster cluster;
 
     @BeforeEach
     void form(@TempDir Path dir) throws Exception {
         cluster = new LosslessCluster(dir, "always");
         cluster.form();
         cluster.run(SHARD, "SET", KEY, "old");
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Test
@@ -74,9 +68,10 @@ class LosslessSequencesTest {
         for (int other = 1; other <= 2; other++) {
             int replica = other + 3;
             cluster.stop(other);
-            await("its replica leads", () -> cluster.ask(replica, "ROLE").startsWith("[$master"));
+            Await.until(
+                    "its replica leads", () -> cluster.ask(replica, "ROLE").startsWith("[$master"));
             cluster.start(other);
-            await("it has joined", () -> cluster.status(replica, "members").contains(","));
+            Await.until("it has joined", () -> cluster.status(replica, "members").contains(","));
         }
 
         cluster.stop(0);
@@ -114,7 +109,7 @@ class LosslessSequencesTest {
         assertThat(cluster.run(both, "GET", KEY)).isEqualTo("$new");
         cluster.awaitComplete();
         assertThat(cluster.run(both, "GET", KEY)).isEqualTo("$new");
-        await(
+        Await.until(
                 "only one shard keeps the key",
                 () ->
                         both.stream()
@@ -144,7 +139,7 @@ class LosslessSequencesTest {
         for (int node = 1; node <= 3; node++) {
             cluster.run(List.of(0), "CLUSTER", "DURABILITY", "RELEASE", cluster.id(node));
         }
-        await(
+        Await.until(
                 "nodes 4 and 5 are keepers",
                 () -> {
                     String keepers = cluster.status(0, "keepers");
@@ -155,13 +150,14 @@ class LosslessSequencesTest {
                             && !keepers.contains(cluster.id(3));
                 });
         cluster.migrateUntil("waiting-to-pause");
-        await("the offer is written", () -> cluster.status(0, "migrations").equals("1"));
+        Await.until("the offer is written", () -> cluster.status(0, "migrations").equals("1"));
         cluster.stop(4);
         cluster.stop(5);
 
         cluster.ask(0, "DEBUG", "HALT-SLOT-MIGRATIONS", "off");
 
-        await("a client is refused", () -> cluster.ask(0, "GET", KEY).startsWith("-CLUSTERDOWN"));
+        Await.until(
+                "a client is refused", () -> cluster.ask(0, "GET", KEY).startsWith("-CLUSTERDOWN"));
         assertThat(cluster.ask(0, "CLUSTER", "INFO")).contains("cluster_state:ok");
         cluster.start(4);
         assertThat(cluster.run(List.of(0, 1), "GET", KEY)).isEqualTo("$old");

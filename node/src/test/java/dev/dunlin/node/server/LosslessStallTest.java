@@ -2,14 +2,14 @@
 package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.LosslessCluster.TAG;
-import static dev.dunlin.node.server.LosslessCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +21,7 @@ class LosslessStallTest {
     private static final String OLD = TAG + "old";
     private static final String NEW = TAG + "new";
 
-    private LosslessCluster cluster;
+    @AutoClose private LosslessCluster cluster;
 
     @BeforeEach
     void form(@TempDir Path dir) throws Exception {
@@ -30,17 +30,12 @@ class LosslessStallTest {
         cluster.run(SHARD, "SET", OLD, "committed");
     }
 
-    @AfterEach
-    void stop() {
-        cluster.close();
-    }
-
     @Test
     void
             givenTwoRequiredCopies_whenWritesHaveOneCopy_thenOnlyOtherKeysAreShownAndTheReplicaCanLead()
                     throws Exception {
         cluster.run(List.of(0), "CLUSTER", "DURABILITY", "LOSSLESS", "MIN-COPIES", "2");
-        await("the record has min-copies", () -> cluster.status(0, "min_copies").equals("2"));
+        Await.until("the record has min-copies", () -> cluster.status(0, "min_copies").equals("2"));
         cluster.run(List.of(0), "DEBUG", "SET-ACTIVE-EXPIRE", "0");
         cluster.run(List.of(0), "SET", TAG + "session", "expired", "PX", "1");
         cluster.run(List.of(0), "XADD", TAG + "stream", "1-1", "field", "value");
@@ -52,7 +47,7 @@ class LosslessStallTest {
             remote.call("SUBSCRIBE", "news");
             remote.call("SUBSCRIBE", "orders");
             worker.send("BLMOVE " + TAG + "jobs " + TAG + "running LEFT RIGHT 0\r\n");
-            await(
+            Await.until(
                     "BLMOVE waits",
                     () -> cluster.ask(0, "INFO", "clients").contains("blocked_clients:1"));
             cluster.stop(3);
@@ -60,7 +55,7 @@ class LosslessStallTest {
             producer.send(
                     "MULTI\r\nINCR %s\r\nRPUSH %sjobs job\r\nXGROUP CREATE %sstream group 0\r\nPUBLISH orders paid\r\nEXEC\r\n"
                             .formatted(NEW, TAG, TAG));
-            await("it stalls", () -> cluster.status(0, "state").equals("waiting-for-copies"));
+            Await.until("it stalls", () -> cluster.status(0, "state").equals("waiting-for-copies"));
 
             assertThat(cluster.ask(0, "SET", OLD, "refused")).startsWith("-NOREPLICAS");
             assertThat(cluster.ask(0, "GET", OLD)).isEqualTo("$committed");
@@ -101,18 +96,20 @@ class LosslessStallTest {
 
         assertThat(cluster.run(List.of(3), "SET", NEW, "later")).isEqualTo("+OK");
         assertThat(cluster.ask(3, "GET", OLD)).isEqualTo("$committed");
-        await("it redirects", () -> cluster.ask(0, "GET", OLD).startsWith("-MOVED"));
+        Await.until("it redirects", () -> cluster.ask(0, "GET", OLD).startsWith("-MOVED"));
     }
 
     @Test
     void givenAReplicaThatMustNotBeElected_whenThePrimarysDiskIsFull_thenAPlannedFailoverWorks()
             throws Exception {
         cluster.run(List.of(3), "CONFIG", "SET", "cluster-replica-no-failover", "yes");
-        await("the primary knows", () -> cluster.ask(0, "CLUSTER", "NODES").contains("nofailover"));
+        Await.until(
+                "the primary knows",
+                () -> cluster.ask(0, "CLUSTER", "NODES").contains("nofailover"));
         cluster.disk(0).writeError = "No space left on device";
         try (var writer = cluster.connect(0)) {
             writer.send("SET " + NEW + " waits\r\n");
-            await("it stalls", () -> cluster.status(0, "state").equals("waiting-for-disk"));
+            Await.until("it stalls", () -> cluster.status(0, "state").equals("waiting-for-disk"));
             assertThat(cluster.ask(0, "GET", OLD)).isEqualTo("$committed");
             assertThat(cluster.ask(0, "SET", OLD, "refused")).startsWith("-MISCONF");
 

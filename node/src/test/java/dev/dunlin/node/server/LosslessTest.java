@@ -2,7 +2,6 @@
 package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.LosslessCluster.TAG;
-import static dev.dunlin.node.server.LosslessCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
@@ -19,7 +18,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,20 +30,13 @@ class LosslessTest {
     private static final long HAND_OVER_NS = TimeUnit.SECONDS.toNanos(10);
 
     @TempDir private Path dir;
-    private @Nullable LosslessCluster started;
+    @AutoClose private @Nullable LosslessCluster started;
 
     private LosslessCluster start(String appendfsync) throws Exception {
         var cluster = new LosslessCluster(dir, appendfsync);
         started = cluster;
         cluster.form();
         return cluster;
-    }
-
-    @AfterEach
-    void stop() {
-        if (started != null) {
-            started.close();
-        }
     }
 
     @Test
@@ -68,7 +60,7 @@ class LosslessTest {
             listener.call("SUBSCRIBE", "__keyspace@0__:" + KEY);
             remote.call("SUBSCRIBE", "news");
             popper.send("BLPOP " + TAG + "list 0\r\n");
-            await(
+            Await.until(
                     "BLPOP waits",
                     () -> cluster.ask(0, "INFO", "clients").contains("blocked_clients:1"));
             cluster.disk(3).syncMayEnd = new CountDownLatch(1);
@@ -79,7 +71,8 @@ class LosslessTest {
                             + " paid\r\nRPUSH "
                             + TAG
                             + "list job\r\nEXEC\r\n");
-            await("the write has run", () -> !cluster.status(0, "uncommitted_bytes").equals("0"));
+            Await.until(
+                    "the write has run", () -> !cluster.status(0, "uncommitted_bytes").equals("0"));
             reader.send("GET " + KEY + "\r\n");
 
             assertThat(cache.call("CLIENT", "DURABILITY", "OFF")).isEqualTo("+OK");
@@ -107,7 +100,7 @@ class LosslessTest {
         cluster.stop(0);
 
         cluster.start(3);
-        await(
+        Await.until(
                 "the replica knows that it was dropped",
                 () -> cluster.status(3, "in_sync").equals("0"));
         assertThat(cluster.ask(3, "CLUSTER", "FAILOVER", "FORCE"))
@@ -133,7 +126,7 @@ class LosslessTest {
         }
         cluster.start(0);
         cluster.start(3);
-        await(
+        Await.until(
                 "the shard says why it is down",
                 () ->
                         SHARD.stream()
@@ -186,7 +179,7 @@ class LosslessTest {
 
         // A migration or a hand-over gives up if a busy disk is slow, so both are asked for until
         // they have happened.
-        await(
+        Await.until(
                 "the slot has migrated",
                 () -> {
                     cluster.ask(
@@ -201,10 +194,10 @@ class LosslessTest {
                     write.run();
                     return cluster.ask(0, "CLUSTER", "GETSLOTMIGRATIONS").contains("success");
                 });
-        await("the source deletes its copy", () -> cluster.ask(0, "DBSIZE").equals(":0"));
+        Await.until("the source deletes its copy", () -> cluster.ask(0, "DBSIZE").equals(":0"));
         cluster.awaitComplete();
         long[] askedNs = {System.nanoTime() - HAND_OVER_NS};
-        await(
+        Await.until(
                 "the replica serves",
                 () -> {
                     if (System.nanoTime() - askedNs[0] >= HAND_OVER_NS
@@ -231,7 +224,7 @@ class LosslessTest {
         cluster.ask(2, "CONFIG", "SET", "availability-zone", "b");
         cluster.ask(5, "CONFIG", "SET", "cluster-announce-location", "c/");
 
-        await(
+        Await.until(
                 "each zone has a keeper",
                 () ->
                         List.of(cluster.status(0, "keepers").split(","))
@@ -243,12 +236,12 @@ class LosslessTest {
             throws Exception {
         LosslessCluster cluster = start("everysec");
         cluster.run(List.of(0), "CLUSTER", "DURABILITY", "LOSSLESS", "MIN-COPIES", "2");
-        await("the record has min-copies", () -> cluster.status(0, "min_copies").equals("2"));
+        Await.until("the record has min-copies", () -> cluster.status(0, "min_copies").equals("2"));
         cluster.stop(3);
 
         try (var writer = cluster.connect(0)) {
             writer.send("SET " + KEY + " waits\r\n");
-            await(
+            Await.until(
                     "the replica is late",
                     () -> cluster.status(0, "state").equals("waiting-for-copies"));
             assertThat(cluster.ask(0, "SET", KEY, "refused")).startsWith("-NOREPLICAS");
@@ -267,7 +260,7 @@ class LosslessTest {
             throws Exception {
         LosslessCluster cluster = start("always");
         cluster.run(List.of(0), "CLUSTER", "DURABILITY", "LOSSLESS", "MIN-COPIES", "2");
-        await("the record has min-copies", () -> cluster.status(0, "min_copies").equals("2"));
+        Await.until("the record has min-copies", () -> cluster.status(0, "min_copies").equals("2"));
         cluster.ask(3, "CONFIG", "SET", "no-appendfsync-on-rewrite", "yes");
         // The rewrite cannot open a named pipe, and so cannot end, until the pipe has a reader.
         Path pipe = cluster.temporaryBase(3);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.node.server.TestNodes.replicate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
@@ -21,18 +23,8 @@ class LostKeysTest {
 
     @TempDir private Path dir;
 
-    private static void replicate(Node replica, Node primary) {
-        String id = TestNodes.ask(primary, "CLUSTER", "MYID").substring(1);
-        TestNodes.await(
-                "replica accepts",
-                30,
-                () -> TestNodes.ask(replica, "CLUSTER", "REPLICATE", id).equals("+OK"));
-        TestNodes.await(
-                "link is up", 30, () -> TestNodes.info(replica, "master_link_status").equals("up"));
-    }
-
     private static void awaitKeys(Node node, int keys) {
-        TestNodes.await(keys + " keys", 30, () -> TestNodes.ask(node, "DBSIZE").equals(":" + keys));
+        Await.until(keys + " keys", () -> ask(node, "DBSIZE").equals(":" + keys));
     }
 
     @Test
@@ -47,20 +39,20 @@ class LostKeysTest {
                 try (loser) {
                     TestNodes.meet(List.of(loser, winner, replica));
                     replicate(replica, loser);
-                    TestNodes.ask(loser, "SET", KEY, "old");
+                    ask(loser, "SET", KEY, "old");
                     awaitKeys(replica, 1);
 
-                    String id = TestNodes.ask(loser, "CLUSTER", "MYID").substring(1);
-                    String own = TestNodes.ask(winner, "CLUSTER", "MYID").substring(1);
-                    TestNodes.ask(winner, "CLUSTER", "SETSLOT", SLOT, "IMPORTING", id);
-                    assertThat(TestNodes.ask(winner, "CLUSTER", "SETSLOT", SLOT, "NODE", own))
+                    String id = TestNodes.id(loser);
+                    String own = TestNodes.id(winner);
+                    ask(winner, "CLUSTER", "SETSLOT", SLOT, "IMPORTING", id);
+                    assertThat(ask(winner, "CLUSTER", "SETSLOT", SLOT, "NODE", own))
                             .isEqualTo("+OK");
 
                     awaitKeys(loser, 0);
                     awaitKeys(replica, 0);
                 }
                 try (Node again = TestNodes.clustered(dir.resolve("node0"), logs)) {
-                    assertThat(TestNodes.ask(again, "DBSIZE")).isEqualTo(":0");
+                    assertThat(ask(again, "DBSIZE")).isEqualTo(":0");
                 }
             }
         }
@@ -72,16 +64,16 @@ class LostKeysTest {
         try (Node primary = TestNodes.primaries(dir, new String[0], "0 16383").getFirst()) {
             try (Node replica = TestNodes.clustered(dir.resolve("replica"), logs)) {
                 TestNodes.meet(List.of(primary, replica));
-                TestNodes.ask(primary, "SET", KEY, "old");
+                ask(primary, "SET", KEY, "old");
                 replicate(replica, primary);
                 awaitKeys(replica, 1);
                 TestNodes.awaitRewritten(replica);
 
-                assertThat(TestNodes.ask(replica, "CLUSTER", "RESET")).isEqualTo("+OK");
+                assertThat(ask(replica, "CLUSTER", "RESET")).isEqualTo("+OK");
                 awaitKeys(replica, 0);
             }
             try (Node again = TestNodes.clustered(dir.resolve("replica"), logs)) {
-                assertThat(TestNodes.ask(again, "DBSIZE")).isEqualTo(":0");
+                assertThat(ask(again, "DBSIZE")).isEqualTo(":0");
             }
         }
     }
@@ -97,39 +89,23 @@ class LostKeysTest {
                 var reader = new RawConnection(replica.port())) {
             TestNodes.meet(List.of(source, target, replica));
             replicate(replica, source);
-            TestNodes.await(
-                    "the cluster is up",
-                    30,
-                    () -> TestNodes.isOk(target) && TestNodes.isOk(replica));
-            TestNodes.ask(source, "SET", KEY, "kept");
+            Await.until(
+                    "the cluster is up", () -> TestNodes.isOk(target) && TestNodes.isOk(replica));
+            ask(source, "SET", KEY, "kept");
             awaitKeys(replica, 1);
             reader.call("READONLY");
             assertThat(reader.call("GET", KEY)).isEqualTo("$kept");
             assertThat(reader.call("GET", "{" + KEY + "}other")).isEqualTo("$-1");
-            String targetId = TestNodes.ask(target, "CLUSTER", "MYID").substring(1);
+            String targetId = TestNodes.id(target);
             // Gossip would pass a longer TTL on to the source, which would forget the target too.
-            TestNodes.ask(replica, "CONFIG", "SET", "cluster-blacklist-ttl", "1");
-            assertThat(TestNodes.ask(replica, "CLUSTER", "FORGET", targetId)).isEqualTo("+OK");
+            ask(replica, "CONFIG", "SET", "cluster-blacklist-ttl", "1");
+            assertThat(ask(replica, "CLUSTER", "FORGET", targetId)).isEqualTo("+OK");
 
             if (byMigration) {
-                TestNodes.ask(
-                        source,
-                        "CLUSTER",
-                        "MIGRATESLOTS",
-                        "SLOTSRANGE",
-                        SLOT,
-                        SLOT,
-                        "NODE",
-                        targetId);
+                ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", SLOT, SLOT, "NODE", targetId);
             } else {
-                TestNodes.ask(
-                        target,
-                        "CLUSTER",
-                        "SETSLOT",
-                        SLOT,
-                        "IMPORTING",
-                        TestNodes.ask(source, "CLUSTER", "MYID").substring(1));
-                TestNodes.ask(target, "CLUSTER", "SETSLOT", SLOT, "NODE", targetId);
+                ask(target, "CLUSTER", "SETSLOT", SLOT, "IMPORTING", TestNodes.id(source));
+                ask(target, "CLUSTER", "SETSLOT", SLOT, "NODE", targetId);
             }
 
             awaitKeys(replica, 0);

@@ -2,13 +2,14 @@
 package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.node.server.TestNodes.id;
+import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Opened;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("NullAway.Init")
 class MembersAsCopiesTest {
     @TempDir private Path dir;
-    private final List<Node> nodes = new ArrayList<>();
+    @AutoClose private final Opened<Node> nodes = new Opened<>();
     private Node primary;
     private Node replica;
 
@@ -27,29 +28,16 @@ class MembersAsCopiesTest {
         replica = keep(TestNodes.clustered(dir.resolve("replica")));
         TestNodes.meet(nodes);
         ask(replica, "CLUSTER", "REPLICATE", id(primary));
-        await(
+        Await.until(
                 "the replica is in sync",
                 () ->
                         TestNodes.isSynced(replica)
                                 && ask(primary, "CLUSTER", "NODES").contains("slave"));
     }
 
-    @AfterEach
-    void stop() {
-        nodes.forEach(Node::close);
-    }
-
     private Node keep(Node node) {
         nodes.add(node);
         return node;
-    }
-
-    private static String id(Node node) {
-        return ask(node, "CLUSTER", "MYID").substring(1);
-    }
-
-    private static void await(String what, BooleanSupplier condition) {
-        TestNodes.await(what, 60, condition);
     }
 
     private String writeAndWait(String timeoutMs) {
@@ -63,14 +51,15 @@ class MembersAsCopiesTest {
     private Node replaceTheReplicaByAnOutsider() throws Exception {
         ask(replica, "CONFIG", "SET", "masteruser", "nobody", "masterauth", "wrong");
         ask(replica, "CLIENT", "KILL", "TYPE", "master");
-        await("the link is down", () -> TestNodes.info(primary, "connected_slaves").equals("0"));
+        Await.until("the link is down", () -> info(primary, "connected_slaves").equals("0"));
         Node outsider =
                 keep(
                         TestNodes.start(
                                 dir.resolve("outsider"),
                                 "replicaof",
                                 "127.0.0.1 " + primary.port()));
-        await("it is online", () -> ask(primary, "INFO", "replication").contains("state=online"));
+        Await.until(
+                "it is online", () -> ask(primary, "INFO", "replication").contains("state=online"));
         return outsider;
     }
 
@@ -81,9 +70,9 @@ class MembersAsCopiesTest {
 
         try (var client = new RawConnection(primary.port())) {
             client.call("SET", "k", "v");
-            long written = Long.parseLong(TestNodes.info(primary, "master_repl_offset"));
-            await("the outsider has it", () -> ask(outsider, "GET", "k").equals("$v"));
-            await("it has acknowledged", () -> acknowledgedOffset() >= written);
+            long written = Long.parseLong(info(primary, "master_repl_offset"));
+            Await.until("the outsider has it", () -> ask(outsider, "GET", "k").equals("$v"));
+            Await.until("it has acknowledged", () -> acknowledgedOffset() >= written);
             assertThat(client.call("WAIT", "1", "1")).isEqualTo(":0");
         }
         assertThat(ask(primary, "INFO", "replication"))
@@ -99,15 +88,15 @@ class MembersAsCopiesTest {
             throws Exception {
         Node other = keep(TestNodes.clustered(dir.resolve("other")));
         TestNodes.meet(nodes);
-        await("it knows the owner", () -> ask(other, "CLUSTER", "NODES").contains("0-16383"));
+        Await.until("it knows the owner", () -> ask(other, "CLUSTER", "NODES").contains("0-16383"));
         migrate(primary, other);
-        await("it has the slot", () -> ask(other, "SET", "{bar}", "kept").equals("+OK"));
-        await("the source knows", () -> ask(primary, "GET", "{bar}").startsWith("-MOVED"));
+        Await.until("it has the slot", () -> ask(other, "SET", "{bar}", "kept").equals("+OK"));
+        Await.until("the source knows", () -> ask(primary, "GET", "{bar}").startsWith("-MOVED"));
         replaceTheReplicaByAnOutsider();
 
         migrate(other, primary);
 
-        await(
+        Await.until(
                 "the migration has failed",
                 () ->
                         ask(other, "CLUSTER", "GETSLOTMIGRATIONS")
@@ -147,20 +136,18 @@ class MembersAsCopiesTest {
 
     private void assertRefused(Node removed, int port) {
         String syncs = syncs();
-        await(
+        Await.until(
                 "it is refused",
                 () ->
                         ask(primary, "INFO", "replication")
                                 .contains("replicas_refused:127.0.0.1:" + port + "\r"));
         assertThat(writeAndWait("1")).isEqualTo(":0");
         assertThat(syncs()).isEqualTo(syncs);
-        assertThat(TestNodes.info(primary, "connected_slaves")).isEqualTo("0");
+        assertThat(info(primary, "connected_slaves")).isEqualTo("0");
         assertThat(ask(removed, "DBSIZE")).isEqualTo(":0");
     }
 
     private String syncs() {
-        return TestNodes.info(primary, "sync_full")
-                + " "
-                + TestNodes.info(primary, "sync_partial_ok");
+        return info(primary, "sync_full") + " " + info(primary, "sync_partial_ok");
     }
 }

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.node.server.TestNodes.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Opened;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +26,7 @@ class MigrationMemoryTest {
             Integer.toString(Slot.ofKey("b".getBytes(StandardCharsets.UTF_8)));
 
     @TempDir private Path dir;
-    private final List<Node> nodes = new ArrayList<>();
+    @AutoClose private final Opened<Node> nodes = new Opened<>();
 
     /// The source has 4 MB in the slot of `b`, and the target 4 MB in that of `a`.
     @BeforeEach
@@ -33,11 +35,6 @@ class MigrationMemoryTest {
         nodes.addAll(TestNodes.primaries(dir, options, "0 8191", "8192 16383"));
         fill(source(), "{b}");
         fill(target(), "{a}");
-    }
-
-    @AfterEach
-    void stop() {
-        nodes.forEach(Node::close);
     }
 
     private Node source() {
@@ -64,19 +61,15 @@ class MigrationMemoryTest {
         }
     }
 
-    private static String id(Node node) {
-        return TestNodes.ask(node, "CLUSTER", "MYID").substring(1);
-    }
-
     private void leaveRoom(long bytes) {
-        String info = TestNodes.ask(target(), "INFO", "memory");
+        String info = ask(target(), "INFO", "memory");
         long used = Long.parseLong(info.replaceFirst("(?s).*used_memory:(\\d+).*", "$1"));
-        TestNodes.ask(target(), "CONFIG", "SET", "maxmemory", Long.toString(used + bytes));
+        ask(target(), "CONFIG", "SET", "maxmemory", Long.toString(used + bytes));
     }
 
     private void migrateSlot() {
         assertThat(
-                        TestNodes.ask(
+                        ask(
                                 source(),
                                 "CLUSTER",
                                 "MIGRATESLOTS",
@@ -89,12 +82,11 @@ class MigrationMemoryTest {
     }
 
     private static String migrations(Node node) {
-        return TestNodes.ask(node, "CLUSTER", "GETSLOTMIGRATIONS");
+        return ask(node, "CLUSTER", "GETSLOTMIGRATIONS");
     }
 
     private void awaitEnd() {
-        TestNodes.await(
-                "it ends", 20, () -> migrations(source()).matches("(?s).*(failed|success).*"));
+        Await.until("it ends", () -> migrations(source()).matches("(?s).*(failed|success).*"));
     }
 
     @Test
@@ -112,15 +104,14 @@ class MigrationMemoryTest {
     @Test
     void givenCopiesOfARunningMigration_whenClientsNeedTheRoom_thenTheCopiesGoAndNoKeyIsEvicted() {
         leaveRoom(7_000_000);
-        TestNodes.ask(source(), "DEBUG", "HALT-SLOT-MIGRATIONS", "replicating");
+        ask(source(), "DEBUG", "HALT-SLOT-MIGRATIONS", "replicating");
         migrateSlot();
-        TestNodes.await(
-                "copied", 20, () -> TestNodes.ask(target(), "DBSIZE").equals(":" + 2 * KEYS));
+        Await.until("copied", () -> ask(target(), "DBSIZE").equals(":" + 2 * KEYS));
 
         fill(target(), "{a}more");
 
         assertThat(migrations(target())).contains("failed", "OOM");
-        TestNodes.ask(source(), "DEBUG", "HALT-SLOT-MIGRATIONS", "off");
+        ask(source(), "DEBUG", "HALT-SLOT-MIGRATIONS", "off");
         awaitEnd();
         assertHas(source(), "{b}");
         assertHas(target(), "{a}");
@@ -130,8 +121,8 @@ class MigrationMemoryTest {
     @Test
     void givenTooLittleRoom_whenKeysMigrateOneByOne_thenTheSourceKeepsThoseThatDoNotFit() {
         leaveRoom(2_000_000);
-        TestNodes.ask(target(), "CLUSTER", "SETSLOT", SLOT, "IMPORTING", id(source()));
-        TestNodes.ask(source(), "CLUSTER", "SETSLOT", SLOT, "MIGRATING", id(target()));
+        ask(target(), "CLUSTER", "SETSLOT", SLOT, "IMPORTING", id(source()));
+        ask(source(), "CLUSTER", "SETSLOT", SLOT, "MIGRATING", id(target()));
         int moved = 0;
 
         try (var c = new RawConnection(source().port())) {
@@ -150,8 +141,8 @@ class MigrationMemoryTest {
         }
 
         assertThat(moved).isBetween(1, KEYS - 1);
-        assertThat(TestNodes.ask(source(), "DBSIZE")).isEqualTo(":" + (KEYS - moved));
-        assertThat(TestNodes.ask(target(), "DBSIZE")).isEqualTo(":" + (KEYS + moved));
+        assertThat(ask(source(), "DBSIZE")).isEqualTo(":" + (KEYS - moved));
+        assertThat(ask(target(), "DBSIZE")).isEqualTo(":" + (KEYS + moved));
         assertHas(target(), "{a}");
     }
 }

@@ -2,14 +2,11 @@
 package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
 
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -35,41 +32,25 @@ import org.junit.jupiter.params.provider.EnumSource;
 class MixedClusterTest {
     private static final int NODE_TIMEOUT_MS = 3000;
     private static final int STABLE_SECONDS = Repetition.of("mixed.stableSeconds", 5, 10);
-    private static final int TAKEOVER_SECONDS = 30;
 
     @TempDir private static Path dir;
 
-    private @Nullable MixedCluster formed;
+    @AutoClose private final ProcessCluster cluster = new ProcessCluster();
 
     @BeforeAll
     void form() throws Exception {
         Needs.program("redis-server");
-        formed = MixedCluster.form(dir, NODE_TIMEOUT_MS);
-    }
-
-    @AfterAll
-    void stop() {
-        if (formed != null) {
-            formed.close();
-        }
-    }
-
-    private MixedCluster cluster() {
-        MixedCluster cluster = formed;
-        if (cluster == null) {
-            throw new IllegalStateException("formed before all tests");
-        }
-        return cluster;
+        cluster.formMixed(dir, NODE_TIMEOUT_MS);
     }
 
     @Test
     void givenBothKinds_whenNothingHappensButLoad_thenNothingFlaps() throws Exception {
-        cluster().awaitWhole();
-        try (var load = new ClusterLoad(cluster().nodes())) {
+        cluster.awaitWhole();
+        try (var load = new ClusterLoad(cluster.nodes())) {
             load.awaitWrites(100);
             Map<ServerProcess, String> before =
                     new TreeMap<>(Comparator.comparingInt(ServerProcess::port));
-            for (ServerProcess node : cluster().nodes()) {
+            for (ServerProcess node : cluster.nodes()) {
                 before.put(node, epochAnd(node));
             }
             Await.holds(
@@ -83,7 +64,7 @@ class MixedClusterTest {
             load.awaitWrites(100);
         }
         assertSameData();
-        cluster().check();
+        cluster.check();
     }
 
     /// {@return everything that must not change in a healthy cluster; fails when a link is down}
@@ -107,64 +88,63 @@ class MixedClusterTest {
     @EnumSource(ServerProcess.Kind.class)
     void givenPrimaryOfOneKind_whenKilled_thenItsReplicaOfTheOtherTakesOverAndItReturnsAsReplica(
             ServerProcess.Kind kind) throws Exception {
-        MixedCluster.Shard shard = cluster().shardUnder(kind);
-        try (var load = new ClusterLoad(cluster().nodes())) {
+        ProcessCluster.Shard shard = cluster.shardUnder(kind);
+        try (var load = new ClusterLoad(cluster.nodes())) {
             load.awaitWrites(1500);
             shard.primary().awaitReplicated(shard.replica());
 
             shard.primary().kill();
 
-            TestNodes.await("takeover", TAKEOVER_SECONDS, shard.replica()::isPrimary);
+            Await.until("takeover", shard.replica()::isPrimary);
             load.awaitWrites(500);
             shard.primary().start();
-            TestNodes.await("back", TAKEOVER_SECONDS, shard.primary()::answers);
-            cluster().awaitWhole();
+            Await.until("back", shard.primary()::answers);
+            cluster.awaitWhole();
             assertThat(shard.primary().isPrimary()).isFalse();
             load.awaitWrites(200);
         }
         assertThat(assertSameData()).isGreaterThan(300);
-        cluster().check();
+        cluster.check();
     }
 
     @ParameterizedTest
     @EnumSource(ServerProcess.Kind.class)
     void givenReplicaOfTheOtherKind_whenFailoverIsAsked_thenRolesSwapAndNoWriteIsLost(
             ServerProcess.Kind kind) throws Exception {
-        MixedCluster.Shard shard = cluster().shardUnder(kind);
+        ProcessCluster.Shard shard = cluster.shardUnder(kind);
         Map<String, Long> acknowledged;
-        try (var load = new ClusterLoad(cluster().nodes())) {
+        try (var load = new ClusterLoad(cluster.nodes())) {
             load.awaitWrites(1000);
 
             assertThat(shard.replica().ask("CLUSTER", "FAILOVER")).isEqualTo("+OK");
 
-            TestNodes.await("handed over", TAKEOVER_SECONDS, shard.replica()::isPrimary);
-            cluster().awaitWhole();
+            Await.until("handed over", shard.replica()::isPrimary);
+            cluster.awaitWhole();
             load.awaitWrites(200);
             acknowledged = load.acknowledged();
         }
         assertThat(shard.primary().isPrimary()).isFalse();
         assertThat(assertSameData()).isGreaterThan(300);
         assertNothingLost(acknowledged);
-        cluster().check();
+        cluster.check();
     }
 
     @ParameterizedTest
     @EnumSource(ServerProcess.Kind.class)
     void givenSlotsWithKeys_whenRedisCliReshardsFixesAndRebalances_thenEveryKeyArrives(
             ServerProcess.Kind from) throws Exception {
-        ServerProcess source = cluster().shardUnder(from).primary();
+        ServerProcess source = cluster.shardUnder(from).primary();
         ServerProcess target =
-                cluster().shards().stream()
-                        .map(MixedCluster.Shard::primary)
+                cluster.primaries().stream()
                         .filter(primary -> primary.kind() == from.other())
                         .findFirst()
                         .orElseGet(() -> swapOneBut(source));
         Map<String, Long> acknowledged;
-        try (var load = new ClusterLoad(cluster().nodes())) {
+        try (var load = new ClusterLoad(cluster.nodes())) {
             load.awaitWrites(1500);
             long slots = slots(target);
 
-            MixedCluster.redisCli(
+            ProcessCluster.redisCli(
                     "--cluster",
                     "reshard",
                     source.address(),
@@ -179,17 +159,17 @@ class MixedClusterTest {
                     "--cluster-yes");
 
             assertThat(slots(target)).isEqualTo(slots + 300);
-            cluster().awaitWhole();
+            cluster.awaitWhole();
             fixOpenSlot(source, target);
-            MixedCluster.redisCli("--cluster", "rebalance", source.address());
+            ProcessCluster.redisCli("--cluster", "rebalance", source.address());
             assertThat(slots(target)).isBetween(5460L, 5463L);
-            cluster().awaitWhole();
+            cluster.awaitWhole();
             load.awaitWrites(500);
             acknowledged = load.acknowledged();
         }
         assertThat(assertSameData()).isGreaterThan(300);
         assertNothingLost(acknowledged);
-        cluster().check();
+        cluster.check();
     }
 
     /// Begins a move by hand, and lets redis-cli finish it.
@@ -206,23 +186,19 @@ class MixedClusterTest {
         assertThat(source.ask("CLUSTER", "SETSLOT", slot, "MIGRATING", target.id()))
                 .isEqualTo("+OK");
 
-        MixedCluster.redisCli("--cluster", "fix", source.address(), "--cluster-yes");
+        ProcessCluster.redisCli("--cluster", "fix", source.address(), "--cluster-yes");
 
-        cluster().awaitWhole();
+        cluster.awaitWhole();
         assertThat(target.ask("GET", key)).isEqualTo("$7");
     }
 
     /// {@return the new primary of a shard other than that of `source`, after changing its roles}
     private ServerProcess swapOneBut(ServerProcess source) {
-        MixedCluster.Shard shard =
-                cluster().shards().stream()
-                        .filter(candidate -> candidate.primary() != source)
+        return cluster.handOver(
+                cluster.primaries().stream()
+                        .filter(node -> node != source)
                         .findFirst()
-                        .orElseThrow();
-        assertThat(shard.replica().ask("CLUSTER", "FAILOVER")).isEqualTo("+OK");
-        TestNodes.await("handed over", TAKEOVER_SECONDS, shard.replica()::isPrimary);
-        cluster().awaitWhole();
-        return shard.replica();
+                        .orElseThrow());
     }
 
     private static long slots(ServerProcess node) {
@@ -241,18 +217,13 @@ class MixedClusterTest {
         return slots;
     }
 
-    private int assertSameData() throws IOException {
-        try {
-            return cluster().shards().stream().mapToInt(DataSets::assertSame).sum();
-        } catch (AssertionError different) {
-            Files.writeString(dir.resolve("logs"), cluster().logs());
-            return fail("logs: " + cluster().logs(), different);
-        }
+    private int assertSameData() {
+        return cluster.shards().stream().mapToInt(DataSets::assertSame).sum();
     }
 
     private void assertNothingLost(Map<String, Long> acknowledged) {
         Map<String, String> data = new TreeMap<>();
-        cluster().shards().forEach(shard -> data.putAll(DataSets.read(shard.primary())));
+        cluster.shards().forEach(shard -> data.putAll(DataSets.read(shard.primary())));
         List<String> lost = new ArrayList<>();
         acknowledged.forEach((key, number) -> {
             if (!key.startsWith("brief:") && number > newest(data.get(key))) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.line;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,12 +24,8 @@ class NewerDataTest {
 
     @TempDir private Path dir;
 
-    private static String ask(Node node, String line) {
-        return TestNodes.ask(node, line.split(" ", -1));
-    }
-
     private String savedVersion(Node node) throws IOException {
-        assertThat(ask(node, "SAVE")).isEqualTo("+OK");
+        assertThat(line(node, "SAVE")).isEqualTo("+OK");
         return new String(Files.readAllBytes(dir.resolve("dump.rdb")), 0, 9, ISO_8859_1);
     }
 
@@ -50,18 +47,18 @@ class NewerDataTest {
     void givenDataOfRedis88_whenItComesAndGoes_thenOlderServersAreRefusedOnlyMeanwhile(
             String create, String remove) throws Exception {
         try (Node node = TestNodes.start(dir, "repl-diskless-sync-delay", "0")) {
-            ask(node, "XADD stream 1-1 a b");
-            ask(node, "XGROUP CREATE stream group 0");
-            ask(node, "XREADGROUP GROUP group consumer STREAMS stream >");
+            line(node, "XADD stream 1-1 a b");
+            line(node, "XGROUP CREATE stream group 0");
+            line(node, "XREADGROUP GROUP group consumer STREAMS stream >");
             assertThat(savedVersion(node)).isEqualTo("REDIS0010");
 
-            ask(node, create);
+            line(node, create);
             assertThat(savedVersion(node)).isEqualTo("REDIS0014");
             assertThat(fullSync(node, OLDER_DUNLIN))
                     .startsWith("-ERR full sync refused")
                     .contains("upgrade the replica");
 
-            ask(node, remove);
+            line(node, remove);
             assertThat(savedVersion(node)).isEqualTo("REDIS0010");
             assertThat(fullSync(node, OLDER_DUNLIN)).startsWith("+FULLRESYNC");
         }
@@ -72,22 +69,22 @@ class NewerDataTest {
             throws Exception {
         var clock = new AtomicLong(System.currentTimeMillis());
         try (Node node = TestNodes.start(dir, clock::get)) {
-            String first = ask(node, "XADD stream IDMP producer id * a b");
+            String first = line(node, "XADD stream IDMP producer id * a b");
             clock.addAndGet(99_000);
-            ask(node, "XADD stream IDMP producer later * a b");
-            assertThat(ask(node, "XADD stream IDMP producer id * a b")).isEqualTo(first);
+            line(node, "XADD stream IDMP producer later * a b");
+            assertThat(line(node, "XADD stream IDMP producer id * a b")).isEqualTo(first);
 
             clock.addAndGet(1000);
             Await.until(
                     "one id is left",
-                    () -> ask(node, "XINFO STREAM stream").contains("$iids-tracked :1"));
+                    () -> line(node, "XINFO STREAM stream").contains("$iids-tracked :1"));
             clock.addAndGet(99_000);
             Await.until(
                     "no producer is left",
-                    () -> ask(node, "XINFO STREAM stream").contains("$pids-tracked :0"));
+                    () -> line(node, "XINFO STREAM stream").contains("$pids-tracked :0"));
 
             assertThat(savedVersion(node)).isEqualTo("REDIS0010");
-            assertThat(ask(node, "XADD stream IDMP producer id * a b")).isNotEqualTo(first);
+            assertThat(line(node, "XADD stream IDMP producer id * a b")).isNotEqualTo(first);
         }
     }
 
@@ -97,13 +94,13 @@ class NewerDataTest {
         String first;
         try (Node node = TestNodes.start(dir, "appendonly", "yes", "save", "")) {
             node.ready().get(30, TimeUnit.SECONDS);
-            first = ask(node, "XADD stream IDMPAUTO producer MAXLEN 0 * a b");
+            first = line(node, "XADD stream IDMPAUTO producer MAXLEN 0 * a b");
         }
         try (Node node = TestNodes.start(dir, "appendonly", "yes")) {
             node.ready().get(30, TimeUnit.SECONDS);
 
-            assertThat(ask(node, "XADD stream IDMPAUTO producer * a b")).isEqualTo(first);
-            assertThat(ask(node, "XLEN stream")).isEqualTo(":0");
+            assertThat(line(node, "XADD stream IDMPAUTO producer * a b")).isEqualTo(first);
+            assertThat(line(node, "XLEN stream")).isEqualTo(":0");
         }
     }
 
@@ -114,9 +111,9 @@ class NewerDataTest {
         var clock = new AtomicLong(System.currentTimeMillis());
         try (Node node = TestNodes.start(dir, clock::get);
                 var waiting = new RawConnection(node.port())) {
-            ask(node, "XADD stream 1-1 a b");
-            ask(node, "XGROUP CREATE stream group 0");
-            ask(node, "XREADGROUP GROUP group first STREAMS stream >");
+            line(node, "XADD stream 1-1 a b");
+            line(node, "XGROUP CREATE stream group 0");
+            line(node, "XREADGROUP GROUP group first STREAMS stream >");
             waiting.send(
                     "XREADGROUP GROUP group second BLOCK 0 CLAIM "
                             + minIdleMs
@@ -125,10 +122,10 @@ class NewerDataTest {
                     "the client waits", () -> TestNodes.info(node, "blocked_clients").equals("1"));
 
             clock.addAndGet(300);
-            ask(node, command);
+            line(node, command);
 
             assertThat(waiting.reply()).startsWith("[[$stream [[$1-1 [$a $b] :");
-            assertThat(ask(node, "XPENDING stream group")).endsWith("[[$second $1]]]");
+            assertThat(line(node, "XPENDING stream group")).endsWith("[[$second $1]]]");
         }
     }
 
@@ -142,21 +139,21 @@ class NewerDataTest {
                     "EVAL",
                     "for i = 1, 60000 do redis.call('arinsert', 'array', 'the value ' .. i) end",
                     "0");
-            String id = ask(from, "XADD stream IDMP producer id * a b");
-            ask(from, "XGROUP CREATE stream group 0");
-            ask(from, "XNACK stream group FATAL IDS 1 " + id.substring(1) + " FORCE");
-            String digest = ask(from, "DEBUG DIGEST");
-            String stream = ask(from, "XINFO STREAM stream FULL");
+            String id = line(from, "XADD stream IDMP producer id * a b");
+            line(from, "XGROUP CREATE stream group 0");
+            line(from, "XNACK stream group FATAL IDS 1 " + id.substring(1) + " FORCE");
+            String digest = line(from, "DEBUG DIGEST");
+            String stream = line(from, "XINFO STREAM stream FULL");
 
-            assertThat(ask(from, "MIGRATE 127.0.0.1 " + to.port() + "  0 30000 KEYS array stream"))
+            assertThat(line(from, "MIGRATE 127.0.0.1 " + to.port() + "  0 30000 KEYS array stream"))
                     .isEqualTo("+OK");
 
-            assertThat(ask(to, "DEBUG DIGEST")).isEqualTo(digest);
-            assertThat(ask(to, "ARNEXT array")).isEqualTo(":60000");
-            assertThat(ask(to, "XINFO STREAM stream FULL"))
+            assertThat(line(to, "DEBUG DIGEST")).isEqualTo(digest);
+            assertThat(line(to, "ARNEXT array")).isEqualTo(":60000");
+            assertThat(line(to, "XINFO STREAM stream FULL"))
                     .isEqualTo(stream)
                     .contains("$nacked-count :1");
-            assertThat(ask(to, "XADD stream IDMP producer id * a b")).isEqualTo(id);
+            assertThat(line(to, "XADD stream IDMP producer id * a b")).isEqualTo(id);
         }
     }
 
@@ -164,7 +161,7 @@ class NewerDataTest {
     void givenHardRegularExpressions_whenArgrepRunsThem_thenItAnswersOrNamesItsLimit()
             throws Exception {
         try (Node node = TestNodes.start(dir)) {
-            ask(node, "ARSET array 0 " + "a".repeat(2000) + "!");
+            line(node, "ARSET array 0 " + "a".repeat(2000) + "!");
 
             for (String pattern :
                     List.of(
@@ -173,9 +170,9 @@ class NewerDataTest {
                             "(".repeat(500) + "a" + ")*b".repeat(500),
                             "((a?){200}){5}b",
                             "(?i)".repeat(500) + "b")) {
-                assertThat(ask(node, "ARGREP array - + RE " + pattern)).isEqualTo("[]");
+                assertThat(line(node, "ARGREP array - + RE " + pattern)).isEqualTo("[]");
             }
-            assertThat(ask(node, "ARGREP array - + RE ((a{255}){255}){255}"))
+            assertThat(line(node, "ARGREP array - + RE ((a{255}){255}){255}"))
                     .contains("more than 4096 elements");
         }
     }
@@ -183,14 +180,14 @@ class NewerDataTest {
     @Test
     void givenDecimalFractions_whenAropAddsThem_thenTheSumIsExact() throws Exception {
         try (Node node = TestNodes.start(dir)) {
-            ask(
+            line(
                     node,
                     "ARSET array 0 0.1 0.2 -0.3 9223372036854775807 0.375 -9223372036854775807 1e30 1e-7");
 
-            assertThat(ask(node, "AROP array 0 2 SUM")).isEqualTo("$0");
-            assertThat(ask(node, "AROP array 3 5 SUM")).isEqualTo("$0.375");
-            assertThat(ask(node, "AROP array 0 7 MAX")).isEqualTo("$1e+30");
-            assertThat(ask(node, "AROP array 6 7 MIN")).isEqualTo("$1e-07");
+            assertThat(line(node, "AROP array 0 2 SUM")).isEqualTo("$0");
+            assertThat(line(node, "AROP array 3 5 SUM")).isEqualTo("$0.375");
+            assertThat(line(node, "AROP array 0 7 MAX")).isEqualTo("$1e+30");
+            assertThat(line(node, "AROP array 6 7 MIN")).isEqualTo("$1e-07");
         }
     }
 }

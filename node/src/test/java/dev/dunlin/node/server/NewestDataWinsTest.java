@@ -4,12 +4,12 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Opened;
 import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,33 +23,24 @@ class NewestDataWinsTest {
     private static final int KEYS = 100;
 
     @TempDir private Path dir;
-    private final List<ServerProcess> servers = new ArrayList<>();
-
-    @AfterEach
-    void stop() {
-        servers.forEach(ServerProcess::close);
-    }
+    @AutoClose private final Opened<ServerProcess> servers = new Opened<>();
 
     private ServerProcess start(Kind kind) throws Exception {
-        var server = new ServerProcess(kind, dir, 15_000);
-        servers.add(server);
-        return server;
+        return servers.keep(new ServerProcess(kind, dir, 15_000));
     }
 
     /// Forms the shard. The primary's dump has the old keys; it has since deleted them and written the new ones.
     private static void form(ServerProcess primary, ServerProcess replica) {
-        TestNodes.await("both answer", 60, () -> primary.answers() && replica.answers());
+        Await.until("both answer", () -> primary.answers() && replica.answers());
         primary.speedUpGossip();
         replica.speedUpGossip();
         primary.ask("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
         replica.ask("CLUSTER", "MEET", "127.0.0.1", Integer.toString(primary.port()));
-        TestNodes.await(
+        Await.until(
                 "it follows",
-                60,
                 () -> replica.ask("CLUSTER", "REPLICATE", primary.id()).equals("+OK"));
-        TestNodes.await(
+        Await.until(
                 "the shard is whole",
-                60,
                 () ->
                         serves(primary)
                                 && replica.info("master_link_status").equals("up")
@@ -84,16 +75,13 @@ class NewestDataWinsTest {
     }
 
     private static void assertTakesOver(ServerProcess replica, ServerProcess former) {
-        TestNodes.await("one of them serves", 60, () -> serves(replica) || serves(former));
+        Await.until("one of them serves", () -> serves(replica) || serves(former));
         assertThat(serves(replica)).as(former.log()).isTrue();
         assertNewKeysOnly(replica);
-        TestNodes.await(
-                "the former primary follows",
-                60,
-                () -> former.info("master_link_status").equals("up"));
-        TestNodes.await(
+        Await.until(
+                "the former primary follows", () -> former.info("master_link_status").equals("up"));
+        Await.until(
                 "it has caught up",
-                60,
                 () -> former.info("master_repl_offset").equals(replica.info("master_repl_offset")));
         assertNewKeysOnly(former);
     }
@@ -125,9 +113,8 @@ class NewestDataWinsTest {
 
         primary.start();
 
-        TestNodes.await(
+        Await.until(
                 "it waits",
-                60,
                 () -> primary.log().contains("waiting for a node that may have newer data"));
         assertThat(primary.ask("SET", "k", "v")).startsWith("-CLUSTERDOWN");
         assertThat(primary.ask("PSYNC", "?", "-1")).startsWith("-NOMASTERLINK");
@@ -147,7 +134,7 @@ class NewestDataWinsTest {
         servers.forEach(ServerProcess::kill);
         // The primary waits only one node timeout for a replica that refuses connections.
         replica.start();
-        TestNodes.await("the replica answers", 60, replica::answers);
+        Await.until("the replica answers", replica::answers);
         primary.start();
 
         assertTakesOver(replica, primary);
@@ -161,40 +148,36 @@ class NewestDataWinsTest {
         ServerProcess replica = start(Kind.DUNLIN);
         ServerProcess source = start(Kind.DUNLIN);
         form(target, replica);
-        TestNodes.await("the source answers", 60, source::answers);
+        Await.until("the source answers", source::answers);
         source.ask("CLUSTER", "MEET", "127.0.0.1", Integer.toString(target.port()));
-        TestNodes.await(
+        Await.until(
                 "they know each other",
-                60,
                 () ->
                         source.ask("CLUSTER", "NODES").contains("0-16383")
                                 && target.ask("CLUSTER", "NODES").contains(source.id()));
         migrate(target, source);
-        TestNodes.await(
-                "the source has the slot", 60, () -> source.ask("SET", "b", "kept").equals("+OK"));
+        Await.until("the source has the slot", () -> source.ask("SET", "b", "kept").equals("+OK"));
         replica.ask("CONFIG", "SET", "masteruser", "nobody", "masterauth", "wrong");
         replica.ask("CLIENT", "KILL", "TYPE", "master");
-        TestNodes.await("the link is down", 60, () -> target.info("connected_slaves").equals("0"));
+        Await.until("the link is down", () -> target.info("connected_slaves").equals("0"));
 
         assertMigrationFails(source, target, "Replicas of the target node");
 
         String replicaId = replica.id();
         replica.kill();
         setNodeTimeout(1000, source, target);
-        TestNodes.await(
+        Await.until(
                 "the replica has failed",
-                60,
                 () -> target.ask("CLUSTER", "NODES").contains("slave,fail "));
         setNodeTimeout(15_000, source, target);
-        TestNodes.await(
-                "both serve", 60, () -> serves(target) && source.ask("GET", "b").equals("$kept"));
+        Await.until("both serve", () -> serves(target) && source.ask("GET", "b").equals("$kept"));
 
         assertMigrationFails(source, target, replicaId + " of the target node has failed");
 
         assertThat(source.ask("CLUSTER", "FORGET", replicaId)).isEqualTo("+OK");
         target.ask("CLUSTER", "FORGET", replicaId);
         migrate(source, target);
-        TestNodes.await("the target has the key", 60, () -> target.ask("GET", "b").equals("$kept"));
+        Await.until("the target has the key", () -> target.ask("GET", "b").equals("$kept"));
     }
 
     private static void setNodeTimeout(int ms, ServerProcess... nodes) {
@@ -218,9 +201,8 @@ class NewestDataWinsTest {
 
     private static void assertMigrationFails(ServerProcess from, ServerProcess to, String reason) {
         migrate(from, to);
-        TestNodes.await(
+        Await.until(
                 "the migration fails",
-                60,
                 () -> from.ask("CLUSTER", "GETSLOTMIGRATIONS").contains(reason));
         assertThat(from.ask("GET", "b")).isEqualTo("$kept");
     }

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.RedisServer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -52,16 +55,11 @@ class ObservationTest {
                     "dunlin_version");
 
     @TempDir private Path dir;
-    private Node node;
+    @AutoClose private Node node;
 
     @BeforeEach
     void start() throws Exception {
         node = TestNodes.start(dir, "enable-debug-command", "yes");
-    }
-
-    @AfterEach
-    void stop() {
-        node.close();
     }
 
     @Test
@@ -87,9 +85,8 @@ class ObservationTest {
             c.call("CONFIG", "SET", "slowlog-log-slower-than", "100000");
             c.call("CONFIG", "SET", "latency-monitor-threshold", "100");
             // A pause of the process can make another command slow too, but not every time.
-            TestNodes.await(
+            Await.until(
                     "only one command is logged",
-                    30,
                     () -> {
                         c.call("SLOWLOG", "RESET");
                         c.call("LATENCY", "RESET");
@@ -116,9 +113,8 @@ class ObservationTest {
         try (var c = new RawConnection(node.port())) {
             c.call("CONFIG", "SET", "slowlog-log-slower-than", "100000");
             // A pause of the process can make another command slow too, but not every time.
-            TestNodes.await(
+            Await.until(
                     "only one command is logged",
-                    30,
                     () -> {
                         c.call("SLOWLOG", "RESET");
                         c.send("MULTI\r\nSET a 1\r\nDEBUG SLEEP 0.15\r\nGET a\r\nEXEC\r\n");
@@ -229,10 +225,8 @@ class ObservationTest {
                 var monitor = new RawConnection(node.port())) {
             c.call("CONFIG", "SET", "slowlog-log-slower-than", "0");
             blocked.send("BLPOP list 0\r\n");
-            TestNodes.await(
-                    "it is blocked",
-                    20,
-                    () -> c.call("INFO", "clients").contains("blocked_clients:1"));
+            Await.until(
+                    "it is blocked", () -> c.call("INFO", "clients").contains("blocked_clients:1"));
             assertThat(c.call("INFO", "clients"))
                     .contains("\r\nclients_in_timeout_table:0\r\n")
                     .contains("\r\ntotal_blocking_keys:1\r\n");
@@ -324,17 +318,17 @@ class ObservationTest {
         try (var redis = RedisServer.below(dir)) {
             redis.ask("SET", "k", "v");
             redis.ask("NOSUCH");
-            TestNodes.ask(node, "SET", "k", "v");
-            TestNodes.ask(node, "NOSUCH");
+            ask(node, "SET", "k", "v");
+            ask(node, "NOSUCH");
             for (String section : List.of("default", "all", "everything", "server", "modules")) {
                 List<String> theirs = fields(redis.ask("INFO", section));
-                List<String> ours = fields(TestNodes.ask(node, "INFO", section).substring(1));
+                List<String> ours = fields(ask(node, "INFO", section).substring(1));
                 ours.removeAll(LATER_FIELDS);
                 ours.removeIf(name -> name.matches("# Hotkeys|# Keysizes|db0_distrib_.*"));
                 assertThat(ours).as(section).isEqualTo(theirs);
             }
         }
-        assertThat(TestNodes.ask(node, "INFO"))
+        assertThat(ask(node, "INFO"))
                 .containsSubsequence(
                         "\r\n\r\n# CPU", "# Hotkeys", "# Modules", "# Keyspace", "# Keysizes");
     }
@@ -346,10 +340,10 @@ class ObservationTest {
 
             assertThat(c.call("INFO", "memory"))
                     .containsPattern("\r\nmem_fragmentation_ratio:1\\.[01]");
-            TestNodes.await(
+            Await.until(
                     "a tick has measured",
-                    10,
-                    () -> !TestNodes.info(node, "eventloop_cycles").equals("0"));
+                    10_000,
+                    () -> !info(node, "eventloop_cycles").equals("0"));
             assertThat(c.call("INFO", "stats"))
                     .containsPattern("\r\neventloop_duration_sum:[1-9]")
                     .containsPattern("\r\neventloop_duration_cmd_sum:[1-9]");
@@ -394,20 +388,16 @@ class ObservationTest {
 
     @Test
     void givenLazilyFreedObjects_whenStatisticsAreReset_thenTheirCountIsZero() {
-        TestNodes.ask(node, "DEBUG", "POPULATE", "1000");
-        TestNodes.ask(node, "FLUSHDB", "ASYNC");
-        TestNodes.await(
-                "the keys are freed",
-                30,
-                () -> !TestNodes.info(node, "lazyfreed_objects").equals("0"));
+        ask(node, "DEBUG", "POPULATE", "1000");
+        ask(node, "FLUSHDB", "ASYNC");
+        Await.until("the keys are freed", () -> !info(node, "lazyfreed_objects").equals("0"));
 
         // The rest of the database may be freed after a reset.
-        TestNodes.await(
+        Await.until(
                 "the count is reset",
-                30,
                 () -> {
-                    TestNodes.ask(node, "CONFIG", "RESETSTAT");
-                    return TestNodes.info(node, "lazyfreed_objects").equals("0");
+                    ask(node, "CONFIG", "RESETSTAT");
+                    return info(node, "lazyfreed_objects").equals("0");
                 });
     }
 

@@ -2,16 +2,14 @@
 package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.TestNodes.ask;
-import static dev.dunlin.node.server.TestNodes.await;
 import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
+import dev.dunlin.testkit.Opened;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,24 +22,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OlderPrimaryTest {
     @TempDir private Path dir;
 
-    private final List<Node> nodes = new ArrayList<>();
+    @AutoClose private final Opened<Node> nodes = new Opened<>();
 
-    @AfterEach
-    void stop() {
-        nodes.forEach(Node::close);
-    }
-
-    private Node start(String name, String... directives) throws Exception {
-        List<String> all = new ArrayList<>(List.of("repl-diskless-sync-delay", "0", "save", ""));
-        all.addAll(List.of(directives));
-        Node node = TestNodes.start(dir.resolve(name), all.toArray(String[]::new));
-        nodes.add(node);
-        node.ready().get(30, TimeUnit.SECONDS);
-        return node;
+    private Node start(String name, Object... directives) throws Exception {
+        return nodes.keep(
+                TestNodes.ready(
+                        dir.resolve(name), "repl-diskless-sync-delay", 0, "save", "", directives));
     }
 
     private static void awaitField(Node node, String field, String value) {
-        await(field + " is " + value, 30, () -> info(node, field).equals(value));
+        Await.until(field + " is " + value, () -> info(node, field).equals(value));
     }
 
     private Node replicaOf(String port, String refuses) throws Exception {
@@ -56,7 +46,7 @@ class OlderPrimaryTest {
     private static void writeReplicated(Node primary, Node replica, String key) {
         awaitField(replica, "master_link_status", "up");
         ask(primary, "SET", key, "1");
-        await("it is replicated", 30, () -> ask(replica, "GET", key).equals("$1"));
+        Await.until("it is replicated", () -> ask(replica, "GET", key).equals("$1"));
     }
 
     /// Starts the primary again, and takes its offset past the replica's before the replica can log in.
@@ -110,7 +100,7 @@ class OlderPrimaryTest {
 
         start("empty", "port", port);
 
-        await("it follows", 30, () -> ask(replica, "DBSIZE").equals(":0"));
+        Await.until("it follows", () -> ask(replica, "DBSIZE").equals(":0"));
         assertThat(info(replica, "total_older_primaries")).isEqualTo("1");
     }
 
@@ -130,12 +120,12 @@ class OlderPrimaryTest {
         Node restarted = start("primary", "port", port);
         ask(replica, "CONFIG", "SET", "masterauth", "");
 
-        await("it follows", 30, () -> ask(replica, "GET", "missed").equals("$1"));
+        Await.until("it follows", () -> ask(replica, "GET", "missed").equals("$1"));
         assertThat(info(restarted, "sync_full")).isEqualTo("1");
 
         Node other = start("other");
         ask(replica, "REPLICAOF", "127.0.0.1", Integer.toString(other.port()));
-        await("it follows the other", 30, () -> ask(replica, "DBSIZE").equals(":0"));
+        Await.until("it follows the other", () -> ask(replica, "DBSIZE").equals(":0"));
         assertThat(info(replica, "total_older_primaries")).isEqualTo("0");
     }
 }

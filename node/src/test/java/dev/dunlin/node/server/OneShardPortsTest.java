@@ -2,13 +2,14 @@
 package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.TestNodes.ask;
-import static dev.dunlin.node.server.TestNodes.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.testkit.Authority;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Opened;
 import dev.dunlin.testkit.Ports;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -17,7 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.SocketFactory;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class OneShardPortsTest {
     private static final String PASSWORD = "secret";
 
-    private final List<Node> nodes = new ArrayList<>();
+    @AutoClose private final Opened<Node> nodes = new Opened<>();
     private final List<Integer> primaryPorts = new ArrayList<>();
     private final List<Integer> sentinelPorts = new ArrayList<>();
 
@@ -69,19 +70,13 @@ class OneShardPortsTest {
         TestNodes.meet(nodes);
         String id = ask(nodes.getFirst(), "CLUSTER", "MYID").substring(1);
         for (Node replica : nodes.subList(1, 3)) {
-            await("it follows", 30, () -> ask(replica, "CLUSTER", "REPLICATE", id).equals("+OK"));
+            Await.until("it follows", () -> ask(replica, "CLUSTER", "REPLICATE", id).equals("+OK"));
         }
-        await(
+        Await.until(
                 "the shard is up",
-                60,
                 () ->
                         nodes.stream().allMatch(TestNodes::isOk)
                                 && nodes.subList(1, 3).stream().allMatch(TestNodes::isSynced));
-    }
-
-    @AfterEach
-    void stop() {
-        nodes.forEach(Node::close);
     }
 
     @Test
@@ -103,7 +98,7 @@ class OneShardPortsTest {
                                     .formatted(primaryPorts.get(0), primaryPorts.get(1)));
             assertThat(client.isClosedByPeer()).isTrue();
         }
-        await("the old primary follows", 30, () -> TestNodes.isSynced(nodes.getFirst()));
+        Await.until("the old primary follows", () -> TestNodes.isSynced(nodes.getFirst()));
         for (int port : primaryPorts) {
             try (var client = new RawConnection(port)) {
                 client.call("SELECT", "3");
@@ -207,9 +202,8 @@ class OneShardPortsTest {
             other.call("SET", "large", value);
             slow.call("CLIENT", "SETNAME", "slow");
             slow.send("GET large\r\n".repeat(replies) + "INCR done\r\n");
-            await(
+            Await.until(
                     "replies wait at the primary",
-                    30,
                     () ->
                             other.call("CLIENT", "LIST")
                                     .lines()
@@ -232,21 +226,19 @@ class OneShardPortsTest {
     void givenSentinelFailover_whenItEnds_thenEverySentinelNamesANewPrimaryWithTheKeys() {
         ask(nodes.getFirst(), "SET", "a", "1");
         try (var sentinel = new RawConnection(sentinelPorts.getFirst())) {
-            await(
+            Await.until(
                     "both replicas are listed",
-                    30,
                     () -> sentinel.call("INFO").contains("slaves=2,sentinels=3"));
             assertThat(sentinel.call("SENTINEL", "CKQUORUM", "mymaster"))
                     .startsWith("+OK 3 usable");
             assertThat(sentinel.call("SENTINEL", "FAILOVER", "mymaster")).isEqualTo("+OK");
         }
-        await("the old primary follows", 30, () -> TestNodes.isSynced(nodes.getFirst()));
+        Await.until("the old primary follows", () -> TestNodes.isSynced(nodes.getFirst()));
         int winner = ask(nodes.get(1), "ROLE").startsWith("[$master") ? 1 : 2;
         for (int port : sentinelPorts) {
             try (var sentinel = new RawConnection(port)) {
-                await(
+                Await.until(
                         "it names the winner",
-                        30,
                         () ->
                                 sentinel.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")
                                         .equals("[$127.0.0.1 $" + primaryPorts.get(winner) + "]"));

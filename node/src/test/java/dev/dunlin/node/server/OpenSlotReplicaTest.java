@@ -2,7 +2,6 @@
 package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.JudgedCluster.ask;
-import static dev.dunlin.node.server.JudgedCluster.await;
 import static dev.dunlin.node.server.JudgedCluster.awaitReplicated;
 import static dev.dunlin.node.server.JudgedCluster.id;
 import static dev.dunlin.node.server.JudgedCluster.info;
@@ -10,6 +9,7 @@ import static dev.dunlin.node.server.JudgedCluster.ok;
 import static dev.dunlin.node.server.JudgedCluster.replicate;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Repetition;
 import java.nio.file.Path;
@@ -66,19 +66,19 @@ class OpenSlotReplicaTest {
                     .isEqualTo("-ERR timeout is negative");
 
             ok(early, "CLUSTER FAILOVER TAKEOVER");
-            await("the new primary redirects", () -> ask(early, "GET {b}gone").equals(ask));
-            await(
+            Await.until("the new primary redirects", () -> ask(early, "GET {b}gone").equals(ask));
+            Await.until(
                     "its sibling follows",
                     () ->
                             info(late, "master_port").equals("" + early)
                                     && read(late, "GET {b}gone").equals(ask));
             ok(targetReplica, "CLUSTER FAILOVER TAKEOVER");
-            await(
+            Await.until(
                     "the new target imports",
                     () -> ask(targetReplica, "CLUSTER NODES").contains("[3300-<-"));
 
             ok(early, "CLUSTER SETSLOT 3300 STABLE");
-            await("the slot is closed", () -> read(late, "GET {b}gone").equals("$-1"));
+            Await.until("the slot is closed", () -> read(late, "GET {b}gone").equals("$-1"));
         }
     }
 
@@ -99,7 +99,7 @@ class OpenSlotReplicaTest {
             String ask = "-ASK 3300 127.0.0.1:" + target;
             assertThat(read(replica, "GET {b}gone")).isEqualTo(ask);
             cluster.replace(source, replica);
-            await("the new primary redirects", () -> ask(replica, "GET {b}gone").equals(ask));
+            Await.until("the new primary redirects", () -> ask(replica, "GET {b}gone").equals(ask));
         }
     }
 }

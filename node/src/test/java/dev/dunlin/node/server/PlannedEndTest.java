@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,27 +29,21 @@ class PlannedEndTest {
     /// Without a hand-over, slots would be out of service for longer than half of this.
     private static final int NODE_TIMEOUT_MS = 15_000;
 
-    private static final String[] OPTIONS = {
-        "--auto-failover-on-shutdown", "yes", "--save", "3600 1"
-    };
-
     /// Shared, because it takes long to form. Each test leaves it whole.
-    private DunlinCluster cluster;
+    @AutoClose private final ProcessCluster cluster = new ProcessCluster();
+
+    @AutoClose private final ProcessCluster mixed = new ProcessCluster();
 
     @BeforeAll
     void form(@TempDir Path dir) throws Exception {
-        cluster = DunlinCluster.form(dir, NODE_TIMEOUT_MS, OPTIONS);
+        cluster.formOfDunlins(
+                dir, NODE_TIMEOUT_MS, "--auto-failover-on-shutdown yes", "--save", "3600 1");
     }
 
     @BeforeEach
     void empty() {
         cluster.awaitWhole();
         cluster.primaries().forEach(primary -> primary.ask("FLUSHALL"));
-    }
-
-    @AfterAll
-    void end() {
-        cluster.close();
     }
 
     /// {@return the acknowledged writes that no node has}
@@ -79,7 +74,7 @@ class PlannedEndTest {
 
     /// A replica takes over from a dead primary too, but only in a planned failover does it send MFSTART.
     private static void awaitHandOver(ServerProcess primary, ServerProcess replica) {
-        TestNodes.await("it has ended", 30, primary::hasEnded);
+        Await.until("it has ended", primary::hasEnded);
         assertThat(replica.isPrimary()).isTrue();
         assertThat(replica.ask("CLUSTER", "INFO")).contains("cluster_stats_messages_mfstart_sent:");
     }
@@ -98,7 +93,7 @@ class PlannedEndTest {
                 load.awaitWrites(1000);
 
                 primary.start();
-                TestNodes.await("it answers", 60, primary::answers);
+                Await.until("it answers", primary::answers);
                 cluster.awaitWhole();
                 assertThat(number(replica, "sync_full")).isEqualTo(full);
                 assertThat(number(replica, "sync_partial_ok")).isEqualTo(partial + 1);
@@ -111,9 +106,10 @@ class PlannedEndTest {
     @Test
     void givenReplicasThatAreRedisServers_whenAPrimaryIsToldToEnd_thenTheyTakeOver(
             @TempDir Path dir) throws Exception {
-        try (var mixed = MixedCluster.form(dir, NODE_TIMEOUT_MS);
+        mixed.formMixed(dir, NODE_TIMEOUT_MS);
+        try (mixed;
                 var load = new ClusterLoad(mixed.nodes())) {
-            MixedCluster.Shard shard = mixed.shardUnder(Kind.DUNLIN);
+            ProcessCluster.Shard shard = mixed.shardUnder(Kind.DUNLIN);
             ServerProcess primary = shard.primary();
             primary.ask("CONFIG", "SET", "save", "3600 1");
             load.awaitWrites(1000);
@@ -124,13 +120,11 @@ class PlannedEndTest {
             load.awaitWrites(1000);
 
             primary.start();
-            TestNodes.await("it answers", 60, primary::answers);
+            Await.until("it answers", primary::answers);
             mixed.awaitWhole();
             assertThat(shard.replica().info("sync_full")).isEqualTo("0");
             load.end();
-            List<ServerProcess> primaries =
-                    mixed.shards().stream().map(MixedCluster.Shard::primary).toList();
-            assertThat(lost(primaries, load.acknowledged())).isEmpty();
+            assertThat(lost(mixed.primaries(), load.acknowledged())).isEmpty();
         }
     }
 
@@ -143,11 +137,11 @@ class PlannedEndTest {
 
             replica.terminate();
             primary.terminate();
-            TestNodes.await("both have ended", 30, () -> primary.hasEnded() && replica.hasEnded());
+            Await.until("both have ended", () -> primary.hasEnded() && replica.hasEnded());
 
             primary.start();
             replica.start();
-            TestNodes.await("both answer", 60, () -> primary.answers() && replica.answers());
+            Await.until("both answer", () -> primary.answers() && replica.answers());
             cluster.awaitWhole();
             load.awaitWrites(1000);
             load.end();
@@ -165,16 +159,16 @@ class PlannedEndTest {
             assertThat(node.isPrimary()).isEqualTo(role.equals("primary"));
             node.terminate();
             try (var c = new RawConnection(node.port())) {
-                TestNodes.await("it sends clients on", 30, () -> isMoved(c.call("SET", key, "2")));
+                Await.until("it sends clients on", () -> isMoved(c.call("SET", key, "2")));
                 long askUntilNs = System.nanoTime() + 3_000_000_000L;
                 while (System.nanoTime() < askUntilNs) {
                     assertThat(isMoved(c.call("SET", key, "2"))).isTrue();
                 }
             }
-            TestNodes.await("it has ended", 30, node::hasEnded);
+            Await.until("it has ended", node::hasEnded);
 
             node.start();
-            TestNodes.await("it answers", 60, node::answers);
+            Await.until("it answers", node::answers);
             cluster.awaitWhole();
         }
     }

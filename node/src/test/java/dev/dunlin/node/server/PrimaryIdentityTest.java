@@ -2,10 +2,10 @@
 package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.TestNodes.ask;
-import static dev.dunlin.node.server.TestNodes.await;
 import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Timeout;
@@ -32,8 +32,9 @@ class PrimaryIdentityTest {
                 ask(primary, "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
                 TestNodes.meet(List.of(primary, replica));
                 ask(replica, "CLUSTER", "REPLICATE", ask(primary, "CLUSTER", "MYID").substring(1));
-                await("a write is accepted", 30, () -> ask(primary, "SET", "k", "v").equals("+OK"));
-                await("it is replicated", 30, () -> ask(replica, "DBSIZE").equals(":1"));
+                Await.until(
+                        "a write is accepted", () -> ask(primary, "SET", "k", "v").equals("+OK"));
+                Await.until("it is replicated", () -> ask(replica, "DBSIZE").equals(":1"));
             }
             String history = info(replica, "master_replid");
 
@@ -45,9 +46,8 @@ class PrimaryIdentityTest {
                             "cluster-enabled",
                             clusterEnabled)) {
                 addReplicationUser(blank);
-                await(
+                Await.until(
                         "the replica has tried",
-                        30,
                         () ->
                                 !info(blank, "errorstat_WRONGNODE").isEmpty()
                                         || !info(blank, "sync_full").equals("0"));

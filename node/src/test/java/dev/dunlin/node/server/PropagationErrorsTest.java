@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
@@ -36,9 +39,8 @@ class PropagationErrorsTest {
                         behavior,
                         "replicaof",
                         "127.0.0.1 " + primary.port());
-        TestNodes.await(
-                "link is up", 20, () -> TestNodes.info(replica, "master_link_status").equals("up"));
-        assertThat(TestNodes.ask(replica, "SET", "k", "a string here")).isEqualTo("+OK");
+        Await.until("link is up", () -> info(replica, "master_link_status").equals("up"));
+        assertThat(ask(replica, "SET", "k", "a string here")).isEqualTo("+OK");
         return replica;
     }
 
@@ -51,15 +53,13 @@ class PropagationErrorsTest {
             throws Exception {
         try (Node primary = primary();
                 Node replica = pair(primary, "ignore")) {
-            assertThat(TestNodes.ask(primary, "RPUSH", "k", "1")).isEqualTo(":1");
-            TestNodes.ask(primary, "SET", "after", "1");
+            assertThat(ask(primary, "RPUSH", "k", "1")).isEqualTo(":1");
+            ask(primary, "SET", "after", "1");
 
-            TestNodes.await(
-                    "the next write has arrived",
-                    20,
-                    () -> TestNodes.ask(replica, "GET", "after").equals("$1"));
-            assertThat(TestNodes.info(replica, "unexpected_error_replies")).isEqualTo("1");
-            assertThat(TestNodes.ask(replica, "LLEN", "k")).isEqualTo(":1");
+            Await.until(
+                    "the next write has arrived", () -> ask(replica, "GET", "after").equals("$1"));
+            assertThat(info(replica, "unexpected_error_replies")).isEqualTo("1");
+            assertThat(ask(replica, "LLEN", "k")).isEqualTo(":1");
         }
     }
 
@@ -69,17 +69,16 @@ class PropagationErrorsTest {
             String behavior, String readOnly) throws Exception {
         try (Node primary = primary();
                 Node replica = pair(primary, behavior)) {
-            TestNodes.ask(replica, "CONFIG", "SET", "replica-read-only", readOnly);
+            ask(replica, "CONFIG", "SET", "replica-read-only", readOnly);
 
-            TestNodes.ask(primary, "RPUSH", "k", "1");
+            ask(primary, "RPUSH", "k", "1");
 
             if (readOnly.equals("yes")) {
                 assertThat(ended.await(20, TimeUnit.SECONDS)).isTrue();
             } else {
-                TestNodes.await(
+                Await.until(
                         "it is counted",
-                        20,
-                        () -> TestNodes.info(replica, "unexpected_error_replies").equals("1"));
+                        () -> info(replica, "unexpected_error_replies").equals("1"));
                 assertThat(ended.getCount()).isEqualTo(1);
             }
         }

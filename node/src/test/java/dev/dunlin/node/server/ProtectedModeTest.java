@@ -101,7 +101,6 @@ class ProtectedModeTest {
                     .isEqualTo("OK");
             Await.until(
                     "the bus refuses",
-                    30_000,
                     () -> Files.readString(log).contains("cluster bus link refused"));
             assertThat(cli(nodes, "CLUSTER", "INFO")).contains("messages_received:0");
 
@@ -112,7 +111,6 @@ class ProtectedModeTest {
                     .isEqualTo("OK");
             Await.until(
                     "they have met",
-                    60_000,
                     () -> cli(nodes, "-p", 6380, "CLUSTER", "NODES").contains("@16379 master"));
         } finally {
             nodes.destroyForcibly().waitFor();
@@ -135,10 +133,8 @@ class ProtectedModeTest {
             String id = cli(nodes, "CLUSTER", "MYID");
             Await.until(
                     "it follows",
-                    30_000,
                     () -> cli(nodes, "-p", 6380, "CLUSTER", "REPLICATE", id).equals("OK"));
-            Await.until(
-                    "it relays", 30_000, () -> cli(nodes, "-p", 8380, "SET", "a", 1).equals("OK"));
+            Await.until("it relays", () -> cli(nodes, "-p", 8380, "SET", "a", 1).equals("OK"));
             cli(nodes, "-p", 6380, "CONFIG", "SET", "protected-mode", "no");
 
             assertThat(cli(nodes, "-h", OUTSIDE, "-p", 8380, "GET", "a")).contains("DENIED");

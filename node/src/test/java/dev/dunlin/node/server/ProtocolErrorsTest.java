@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,7 +24,7 @@ class ProtocolErrorsTest {
 
         redis = new ServerProcess(ServerProcess.Kind.REDIS, dir, 1000);
         node = TestNodes.start(dir);
-        TestNodes.await("redis-server answers", 20, redis::answers);
+        Await.until("redis-server answers", redis::answers);
     }
 
     /// `~` is a line end, `x{n}` the character `x` repeated n times.

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,16 +18,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ProtocolTest {
     @TempDir private Path dir;
-    private Node node;
+    @AutoClose private Node node;
 
     @BeforeEach
     void start() throws Exception {
         node = TestNodes.start(dir);
-    }
-
-    @AfterEach
-    void stop() {
-        node.close();
     }
 
     @ParameterizedTest
@@ -81,7 +77,7 @@ class ProtocolTest {
             assertThat(c.reply()).isEqualTo(error);
             assertThat(c.isClosedByPeer()).isTrue();
         }
-        assertThat(TestNodes.ask(node, "PING")).isEqualTo("+PONG");
+        assertThat(ask(node, "PING")).isEqualTo("+PONG");
     }
 
     @Test
@@ -115,8 +111,8 @@ class ProtocolTest {
             }
 
             // 50 GiB were announced, but the node holds only what was sent.
-            assertThat(TestNodes.ask(node, "PING")).isEqualTo("+PONG");
-            assertThat(TestNodes.ask(node, "GET", "k")).isEqualTo("$-1");
+            assertThat(ask(node, "PING")).isEqualTo("+PONG");
+            assertThat(ask(node, "GET", "k")).isEqualTo("$-1");
         } finally {
             connections.forEach(RawConnection::close);
         }
@@ -189,7 +185,7 @@ class ProtocolTest {
                 assertThat(writer.call("PING")).isEqualTo("+PONG");
             }
         }
-        assertThat(TestNodes.ask(node, "PING")).isEqualTo("+PONG");
+        assertThat(ask(node, "PING")).isEqualTo("+PONG");
     }
 
     @Test
@@ -200,7 +196,7 @@ class ProtocolTest {
                 idle.add(new RawConnection(node.port()));
             }
 
-            assertThat(TestNodes.ask(node, "SET", "a", "1")).isEqualTo("+OK");
+            assertThat(ask(node, "SET", "a", "1")).isEqualTo("+OK");
         } finally {
             idle.forEach(RawConnection::close);
         }
@@ -221,6 +217,6 @@ class ProtocolTest {
             }
         }
 
-        assertThat(TestNodes.ask(node, "PING")).isEqualTo("+PONG");
+        assertThat(ask(node, "PING")).isEqualTo("+PONG");
     }
 }

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -36,9 +38,8 @@ class PubSubTest {
                                 "yes",
                                 "replicaof",
                                 "127.0.0.1 " + primary.port())) {
-            TestNodes.await(
+            Await.until(
                     "replica follows",
-                    30,
                     () -> TestNodes.info(replica, "master_link_status").equals("up"));
             try (var heard = subscriber(replica, "SUBSCRIBE", "news");
                     var writer = new RawConnection(primary.port())) {
@@ -51,12 +52,11 @@ class PubSubTest {
                 writer.call("SET", "k2", "v2");
                 assertThat(writer.call("EXEC")).isEqualTo("[+OK :0 +OK]");
                 assertThat(heard.reply()).isEqualTo("[$message $news $two]");
-                assertThat(TestNodes.ask(replica, "MGET", "k", "k2")).isEqualTo("[$v $v2]");
+                assertThat(ask(replica, "MGET", "k", "k2")).isEqualTo("[$v $v2]");
 
                 // The file begins with a copy of the data set; only later writes are logged.
-                TestNodes.await(
+                Await.until(
                         "the replica logs writes",
-                        20,
                         () -> {
                             writer.call("PUBLISH", "news", "more");
                             writer.call("SET", "last", "v");
@@ -88,8 +88,8 @@ class PubSubTest {
             for (int i = 0; i < 30; i++) {
                 subscribers.add(subscriber(node, i % 2 == 0 ? "SUBSCRIBE" : "PSUBSCRIBE", "c"));
             }
-            assertThat(TestNodes.ask(node, "PUBLISH", "c", large)).isEqualTo(":30");
-            assertThat(TestNodes.ask(node, "PUBLISH", "c", "short")).isEqualTo(":30");
+            assertThat(ask(node, "PUBLISH", "c", large)).isEqualTo(":30");
+            assertThat(ask(node, "PUBLISH", "c", "short")).isEqualTo(":30");
             for (RawConnection subscriber : subscribers) {
                 assertThat(subscriber.reply()).endsWith("$c $" + large + "]");
                 assertThat(subscriber.reply()).endsWith("$c $short]");
@@ -108,13 +108,12 @@ class PubSubTest {
                 var quick = subscriber(node, "SUBSCRIBE", "c")) {
             // More than the limit and the buffers of both sockets together.
             for (int i = 0; i < 300; i++) {
-                TestNodes.ask(node, "PUBLISH", "c", message);
+                ask(node, "PUBLISH", "c", message);
                 assertThat(quick.reply()).endsWith(message + "]");
             }
-            TestNodes.await(
+            Await.until(
                     "the slow one is gone",
-                    20,
-                    () -> TestNodes.ask(node, "PUBSUB", "NUMSUB", "c").equals("[$c :1]"));
+                    () -> ask(node, "PUBSUB", "NUMSUB", "c").equals("[$c :1]"));
             assertThat(slow.isClosedByPeer()).isTrue();
         }
     }
@@ -128,26 +127,26 @@ class PubSubTest {
             for (Node node : nodes) {
                 subscribers.add(subscriber(node, "SUBSCRIBE", "all"));
             }
-            assertThat(TestNodes.ask(nodes.getFirst(), "PUBLISH", "all", "hello")).isEqualTo(":1");
+            assertThat(ask(nodes.getFirst(), "PUBLISH", "all", "hello")).isEqualTo(":1");
             for (RawConnection subscriber : subscribers) {
                 assertThat(subscriber.reply()).isEqualTo("[$message $all $hello]");
             }
 
             // The slot of "foo" is 12182, which the third primary and the last node have.
             Node owner = nodes.get(2);
-            assertThat(TestNodes.ask(nodes.getFirst(), "SSUBSCRIBE", "foo"))
+            assertThat(ask(nodes.getFirst(), "SSUBSCRIBE", "foo"))
                     .isEqualTo("-MOVED 12182 127.0.0.1:" + owner.port());
             try (var atPrimary = subscriber(owner, "SSUBSCRIBE", "foo");
                     var atReplica = subscriber(nodes.get(5), "SSUBSCRIBE", "foo")) {
-                assertThat(TestNodes.ask(nodes.get(5), "SPUBLISH", "foo", "m")).isEqualTo(":1");
+                assertThat(ask(nodes.get(5), "SPUBLISH", "foo", "m")).isEqualTo(":1");
                 assertThat(atPrimary.reply()).isEqualTo("[$smessage $foo $m]");
                 assertThat(atReplica.reply()).isEqualTo("[$smessage $foo $m]");
 
-                String target = TestNodes.ask(nodes.getFirst(), "CLUSTER", "MYID").substring(1);
+                String target = TestNodes.id(nodes.getFirst());
                 // An import makes the claim of the new owner newer than that of the old one.
-                String source = TestNodes.ask(owner, "CLUSTER", "MYID").substring(1);
+                String source = TestNodes.id(owner);
                 assertThat(
-                                TestNodes.ask(
+                                ask(
                                         nodes.getFirst(),
                                         "CLUSTER",
                                         "SETSLOT",
@@ -156,7 +155,7 @@ class PubSubTest {
                                         source))
                         .isEqualTo("+OK");
                 for (Node node : List.of(nodes.getFirst(), owner)) {
-                    assertThat(TestNodes.ask(node, "CLUSTER", "SETSLOT", "12182", "NODE", target))
+                    assertThat(ask(node, "CLUSTER", "SETSLOT", "12182", "NODE", target))
                             .isEqualTo("+OK");
                 }
                 assertThat(atPrimary.reply()).isEqualTo("[$sunsubscribe $foo :0]");

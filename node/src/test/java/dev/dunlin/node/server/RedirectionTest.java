@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,8 +18,8 @@ class RedirectionTest {
     private static final String UNBLOCKED = "-UNBLOCKED force unblock from blocking operation";
 
     @TempDir private Path dir;
-    private Node primary;
-    private Node replica;
+    @AutoClose private Node primary;
+    @AutoClose private Node replica;
 
     @BeforeEach
     void start() throws Exception {
@@ -26,16 +28,8 @@ class RedirectionTest {
         follow(replica, primary);
     }
 
-    @AfterEach
-    void stop() {
-        replica.close();
-        primary.close();
-    }
-
     private static void follow(Node node, Node other) {
-        TestNodes.ask(node, "REPLICAOF", "127.0.0.1", Integer.toString(other.port()));
-        TestNodes.await(
-                "link is up", 20, () -> TestNodes.info(node, "master_link_status").equals("up"));
+        TestNodes.follow(node, other.port());
     }
 
     private static String redirect(Node to) {
@@ -65,8 +59,8 @@ class RedirectionTest {
             assertThat(c.call("SET", "a", "1")).isEqualTo(redirect(primary));
             assertThat(c.call("CLIENT", "INFO")).contains(" flags=r capa=r db=0 ");
         }
-        assertThat(TestNodes.ask(replica, "GET", "a")).isEqualTo("$-1");
-        assertThat(TestNodes.ask(replica, "SET", "a", "1")).startsWith("-READONLY");
+        assertThat(ask(replica, "GET", "a")).isEqualTo("$-1");
+        assertThat(ask(replica, "SET", "a", "1")).startsWith("-READONLY");
     }
 
     @Test
@@ -82,10 +76,9 @@ class RedirectionTest {
             plain.send("BLPOP list 0\r\n");
             queueing.call("MULTI");
             assertThat(queueing.call("SET", "a", "1")).isEqualTo("+QUEUED");
-            TestNodes.await(
-                    "four wait", 20, () -> TestNodes.info(primary, "blocked_clients").equals("4"));
+            Await.until("four wait", () -> TestNodes.info(primary, "blocked_clients").equals("4"));
 
-            assertThat(TestNodes.ask(primary, "FAILOVER")).isEqualTo("+OK");
+            assertThat(ask(primary, "FAILOVER")).isEqualTo("+OK");
 
             assertThat(popping.reply()).isEqualTo(redirect(replica));
             assertThat(reading.reply()).isEqualTo(redirect(replica));
@@ -93,7 +86,7 @@ class RedirectionTest {
             assertThat(queueing.call("EXEC")).isEqualTo(redirect(replica));
             // Only when the new primary has taken its role, clients are sent there.
             assertThat(popping.call("SET", "a", "1")).isEqualTo(redirect(replica));
-            assertThat(TestNodes.ask(replica, "XADD", "s", "1-1", "f", "v")).isEqualTo("$1-1");
+            assertThat(ask(replica, "XADD", "s", "1-1", "f", "v")).isEqualTo("$1-1");
             assertThat(staying.reply()).isEqualTo("[[$s [[$1-1 [$f $v]]]]]");
         }
     }
@@ -121,8 +114,8 @@ class RedirectionTest {
             assertThat(other.call("INCR", "a")).isEqualTo(":1");
             assertThat(other.call("HINCRBY", "h", "old", "3")).isEqualTo(":3");
             other.call("WAIT", "1", "0");
-            assertThat(TestNodes.ask(replica, "GET", "a")).isEqualTo("$1");
-            assertThat(TestNodes.ask(replica, "HGET", "h", "old")).isEqualTo("$3");
+            assertThat(ask(replica, "GET", "a")).isEqualTo("$1");
+            assertThat(ask(replica, "HGET", "h", "old")).isEqualTo("$3");
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.line;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
@@ -49,10 +50,6 @@ class Redis8FilesTest {
                 RdbSource.of(new ByteArrayInputStream(file), file.length), RdbLimits.DEFAULT);
     }
 
-    private static String ask(Node node, String line) {
-        return TestNodes.ask(node, line.split(" ", -1));
-    }
-
     private static String restore(Node node, String key, byte[] payload) {
         return TestNodes.ask(node, "RESTORE", key, "0", new String(payload, ISO_8859_1));
     }
@@ -64,8 +61,8 @@ class Redis8FilesTest {
     }
 
     private static void assertStream(Node node, String key) {
-        assertThat(ask(node, "XRANGE " + key + " - +")).isEqualTo("[[$2-1 [$c $d]]]");
-        assertThat(ask(node, "XPENDING " + key + " g")).isEqualTo("[:2 $1-1 $2-1 [[$c $2]]]");
+        assertThat(line(node, "XRANGE " + key + " - +")).isEqualTo("[[$2-1 [$c $d]]]");
+        assertThat(line(node, "XPENDING " + key + " g")).isEqualTo("[:2 $1-1 $2-1 [[$c $2]]]");
     }
 
     @ParameterizedTest
@@ -77,17 +74,17 @@ class Redis8FilesTest {
         try (Node node = TestNodes.start(dir)) {
             node.ready().get(30, TimeUnit.SECONDS);
 
-            assertThat(ask(node, "DBSIZE")).isEqualTo(":10");
-            assertThat(ask(node, "GET string")).isEqualTo("$value");
-            assertThat(ask(node, "PEXPIRETIME expiring")).isEqualTo(":4000000000000");
-            assertThat(ask(node, "LRANGE list 0 -1")).isEqualTo("[$a $b]");
-            assertThat(ask(node, "SMISMEMBER set a b")).isEqualTo("[:1 :1]");
-            assertThat(ask(node, "SMEMBERS integers")).isEqualTo("[$1 $2]");
-            assertThat(ask(node, "ZSCORE zset a")).isEqualTo("$1.5");
-            assertThat(ask(node, "HPEXPIRETIME hash FIELDS 2 a b"))
+            assertThat(line(node, "DBSIZE")).isEqualTo(":10");
+            assertThat(line(node, "GET string")).isEqualTo("$value");
+            assertThat(line(node, "PEXPIRETIME expiring")).isEqualTo(":4000000000000");
+            assertThat(line(node, "LRANGE list 0 -1")).isEqualTo("[$a $b]");
+            assertThat(line(node, "SMISMEMBER set a b")).isEqualTo("[:1 :1]");
+            assertThat(line(node, "SMEMBERS integers")).isEqualTo("[$1 $2]");
+            assertThat(line(node, "ZSCORE zset a")).isEqualTo("$1.5");
+            assertThat(line(node, "HPEXPIRETIME hash FIELDS 2 a b"))
                     .isEqualTo("[:4000000000000 :-1]");
-            assertThat(ask(node, "XRANGE tuned - +")).isEqualTo("[[$1-1 [$a $b]]]");
-            assertThat(ask(node, "VGETATTR vectors e")).isEqualTo("${}");
+            assertThat(line(node, "XRANGE tuned - +")).isEqualTo("[[$1-1 [$a $b]]]");
+            assertThat(line(node, "VGETATTR vectors e")).isEqualTo("${}");
             assertStream(node, "stream");
             assertThat(restore(node, "restored", fixture(version + "-stream"))).isEqualTo("+OK");
             assertStream(node, "restored");
@@ -104,7 +101,7 @@ class Redis8FilesTest {
             String name, String command, String reply) throws Exception {
         try (Node node = TestNodes.start(dir.resolve("running"))) {
             assertThat(restore(node, "k", fixture(name + "-payload"))).isEqualTo("+OK");
-            assertThat(ask(node, command)).isEqualTo(reply);
+            assertThat(line(node, command)).isEqualTo(reply);
         }
         Path dump = Files.write(dir.resolve("dump.rdb"), fixture(name + "-file"));
 
@@ -115,7 +112,7 @@ class Redis8FilesTest {
                 .isZero();
         try (Node node = TestNodes.start(dir)) {
             node.ready().get(30, TimeUnit.SECONDS);
-            assertThat(ask(node, command)).isEqualTo(reply);
+            assertThat(line(node, command)).isEqualTo(reply);
         }
     }
 

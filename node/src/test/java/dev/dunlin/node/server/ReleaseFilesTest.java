@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.info;
+import static dev.dunlin.node.server.TestNodes.line;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Opened;
 import dev.dunlin.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +18,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +52,7 @@ class ReleaseFilesTest {
 
     @TempDir private Path dir;
     private final List<Integer> ports = new ArrayList<>();
-    private final List<Node> nodes = new ArrayList<>();
+    @AutoClose private final Opened<Node> nodes = new Opened<>();
 
     /// Unpacks the files. Only the ports in nodes.conf are changed, to free ones.
     @BeforeEach
@@ -82,12 +86,6 @@ class ReleaseFilesTest {
                 });
     }
 
-    @AfterEach
-    void stop() {
-        nodes.forEach(Node::close);
-        nodes.clear();
-    }
-
     @Test
     void givenItsDumpFile_whenANodeStarts_thenItHasAllValues() throws Exception {
         nodes.add(TestNodes.start(dir.resolve("0")));
@@ -107,14 +105,14 @@ class ReleaseFilesTest {
 
             assertHasAllValues(primary);
             // The second run reads a file that both releases have written to.
-            assertThat(ask(primary, "HINCRBY base:hash runs 1")).isEqualTo(":" + run);
-            assertThat(TestNodes.info(primary, "durability_losses_accepted")).isEqualTo("0");
+            assertThat(line(primary, "HINCRBY base:hash runs 1")).isEqualTo(":" + run);
+            assertThat(info(primary, "durability_losses_accepted")).isEqualTo("0");
             for (Node node : nodes) {
-                assertThat(TestNodes.info(node, "stored_configuration_version")).isEqualTo("2");
-                assertThat(TestNodes.info(node, "maxmemory_policy")).isEqualTo("volatile-ttl");
-                assertThat(ask(node, "AUTH app secret")).isEqualTo("+OK");
+                assertThat(info(node, "stored_configuration_version")).isEqualTo("2");
+                assertThat(info(node, "maxmemory_policy")).isEqualTo("volatile-ttl");
+                assertThat(line(node, "AUTH app secret")).isEqualTo("+OK");
             }
-            stop();
+            nodes.close();
         }
     }
 
@@ -134,9 +132,8 @@ class ReleaseFilesTest {
         for (Node node : nodes) {
             node.ready().get(SECONDS, TimeUnit.SECONDS);
         }
-        TestNodes.await(
+        Await.until(
                 "the shard serves with all its members",
-                SECONDS,
                 () ->
                         nodes.stream()
                                         .allMatch(node ->
@@ -151,21 +148,17 @@ class ReleaseFilesTest {
     }
 
     private static boolean has(Node node, String field, String value) {
-        return value.equals(TestNodes.info(node, field));
+        return value.equals(info(node, field));
     }
 
     private static void assertHasAllValues(Node node) {
-        assertThat(ask(node, "DBSIZE")).isEqualTo(":" + 2 * READS.lines().count());
+        assertThat(line(node, "DBSIZE")).isEqualTo(":" + 2 * READS.lines().count());
         for (String prefix : List.of("base:", "incr:")) {
             for (String line : READS.replace("@", prefix).lines().toList()) {
                 String[] parts = line.split(" -> ", 2);
-                assertThat(ask(node, parts[0])).as(parts[0]).isEqualTo(parts[1]);
+                assertThat(line(node, parts[0])).as(parts[0]).isEqualTo(parts[1]);
             }
         }
-        assertThat(ask(node, "FCALL answer 1 k")).isEqualTo(":2");
-    }
-
-    private static String ask(Node node, String line) {
-        return TestNodes.ask(node, line.split(" ", -1));
+        assertThat(line(node, "FCALL answer 1 k")).isEqualTo(":2");
     }
 }

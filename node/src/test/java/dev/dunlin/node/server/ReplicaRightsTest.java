@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,21 +18,16 @@ class ReplicaRightsTest {
     @TempDir private Path dir;
 
     private Node node(String name, String... directives) throws Exception {
-        String[] all = java.util.Arrays.copyOf(directives, directives.length + 2);
-        all[directives.length] = "repl-diskless-sync-delay";
-        all[directives.length + 1] = "0";
-        return TestNodes.start(dir.resolve(name), all);
+        return TestNodes.start(dir.resolve(name), directives, "repl-diskless-sync-delay", 0);
     }
 
     private static void follow(Node replica, Node primary) {
         follow(replica, primary.port());
-        TestNodes.await(
-                "link is up", 20, () -> TestNodes.info(replica, "master_link_status").equals("up"));
+        Await.until("link is up", () -> TestNodes.info(replica, "master_link_status").equals("up"));
     }
 
     private static void follow(Node replica, int port) {
-        assertThat(TestNodes.ask(replica, "REPLICAOF", "127.0.0.1", Integer.toString(port)))
-                .isEqualTo("+OK");
+        assertThat(ask(replica, "REPLICAOF", "127.0.0.1", Integer.toString(port))).isEqualTo("+OK");
     }
 
     @Test
@@ -61,13 +58,13 @@ class ReplicaRightsTest {
                 var c = new RawConnection(node.port())) {
             c.call("MULTI");
             c.call("SET", "k", "v");
-            TestNodes.ask(node, "CONFIG", "SET", "min-replicas-to-write", "1");
+            ask(node, "CONFIG", "SET", "min-replicas-to-write", "1");
             assertThat(c.call("EXEC"))
                     .isEqualTo(
                             "-EXECABORT Transaction discarded because of: NOREPLICAS Not enough"
                                     + " good replicas to write.");
 
-            TestNodes.ask(node, "CONFIG", "SET", "replica-serve-stale-data", "no");
+            ask(node, "CONFIG", "SET", "replica-serve-stale-data", "no");
             c.call("MULTI");
             c.call("GET", "k");
             // Nobody listens there.
@@ -84,13 +81,13 @@ class ReplicaRightsTest {
                 Node replica = node("replica", "replica-read-only", "no");
                 var there = new RawConnection(replica.port())) {
             follow(replica, primary);
-            assertThat(TestNodes.ask(primary, "DEBUG", "SET-ACTIVE-EXPIRE", "0")).isEqualTo("+OK");
-            TestNodes.ask(primary, "SET", "theirs", "1", "PX", "1");
-            TestNodes.await("it has come", 20, () -> there.call("DBSIZE").equals(":1"));
+            assertThat(ask(primary, "DEBUG", "SET-ACTIVE-EXPIRE", "0")).isEqualTo("+OK");
+            ask(primary, "SET", "theirs", "1", "PX", "1");
+            Await.until("it has come", () -> there.call("DBSIZE").equals(":1"));
             there.call("SET", "own", "1", "PX", "50");
             there.call("SET", "lasting", "1");
 
-            TestNodes.await("the own one is gone", 20, () -> there.call("DBSIZE").equals(":2"));
+            Await.until("the own one is gone", () -> there.call("DBSIZE").equals(":2"));
 
             assertThat(there.call("MGET", "theirs", "own", "lasting")).isEqualTo("[$-1 $-1 $1]");
             assertThat(TestNodes.info(replica, "expired_keys")).isEqualTo("1");
@@ -104,10 +101,10 @@ class ReplicaRightsTest {
                 Node replica = node("replica", "replica-read-only", "no");
                 var there = new RawConnection(replica.port())) {
             follow(replica, primary);
-            TestNodes.ask(primary, "DEBUG", "SET-ACTIVE-EXPIRE", "0");
-            TestNodes.ask(primary, "SET", "n", "5", "PX", "1");
-            TestNodes.await("it has come", 20, () -> there.call("DBSIZE").equals(":1"));
-            TestNodes.await("it has expired", 20, () -> there.call("GET", "n").equals("$-1"));
+            ask(primary, "DEBUG", "SET-ACTIVE-EXPIRE", "0");
+            ask(primary, "SET", "n", "5", "PX", "1");
+            Await.until("it has come", () -> there.call("DBSIZE").equals(":1"));
+            Await.until("it has expired", () -> there.call("GET", "n").equals("$-1"));
 
             assertThat(there.call("INCR", "n")).isEqualTo(":1");
 
@@ -124,14 +121,14 @@ class ReplicaRightsTest {
                 Node node = node("node", "replicaof", "127.0.0.1 1")) {
             node.settings().file(file);
             follow(node, primary);
-            assertThat(TestNodes.ask(node, "CONFIG", "REWRITE")).isEqualTo("+OK");
+            assertThat(ask(node, "CONFIG", "REWRITE")).isEqualTo("+OK");
             assertThat(Files.readAllLines(file))
                     .startsWith("# mine", "replicaof 127.0.0.1 " + primary.port());
-            assertThat(TestNodes.ask(node, "CONFIG", "GET", "replicaof"))
+            assertThat(ask(node, "CONFIG", "GET", "replicaof"))
                     .isEqualTo("[$replicaof $127.0.0.1 " + primary.port() + "]");
 
-            TestNodes.ask(node, "REPLICAOF", "NO", "ONE");
-            assertThat(TestNodes.ask(node, "CONFIG", "REWRITE")).isEqualTo("+OK");
+            ask(node, "REPLICAOF", "NO", "ONE");
+            assertThat(ask(node, "CONFIG", "REWRITE")).isEqualTo("+OK");
             assertThat(Files.readString(file)).startsWith("# mine").doesNotContain("replicaof");
         }
     }
@@ -141,8 +138,8 @@ class ReplicaRightsTest {
         Path file = dir.resolve("redis.conf");
         try (Node node = node("node")) {
             node.settings().file(file);
-            TestNodes.ask(node, "REPLICAOF", "h\nappendonly yes", "1");
-            assertThat(TestNodes.ask(node, "CONFIG", "REWRITE")).isEqualTo("+OK");
+            ask(node, "REPLICAOF", "h\nappendonly yes", "1");
+            assertThat(ask(node, "CONFIG", "REWRITE")).isEqualTo("+OK");
         }
         List<String> lines = Files.readAllLines(file);
         assertThat(lines)

@@ -4,7 +4,9 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.CommandGenerator;
+import dev.dunlin.node.server.ServerProcess.Kind;
 import dev.dunlin.node.testkit.Shortage;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.Seeds;
 import dev.dunlin.testkit.SystemTest;
@@ -27,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ReplicationShortageTest {
     private static final int ROUNDS = Integer.getInteger("shortage.rounds", 1);
     private static final int COMMANDS = 150;
-    private static final int PATIENCE_SECONDS = 60;
 
     private static final List<CommandGenerator> FAMILIES =
             List.of(
@@ -44,7 +45,7 @@ class ReplicationShortageTest {
 
     private ServerProcess start(Path shortage) throws IOException {
         return new ServerProcess(
-                ServerProcess.Kind.DUNLIN,
+                Kind.DUNLIN,
                 List.of("-Xmx128m", "-XX:AOTMode=off", Shortage.option(shortage)),
                 dir,
                 15_000,
@@ -125,9 +126,8 @@ class ReplicationShortageTest {
     }
 
     private static void awaitSame(ServerProcess primary, ServerProcess replica) {
-        TestNodes.await(
+        Await.until(
                 "both hold the same, and no work is left",
-                PATIENCE_SECONDS,
                 () -> {
                     Stream.of(primary, replica)
                             .filter(ServerProcess::hasEnded)
@@ -158,12 +158,9 @@ class ReplicationShortageTest {
 
     private static void assertFilesHoldAll(ServerProcess node) {
         String before = digest(node);
-        TestNodes.await(
-                "it loads its file",
-                PATIENCE_SECONDS,
-                () -> node.ask("DEBUG", "LOADAOF").equals("+OK"));
+        Await.until("it loads its file", () -> node.ask("DEBUG", "LOADAOF").equals("+OK"));
         assertThat(digest(node)).as("the append-only file").isEqualTo(before);
-        TestNodes.await("it saves", PATIENCE_SECONDS, () -> node.ask("SAVE").equals("+OK"));
+        Await.until("it saves", () -> node.ask("SAVE").equals("+OK"));
     }
 
     /// The failures are not the same twice, so a report has to say all that is known.

@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -46,7 +47,7 @@ class RestartSyncTest {
 
             primary.shutDown();
             primary.start();
-            TestNodes.await("the primary serves", 30, primary::answers);
+            Await.until("the primary serves", primary::answers);
             awaitLink(replica);
 
             assertPartial(primary, 1);
@@ -56,7 +57,7 @@ class RestartSyncTest {
             replica.shutDown();
             primary.ask("SET", "missed", "3");
             replica.start();
-            TestNodes.await("the replica serves", 30, replica::answers);
+            Await.until("the replica serves", replica::answers);
             awaitLink(replica);
 
             assertPartial(primary, 2);
@@ -77,9 +78,9 @@ class RestartSyncTest {
             primary.awaitReplicated(replica);
 
             primary.terminate();
-            TestNodes.await("it has ended", 30, primary::hasEnded);
+            Await.until("it has ended", primary::hasEnded);
             primary.start();
-            TestNodes.await("the primary serves", 30, primary::answers);
+            Await.until("the primary serves", primary::answers);
             awaitLink(replica);
 
             assertPartial(primary, 1);
@@ -99,19 +100,18 @@ class RestartSyncTest {
                 replica.kill();
                 primary.ask("SET", "missed", "2");
                 replica.start();
-                TestNodes.await("the replica serves", 30, replica::answers);
+                Await.until("the replica serves", replica::answers);
                 awaitLink(replica);
 
                 assertThat(primary.info("sync_full")).isEqualTo("1");
                 assertThat(primary.info("sync_partial_ok")).isEqualTo("1");
-                TestNodes.await(
-                        "it has caught up", 60, () -> replica.ask("EXISTS", "missed").equals(":1"));
+                Await.until("it has caught up", () -> replica.ask("EXISTS", "missed").equals(":1"));
                 assertThat(replica.ask("MGET", "before99", "missed")).isEqualTo("[$1 $2]");
 
                 replica.kill();
                 primary.kill();
                 replica.start();
-                TestNodes.await("the replica serves", 30, replica::answers);
+                Await.until("the replica serves", replica::answers);
                 assertThat(replica.ask("GET", "before99")).isEqualTo("$1");
             }
         }
@@ -138,16 +138,12 @@ class RestartSyncTest {
         all[0] = "--cluster-enabled";
         all[1] = "no";
         System.arraycopy(options, 0, all, 2, options.length);
-        var server = new ServerProcess(kind, dir, 0, all);
-        TestNodes.await("it serves", 30, server::answers);
-        return server;
+        return new ServerProcess(kind, dir, 0, all).answering();
     }
 
     private static void awaitLink(ServerProcess replica) {
-        TestNodes.await(
-                "the replica's link is up",
-                60,
-                () -> replica.info("master_link_status").equals("up"));
+        Await.until(
+                "the replica's link is up", () -> replica.info("master_link_status").equals("up"));
     }
 
     private static void assertPartial(ServerProcess primary, int times) {

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -55,9 +55,8 @@ class ScriptDeadlineTest {
     @TempDir private Path dir;
 
     private static void awaitBusy(int port) {
-        TestNodes.await(
+        Await.until(
                 "others get BUSY",
-                60,
                 () -> {
                     try (var client = new RawConnection(port)) {
                         return client.call("PING").startsWith("-BUSY ");
@@ -78,14 +77,8 @@ class ScriptDeadlineTest {
     }
 
     private ServerProcess process(String... options) throws IOException {
-        List<String> all =
-                new ArrayList<>(List.of("--cluster-enabled", "no", "--busy-reply-threshold", "50"));
-        all.addAll(List.of(options));
-        var node =
-                new ServerProcess(
-                        Kind.DUNLIN, List.of("-Xmx512m"), dir, 1000, all.toArray(String[]::new));
-        TestNodes.await("it answers", 60, node::answers);
-        return node;
+        return ServerProcess.standalone(
+                List.of("-Xmx512m"), dir, "--busy-reply-threshold 50", options);
     }
 
     @SystemTest
@@ -138,11 +131,11 @@ class ScriptDeadlineTest {
         Files.writeString(dir.resolve("appendonly.aof"), file);
         try (Node node = TestNodes.start(dir, "appendonly", "yes", "busy-reply-threshold", "50");
                 var client = new RawConnection(node.port())) {
-            TestNodes.await("it serves", 60, () -> TestNodes.ask(node, "PING").equals("+PONG"));
+            Await.until("it serves", () -> ask(node, "PING").equals("+PONG"));
             send(client, "FCALL", "slow", "0");
             awaitBusy(node.port());
 
-            assertThat(TestNodes.ask(node, "FUNCTION", "KILL")).isEqualTo("+OK");
+            assertThat(ask(node, "FUNCTION", "KILL")).isEqualTo("+OK");
 
             assertThat(client.reply()).isEqualTo(":1");
             assertThat(TestNodes.info(node, "number_of_libraries")).isEqualTo("2");
@@ -231,7 +224,7 @@ class ScriptDeadlineTest {
                     "0");
             client.call("EVAL", "redis.call('SET', 'b', 1)", "0");
             client.send("EXEC\r\n");
-            TestNodes.await("it runs", 60, () -> node.log().contains("slow script detected"));
+            Await.until("it runs", () -> node.log().contains("slow script detected"));
 
             node.terminate();
 
@@ -259,13 +252,10 @@ class ScriptDeadlineTest {
                 var script = new RawConnection(node.port());
                 var other = new RawConnection(node.port())) {
             other.call("SET", "before", "1");
-            TestNodes.await(
-                    "the replica has it",
-                    60,
-                    () -> TestNodes.ask(replica, "GET", "before").equals("$1"));
+            Await.until("the replica has it", () -> ask(replica, "GET", "before").equals("$1"));
             script.send(HALF_WRITTEN + "SAVE\r\n");
             // A cold JVM is already busy while it compiles the script, and accepts SHUTDOWN then.
-            TestNodes.await("it has written", 60, () -> node.log().contains("half is written"));
+            Await.until("it has written", () -> node.log().contains("half is written"));
             awaitBusy(node.port());
             assertThat(other.call("SHUTDOWN")).startsWith("-BUSY");
 
@@ -275,10 +265,10 @@ class ScriptDeadlineTest {
                 other.send("SHUTDOWN NOSAVE\r\n");
             }
 
-            TestNodes.await("it has ended", 60, node::hasEnded);
+            Await.until("it has ended", node::hasEnded);
             assertThat(node.log()).doesNotContain("broken invariant");
             assertThat(node.home().resolve("dump.rdb")).doesNotExist();
-            assertThat(TestNodes.ask(replica, "MGET", "before", "half")).isEqualTo("[$1 $-1]");
+            assertThat(ask(replica, "MGET", "before", "half")).isEqualTo("[$1 $-1]");
             restart(node);
             assertThat(node.ask("MGET", "before", "half")).isEqualTo("[$1 $-1]");
         }
@@ -290,9 +280,8 @@ class ScriptDeadlineTest {
         try (var node = process("--enable-debug-command", "yes");
                 var sleeper = new RawConnection(node.port())) {
             sleeper.send("DEBUG SLEEP 1000\r\n");
-            TestNodes.await(
+            Await.until(
                     "it is stuck",
-                    60,
                     () -> {
                         try (var client = new RawConnection(node.port())) {
                             return !client.send("PING\r\n").hasReplyWithin(1000);
@@ -301,14 +290,14 @@ class ScriptDeadlineTest {
 
             node.terminate();
 
-            TestNodes.await("it has ended", 60, node::hasEnded);
+            Await.until("it has ended", node::hasEnded);
             assertThat(node.log()).contains("the event loop has stalled");
         }
     }
 
     private static void restart(ServerProcess node) {
-        TestNodes.await("it has ended", 60, node::hasEnded);
+        Await.until("it has ended", node::hasEnded);
         node.start();
-        TestNodes.await("it answers", 60, node::answers);
+        Await.until("it answers", node::answers);
     }
 }

@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
 import java.nio.file.Path;
 import java.util.List;
@@ -123,14 +124,10 @@ class ScriptFlagsTest {
             ask(primary, "FUNCTION", "LOAD", LIBRARY);
             TestNodes.meet(List.of(primary, replica));
             String id = ask(primary, "CLUSTER", "MYID").substring(1);
-            TestNodes.await(
-                    "it replicates",
-                    30,
-                    () -> client.call("CLUSTER", "REPLICATE", id).equals("+OK"));
-            TestNodes.await(
-                    "it is in sync",
-                    60,
-                    () -> TestNodes.isSynced(replica) && TestNodes.isOk(replica));
+            Await.until(
+                    "it replicates", () -> client.call("CLUSTER", "REPLICATE", id).equals("+OK"));
+            Await.until(
+                    "it is in sync", () -> TestNodes.isSynced(replica) && TestNodes.isOk(replica));
             client.call("READONLY");
             String moved = "-MOVED 12182 127.0.0.1:" + primary.port();
 

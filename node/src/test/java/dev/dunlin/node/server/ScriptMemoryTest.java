@@ -3,15 +3,15 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Seeds;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -73,30 +73,22 @@ class ScriptMemoryTest {
             return table.concat(names, ' ')
             """;
 
-    private ServerProcess node;
+    @AutoClose private ServerProcess node;
 
     @BeforeAll
     void start(@TempDir Path dir) throws IOException {
         node =
-                new ServerProcess(
-                        Kind.DUNLIN,
+                ServerProcess.standalone(
                         List.of(
                                 "-Xmx64m",
                                 "-XX:+UseSerialGC",
                                 "-XX:MaxDirectMemorySize=256m",
                                 "-XX:+ExitOnOutOfMemoryError"),
                         dir,
-                        1000,
-                        "--cluster-enabled",
-                        "no",
-                        "--appendonly",
-                        "yes",
-                        "--appendfsync",
-                        "no",
-                        "--auto-aof-rewrite-percentage",
-                        "0",
-                        "--busy-reply-threshold",
-                        "100");
+                        "--appendonly yes",
+                        "--appendfsync no",
+                        "--auto-aof-rewrite-percentage 0",
+                        "--busy-reply-threshold 100");
     }
 
     @org.junit.jupiter.api.BeforeEach
@@ -105,7 +97,7 @@ class ScriptMemoryTest {
             // So that one failure does not fail all later tests.
             node.start();
         }
-        TestNodes.await("it answers", 60, node::answers);
+        Await.until("it answers", node::answers);
         node.ask("SCRIPT", "FLUSH");
         node.ask("FUNCTION", "FLUSH");
     }
@@ -113,11 +105,6 @@ class ScriptMemoryTest {
     @AfterEach
     void stillRunsScripts() {
         assertThat(node.ask("EVAL", "return #('x'):rep(1e6)", "0")).isEqualTo(":1000000");
-    }
-
-    @AfterAll
-    void stop() {
-        node.close();
     }
 
     @ParameterizedTest
@@ -284,7 +271,7 @@ class ScriptMemoryTest {
 
         node.shutDown();
         node.start();
-        TestNodes.await("it answers", 60, node::answers);
+        Await.until("it answers", node::answers);
 
         for (int i = 0; i < loaded; i++) {
             assertThat(node.ask("FCALL", "f" + i, "0")).isEqualTo(":2000000");

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,19 +18,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Replies and errors of scripts and functions. The expected ones are those of Redis 8.8, and for the table `server` those of Valkey 9.1.
 @Timeout(120)
 class ScriptRepliesTest {
-    private Node node;
-    private RawConnection client;
+    @AutoClose private Node node;
+    @AutoClose private RawConnection client;
 
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
         node = TestNodes.start(dir);
         client = new RawConnection(node.port());
-    }
-
-    @AfterEach
-    void stop() {
-        client.close();
-        node.close();
     }
 
     private String eval(String script) {

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -31,10 +34,8 @@ class ScriptTest {
     @TempDir private Path dir;
 
     private static void awaitBusy(Node node) {
-        TestNodes.await(
-                "others are told that a script runs",
-                20,
-                () -> TestNodes.ask(node, "PING").startsWith("-BUSY "));
+        Await.until(
+                "others are told that a script runs", () -> ask(node, "PING").startsWith("-BUSY "));
     }
 
     @ParameterizedTest
@@ -76,25 +77,17 @@ class ScriptTest {
     @SystemTest
     @Test
     void givenAScriptThatHasWritten_whenItNeverEnds_thenOnlyShutdownEndsIt() throws Exception {
-        var node =
-                new ServerProcess(
-                        Kind.DUNLIN,
-                        dir,
-                        1000,
-                        "--cluster-enabled",
-                        "no",
-                        "--busy-reply-threshold",
-                        "50");
+        var node = ServerProcess.standalone(Kind.DUNLIN, dir, "--busy-reply-threshold 50");
         try (node) {
-            TestNodes.await("it answers", 60, node::answers);
+            Await.until("it answers", node::answers);
             try (var script = new RawConnection(node.port());
                     var other = new RawConnection(node.port())) {
                 String write =
                         "redis.call('set', 'a', 1) redis.log(redis.LOG_WARNING, 'a is set') ";
                 script.send("EVAL \"" + write + ENDLESS + "\" 0\r\n");
                 // A slow machine can pass the threshold before the write.
-                TestNodes.await("it has written", 20, () -> node.log().contains("a is set"));
-                TestNodes.await("it is busy", 20, () -> node.ask("PING").startsWith("-BUSY"));
+                Await.until("it has written", () -> node.log().contains("a is set"));
+                Await.until("it is busy", () -> node.ask("PING").startsWith("-BUSY"));
 
                 assertThat(other.call("SCRIPT", "KILL")).startsWith("-UNKILLABLE");
                 other.send("SHUTDOWN NOSAVE\r\n");
@@ -106,8 +99,7 @@ class ScriptTest {
     @SystemTest
     @Test
     void givenAScriptThatTakesAllMemory_whenRun_thenItFailsAndTheNodeGoesOn() throws Exception {
-        try (var node = new ServerProcess(Kind.DUNLIN, dir, 1000, "--cluster-enabled", "no")) {
-            TestNodes.await("it answers", 60, node::answers);
+        try (var node = ServerProcess.standalone(Kind.DUNLIN, dir)) {
             for (String body :
                     List.of(
                             "local t = {} for i = 1, 1e9 do t[i] = {i} end",
@@ -131,11 +123,10 @@ class ScriptTest {
                 assertThat(client.call("EVAL", "return " + i, "0")).isEqualTo(":" + i);
             }
 
-            assertThat(TestNodes.info(node, "number_of_cached_scripts")).isEqualTo("500");
-            assertThat(TestNodes.info(node, "evicted_scripts")).isEqualTo("700");
-            TestNodes.await(
+            assertThat(info(node, "number_of_cached_scripts")).isEqualTo("500");
+            assertThat(info(node, "evicted_scripts")).isEqualTo("700");
+            Await.until(
                     "their classes are unloaded",
-                    20,
                     () -> {
                         System.gc();
                         return classes.getLoadedClassCount() - before < 1000;
@@ -156,10 +147,7 @@ class ScriptTest {
                                 "replicaof",
                                 "127.0.0.1 " + primary.port());
                 var client = new RawConnection(primary.port())) {
-            TestNodes.await(
-                    "replica follows",
-                    30,
-                    () -> TestNodes.info(replica, "master_link_status").equals("up"));
+            Await.until("replica follows", () -> info(replica, "master_link_status").equals("up"));
             assertThat(client.call("FUNCTION", "LOAD", LIBRARY)).isEqualTo("$counters");
             assertThat(client.call("FCALL", "hit", "1", "a", "5")).isEqualTo(":5");
             // What is random or depends on the time must be the same everywhere.
@@ -168,18 +156,17 @@ class ScriptTest {
             client.call("EVAL", "redis.call('SPOP', KEYS[1]) redis.call('SET', 'c', 1)", "1", "s");
             client.call("WAIT", "1", "10000");
 
-            assertThat(TestNodes.ask(replica, "MGET", "a", "b", "c"))
+            assertThat(ask(replica, "MGET", "a", "b", "c"))
                     .isEqualTo(client.call("MGET", "a", "b", "c"));
-            assertThat(TestNodes.ask(replica, "FUNCTION", "LIST")).contains("$counters");
-            assertThat(TestNodes.ask(replica, "FCALL", "hit", "1", "a", "1"))
-                    .startsWith("-READONLY");
+            assertThat(ask(replica, "FUNCTION", "LIST")).contains("$counters");
+            assertThat(ask(replica, "FCALL", "hit", "1", "a", "1")).startsWith("-READONLY");
             if (log.equals("no")) {
                 client.call("SAVE");
             }
         }
         try (Node again = TestNodes.start(home, options)) {
-            TestNodes.await("it serves", 20, () -> TestNodes.ask(again, "PING").equals("+PONG"));
-            assertThat(TestNodes.ask(again, "FCALL", "hit", "1", "a", "1")).isEqualTo(":6");
+            Await.until("it serves", () -> ask(again, "PING").equals("+PONG"));
+            assertThat(ask(again, "FCALL", "hit", "1", "a", "1")).isEqualTo(":6");
         }
     }
 
@@ -188,23 +175,23 @@ class ScriptTest {
         List<Node> nodes = TestNodes.cluster(dir, 1000);
         try (var script = new RawConnection(nodes.getFirst().port())) {
             Node busy = nodes.getFirst();
-            TestNodes.ask(busy, "CONFIG", "SET", "busy-reply-threshold", "50");
+            ask(busy, "CONFIG", "SET", "busy-reply-threshold", "50");
             // The slot of `b` is 3300, that of `a` is 15495.
             assertThat(script.call("EVAL", "return redis.call('GET', 'a')", "1", "b"))
                     .contains("Script attempted to access a non local key in a cluster node");
             script.send("EVAL \"" + ENDLESS + "\" 1 b\r\n");
             awaitBusy(busy);
 
-            String before = TestNodes.ask(nodes.get(1), "CLUSTER", "NODES");
+            String before = ask(nodes.get(1), "CLUSTER", "NODES");
             long endNs = System.nanoTime() + 4_000_000_000L;
             while (System.nanoTime() < endNs) {
-                String seen = TestNodes.ask(nodes.get(1), "CLUSTER", "NODES");
+                String seen = ask(nodes.get(1), "CLUSTER", "NODES");
                 assertThat(seen).doesNotContain("fail");
                 assertThat(seen.lines().filter(line -> line.contains("master")).count())
                         .isEqualTo(before.lines().filter(line -> line.contains("master")).count());
             }
-            assertThat(TestNodes.ask(busy, "SCRIPT", "KILL")).isEqualTo("+OK");
-            assertThat(TestNodes.ask(busy, "SET", "b", "1")).isEqualTo("+OK");
+            assertThat(ask(busy, "SCRIPT", "KILL")).isEqualTo("+OK");
+            assertThat(ask(busy, "SET", "b", "1")).isEqualTo("+OK");
         } finally {
             nodes.forEach(Node::close);
         }

@@ -8,8 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.command.AclGenerator;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandTable;
+import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
-import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
 import java.io.InputStream;
 import java.net.URI;
@@ -63,25 +64,24 @@ class SecretsTourTest {
         try (Node other = TestNodes.start(dir, "requirepass", "another");
                 var node =
                         new ServerProcess(
-                                ServerProcess.Kind.DUNLIN,
+                                Kind.DUNLIN,
                                 dir,
                                 15_000,
-                                Programs.words(
-                                        "--cluster-enabled no",
-                                        "--loglevel debug",
-                                        "--appendonly yes",
-                                        "--slowlog-log-slower-than 0",
-                                        "--slowlog-max-len 10000",
-                                        "--commandlog-request-larger-than 0",
-                                        "--http-port",
-                                        http,
-                                        "--aclfile",
-                                        users,
-                                        "--requirepass-file",
-                                        password,
-                                        "--masterauth-file",
-                                        password))) {
-            TestNodes.await("it is ready", 60, () -> node.log().contains("ready port"));
+                                "--cluster-enabled no",
+                                "--loglevel debug",
+                                "--appendonly yes",
+                                "--slowlog-log-slower-than 0",
+                                "--slowlog-max-len 10000",
+                                "--commandlog-request-larger-than 0",
+                                "--http-port",
+                                http,
+                                "--aclfile",
+                                users,
+                                "--requirepass-file",
+                                password,
+                                "--masterauth-file",
+                                password)) {
+            Await.until("it is ready", () -> node.log().contains("ready port"));
             try (var monitor = logIn(node);
                     var c = logIn(node)) {
                 monitor.call("MONITOR");
@@ -92,10 +92,8 @@ class SecretsTourTest {
                         .lines()
                         .forEach(line -> c.send(line + "\r\n").reply());
                 c.call("REPLICAOF", "127.0.0.1", "" + other.port());
-                TestNodes.await(
-                        "its password is refused",
-                        60,
-                        () -> node.log().contains("handshake failed"));
+                Await.until(
+                        "its password is refused", () -> node.log().contains("handshake failed"));
                 c.call("ECHO", "the end");
 
                 assertThat(

@@ -5,8 +5,8 @@ import static dev.dunlin.node.server.TestNodes.ask;
 import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Repetition;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -29,13 +29,8 @@ class SelectiveReplicationTest {
 
     private Node start(String name, String appendonly) throws Exception {
         Node node =
-                TestNodes.start(
-                        Files.createDirectories(dir.resolve(name)),
-                        "appendonly",
-                        appendonly,
-                        "repl-diskless-sync-delay",
-                        "0");
-        node.ready().get(60, TimeUnit.SECONDS);
+                TestNodes.ready(
+                        dir.resolve(name), "appendonly", appendonly, "repl-diskless-sync-delay", 0);
         TestNodes.awaitRewritten(node);
         return node;
     }
@@ -46,9 +41,8 @@ class SelectiveReplicationTest {
     }
 
     private static void awaitInSync(Node replica, Node primary) {
-        TestNodes.await(
+        Await.until(
                 "the replica is in sync",
-                60,
                 () ->
                         info(replica, "master_link_status").equals("up")
                                 && info(replica, "master_repl_offset")
@@ -152,9 +146,8 @@ class SelectiveReplicationTest {
 
             ask(primary, "RENAME", "scratch", "result");
 
-            TestNodes.await(
+            Await.until(
                     "the replica has the result",
-                    60,
                     () -> ask(replica, "GET", "result").equals("$local"));
             assertThat(info(primary, "sync_full")).isEqualTo("2");
         }
@@ -178,18 +171,15 @@ class SelectiveReplicationTest {
                     "5061",
                     "NODE",
                     ask(target, "CLUSTER", "MYID").substring(1));
-            TestNodes.await(
+            Await.until(
                     "the keys are copied",
-                    60,
                     () -> ask(source, "CLUSTER", "GETSLOTMIGRATIONS").contains("replicating"));
 
             assertThat(ask(source, "EVAL", LOCAL_WRITE, "1", KEY)).isEqualTo("+OK");
             ask(source, "DEBUG", "HALT-SLOT-MIGRATIONS", "off");
 
-            TestNodes.await(
-                    "the target serves the key",
-                    60,
-                    () -> ask(target, "GET", KEY).equals("$local"));
+            Await.until(
+                    "the target serves the key", () -> ask(target, "GET", KEY).equals("$local"));
         }
     }
 

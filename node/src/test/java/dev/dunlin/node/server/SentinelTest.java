@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.RespConnection;
 import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
@@ -25,7 +26,7 @@ class SentinelTest {
     @TempDir private Path dir;
 
     private ServerProcess node() throws IOException {
-        return new ServerProcess(Kind.DUNLIN, dir, 1000, "--cluster-enabled", "no");
+        return new ServerProcess(Kind.DUNLIN, dir, 1000, "--cluster-enabled no");
     }
 
     /// A Sentinel pings once a second. With a limit that short, it now and then takes a healthy node for dead.
@@ -61,16 +62,14 @@ class SentinelTest {
             throws Exception {
         try (var primary = node();
                 var replica = node()) {
-            TestNodes.await("both answer", 60, () -> primary.answers() && replica.answers());
+            Await.until("both answer", () -> primary.answers() && replica.answers());
             replica.ask("REPLICAOF", "127.0.0.1", "" + primary.port());
-            TestNodes.await(
-                    "it follows", 30, () -> replica.info("master_link_status").equals("up"));
+            Await.until("it follows", () -> replica.info("master_link_status").equals("up"));
             int port = Ports.free();
             Process sentinel = sentinel(port, primary.port());
             try {
-                TestNodes.await(
+                Await.until(
                         "the sentinel knows the replica",
-                        30,
                         () ->
                                 ask(port, "SENTINEL", "replicas", "pair")
                                         .contains("" + replica.port()));
@@ -78,12 +77,11 @@ class SentinelTest {
 
                 primary.kill();
 
-                TestNodes.await("the replica takes over", 30, () -> holds(replica::isPrimary));
+                Await.until("the replica takes over", () -> holds(replica::isPrimary));
                 assertThat(replica.ask("SET", "b", "2")).isEqualTo("+OK");
                 primary.start();
-                TestNodes.await(
+                Await.until(
                         "the old primary follows",
-                        40,
                         () -> holds(() -> primary.ask("GET", "b").equals("$2")));
             } catch (AssertionError e) {
                 throw new AssertionError(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,8 +43,8 @@ class ServerOptionsTest {
         };
         try (Node node = TestNodes.start(dir, directives)) {
             node.ready().get();
-            TestNodes.ask(node, "SET", "k", "v");
-            TestNodes.ask(node, "BGREWRITEAOF");
+            ask(node, "SET", "k", "v");
+            ask(node, "BGREWRITEAOF");
             TestNodes.awaitRewritten(node);
         }
         assertThat(dir.resolve("appendonlydir/appendonly.aof.2.base.aof"))
@@ -51,15 +52,15 @@ class ServerOptionsTest {
                 .containsPattern("^#TS:\\d{10}\r\n");
         try (Node node = TestNodes.start(dir, directives)) {
             node.ready().get();
-            assertThat(TestNodes.ask(node, "GET", "k")).isEqualTo("$v");
+            assertThat(ask(node, "GET", "k")).isEqualTo("$v");
         }
     }
 
     @Test
     void givenAPrimaryWithSlots_whenShutDownSafely_thenItRefuses() throws Exception {
         try (Node node = TestNodes.clustered(dir)) {
-            TestNodes.ask(node, "CLUSTER", "ADDSLOTS", "1");
-            assertThat(TestNodes.ask(node, "SHUTDOWN", "SAFE")).contains("primary with slots");
+            ask(node, "CLUSTER", "ADDSLOTS", "1");
+            assertThat(ask(node, "SHUTDOWN", "SAFE")).contains("primary with slots");
         }
     }
 
@@ -75,7 +76,7 @@ class ServerOptionsTest {
                         "enable-debug-assert",
                         "yes")) {
             node.ready().get();
-            assertThat(TestNodes.ask(node, "PING")).isEqualTo("+PONG");
+            assertThat(ask(node, "PING")).isEqualTo("+PONG");
         }
     }
 }

@@ -41,9 +41,41 @@ public final class ServerProcess implements AutoCloseable {
     private final List<String> options;
     private @Nullable Process process;
 
-    public ServerProcess(Kind kind, Path directory, int nodeTimeoutMs, String... options)
+    public ServerProcess(Kind kind, Path directory, int nodeTimeoutMs, Object... options)
             throws IOException {
         this(kind, List.of("-Xmx128m"), directory, nodeTimeoutMs, options);
+    }
+
+    /// {@return a server without cluster mode that answers}
+    static ServerProcess standalone(Kind kind, Path directory, Object... options)
+            throws IOException {
+        return new ServerProcess(kind, directory, 15_000, "--cluster-enabled no", options)
+                .answering();
+    }
+
+    /// {@return a Dunlin without cluster mode that answers}
+    static ServerProcess standalone(List<String> jvmOptions, Path directory, Object... options)
+            throws IOException {
+        return new ServerProcess(
+                        Kind.DUNLIN, jvmOptions, directory, 15_000, "--cluster-enabled no", options)
+                .answering();
+    }
+
+    /// {@return options that limit the JVM's memory, and end it when that is exhausted}
+    static List<String> memory(String heap, String direct) {
+        return List.of(
+                "-Xmx" + heap, "-XX:MaxDirectMemorySize=" + direct, "-XX:+ExitOnOutOfMemoryError");
+    }
+
+    /// Waits until it answers, and kills it if it does not.
+    public ServerProcess answering() {
+        try {
+            Await.until(this + " answers", 120_000, this::answers);
+            return this;
+        } catch (AssertionError silent) {
+            kill();
+            throw silent;
+        }
     }
 
     /// @param jvmOptions how much memory a Dunlin gets
@@ -52,11 +84,11 @@ public final class ServerProcess implements AutoCloseable {
             List<String> jvmOptions,
             Path directory,
             int nodeTimeoutMs,
-            String... options)
+            Object... options)
             throws IOException {
         this.kind = kind;
         this.jvmOptions = List.copyOf(jvmOptions);
-        this.options = List.of(options);
+        this.options = List.of(Programs.words(options));
         this.port = Ports.free();
         this.home = Files.createDirectories(directory.resolve(kind + "-" + port));
         this.nodeTimeoutMs = nodeTimeoutMs;

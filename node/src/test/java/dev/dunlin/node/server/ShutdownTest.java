@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.node.server.TestNodes.follow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.config.Directives;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.RedisServer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -17,15 +20,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ShutdownTest {
     @TempDir private Path dir;
 
-    private static void follow(Node replica, int port) {
-        assertThat(TestNodes.ask(replica, "REPLICAOF", "127.0.0.1", Integer.toString(port)))
-                .isEqualTo("+OK");
-        TestNodes.await(
-                "replica is synced",
-                20,
-                () -> TestNodes.ask(replica, "ROLE").contains("$connected"));
-    }
-
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -38,8 +32,8 @@ class ShutdownTest {
     void givenWhatCannotBe_whenAsked_thenRedissErrorAndTheNodeServesOn(String command, String error)
             throws Exception {
         try (Node node = TestNodes.start(dir)) {
-            assertThat(TestNodes.ask(node, command.split(" "))).isEqualTo(error);
-            assertThat(TestNodes.ask(node, "SET", "k", "v")).isEqualTo("+OK");
+            assertThat(ask(node, command.split(" "))).isEqualTo(error);
+            assertThat(ask(node, "SET", "k", "v")).isEqualTo("+OK");
             assertThat(node.shutDown()).isNotDone();
         }
     }
@@ -50,7 +44,7 @@ class ShutdownTest {
         Node node = TestNodes.start(dir);
         try (var c = new RawConnection(node.port())) {
             c.send("SHUTDOWN " + option + "\r\n");
-            TestNodes.await("it has ended", 9, () -> node.shutDown().isDone());
+            Await.until("it has ended", 9_000, () -> node.shutDown().isDone());
             node.close();
             assertThat(c.isClosedByPeer()).isTrue();
         }
@@ -63,16 +57,16 @@ class ShutdownTest {
                 var redis = RedisServer.below(dir)) {
             follow(replica, primary.port());
             redis.ask("REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
-            TestNodes.await("redis is synced", 20, () -> upAtRedis(redis));
+            Await.until("redis is synced", () -> upAtRedis(redis));
             try (var c = new RawConnection(primary.port())) {
                 for (int i = 0; i < 2000; i++) {
                     assertThat(c.call("SET", "k" + i, "v")).isEqualTo("+OK");
                 }
                 c.send("SHUTDOWN\r\n");
-                TestNodes.await("it has ended", 9, () -> primary.shutDown().isDone());
+                Await.until("it has ended", 9_000, () -> primary.shutDown().isDone());
                 primary.close();
             }
-            assertThat(TestNodes.ask(replica, "DBSIZE")).isEqualTo(":2000");
+            assertThat(ask(replica, "DBSIZE")).isEqualTo(":2000");
             assertThat(redis.ask("DBSIZE")).isEqualTo("2000");
         } finally {
             primary.close();
@@ -104,9 +98,9 @@ class ShutdownTest {
                     var _ = new Freeze(replica)) {
                 writing.call("SET", "a", "1");
                 asking.send("SHUTDOWN\r\n");
-                TestNodes.await(
+                Await.until(
                         "shutdown is under way",
-                        9,
+                        9_000,
                         () ->
                                 aborting.call("INFO", "server")
                                         .contains("\r\nshutdown_in_milliseconds:"));
@@ -135,7 +129,7 @@ class ShutdownTest {
 
                 asking.call("SET", "a", "1");
                 asking.send("SHUTDOWN\r\n");
-                TestNodes.await("it has ended", 9, () -> primary.shutDown().isDone());
+                Await.until("it has ended", 9_000, () -> primary.shutDown().isDone());
             }
         } finally {
             primary.close();
@@ -159,8 +153,7 @@ class ShutdownTest {
         }
         node.close();
         try (Node again = TestNodes.start(dir, "save", "", "appendonly", "yes")) {
-            TestNodes.await(
-                    "it has the key", 20, () -> TestNodes.ask(again, "GET", "k").equals("$v"));
+            Await.until("it has the key", () -> ask(again, "GET", "k").equals("$v"));
         }
     }
 }

@@ -2,6 +2,7 @@
 package dev.dunlin.node.server;
 
 import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.testkit.Await;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -50,14 +51,13 @@ final class SlotLoad implements AutoCloseable {
 
     void awaitWrites(int count) {
         long goal = written.get() + count;
-        TestNodes.await(
-                "writes go on", 60, () -> written.get() >= goal || !fault.isEmpty() || ended);
+        Await.until("writes go on", () -> written.get() >= goal || !fault.isEmpty() || ended);
     }
 
     /// Stops, and returns what went wrong, or an empty text.
     String end() {
         ended = true;
-        TestNodes.await("the load has ended", 30, () -> !thread.isAlive());
+        Await.until("the load has ended", () -> !thread.isAlive());
         return fault;
     }
 

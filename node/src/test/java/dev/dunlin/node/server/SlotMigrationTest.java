@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.node.server.TestNodes.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Opened;
+import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.Seeds;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,34 +29,16 @@ class SlotMigrationTest {
     private static final int KEYS = 20_000;
 
     @TempDir private Path dir;
-    private final List<Node> nodes = new ArrayList<>();
-
-    @AfterEach
-    void stop() {
-        nodes.forEach(Node::close);
-    }
-
-    private static String id(Node node) {
-        return TestNodes.ask(node, "CLUSTER", "MYID").substring(1);
-    }
+    @AutoClose private final Opened<Node> nodes = new Opened<>();
 
     private static String state(Node node) {
-        String jobs = TestNodes.ask(node, "CLUSTER", "GETSLOTMIGRATIONS");
+        String jobs = ask(node, "CLUSTER", "GETSLOTMIGRATIONS");
         int at = jobs.indexOf("$state $") + 8;
         return jobs.substring(at, jobs.indexOf(' ', at));
     }
 
     private static void move(Node from, Node to, String first, String last) {
-        assertThat(
-                        TestNodes.ask(
-                                from,
-                                "CLUSTER",
-                                "MIGRATESLOTS",
-                                "SLOTSRANGE",
-                                first,
-                                last,
-                                "NODE",
-                                id(to)))
+        assertThat(ask(from, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", first, last, "NODE", id(to)))
                 .isEqualTo("+OK");
     }
 
@@ -59,18 +46,18 @@ class SlotMigrationTest {
     void givenWritesOfAllTypes_whenSlotsMoveToAndFro_thenClientsSeeOnlyMovedAndNothingIsLost()
             throws Exception {
         nodes.addAll(TestNodes.primaries(dir, OPTIONS, "0 8191", "8192 16383"));
-        Node single = TestNodes.start(dir.resolve("single"), "enable-debug-command", "yes");
-        nodes.add(single);
+        Node single =
+                nodes.keep(TestNodes.start(dir.resolve("single"), "enable-debug-command", "yes"));
         Node first = nodes.get(0);
         Node second = nodes.get(1);
         try (var load = new SlotLoad(first.port(), single, 2, Seeds.LONG_RUN)) {
             load.awaitWrites(1500);
             for (int i = 0; i < 2; i++) {
                 move(first, second, "0", "8000");
-                TestNodes.await("moved", 20, () -> state(first).equals("success"));
+                Await.until("moved", () -> state(first).equals("success"));
                 load.awaitWrites(300);
                 move(second, first, "0", "8000");
-                TestNodes.await("moved back", 20, () -> state(second).equals("success"));
+                Await.until("moved back", () -> state(second).equals("success"));
                 load.awaitWrites(300);
             }
             assertThat(load.end()).isEmpty();
@@ -117,27 +104,23 @@ class SlotMigrationTest {
     }
 
     private static String[] options(String... more) {
-        List<String> all =
-                new ArrayList<>(
-                        List.of("cluster-node-timeout", "2000", "enable-debug-command", "yes"));
-        all.addAll(List.of(more));
-        return all.toArray(String[]::new);
+        return Programs.words("cluster-node-timeout", 2000, "enable-debug-command", "yes", more);
     }
 
     private static int size(Node node) {
-        String reply = TestNodes.ask(node, "DBSIZE");
+        String reply = ask(node, "DBSIZE");
         return reply.startsWith(":") ? Integer.parseInt(reply.substring(1)) : -1;
     }
 
     private static void haltAt(Node source, String state) {
-        assertThat(TestNodes.ask(source, "DEBUG", "HALT-SLOT-MIGRATIONS", state)).isEqualTo("+OK");
+        assertThat(ask(source, "DEBUG", "HALT-SLOT-MIGRATIONS", state)).isEqualTo("+OK");
     }
 
     /// Begins a move, and halts it when some keys have arrived.
     private void moveHalfway(Node from, Node to) {
         haltAt(from, "snapshotting");
         move(from, to, "0", "8191");
-        TestNodes.await("keys arrive", 20, () -> size(to) > 0);
+        Await.until("keys arrive", () -> size(to) > 0);
 
         assertThat(size(to)).isLessThan(size(from));
         assertThat(state(from)).isEqualTo("snapshotting");
@@ -160,8 +143,8 @@ class SlotMigrationTest {
         moveHalfway(source, target);
         source.close();
 
-        TestNodes.await("target knows", 20, () -> state(target).equals("failed"));
-        TestNodes.await("copies are deleted", 20, () -> size(target) == 0);
+        Await.until("target knows", () -> state(target).equals("failed"));
+        Await.until("copies are deleted", () -> size(target) == 0);
     }
 
     @Test
@@ -201,12 +184,12 @@ class SlotMigrationTest {
             cache.call("SCARD", "{b}set");
             haltAt(source, "replicating");
             move(source, target, "3300", "3300");
-            TestNodes.await("all are copied", 60, () -> size(target) == size(source));
+            Await.until("all are copied", () -> size(target) == size(source));
             assertThat(writer.call("HSET", "{b}hash", "late", "1")).isEqualTo(":1");
             String digests = LongValuesTest.digests(source);
 
             haltAt(source, "waiting-to-pause");
-            TestNodes.await("it is sent again", 60, () -> state(source).equals("waiting-to-pause"));
+            Await.until("it is sent again", () -> state(source).equals("waiting-to-pause"));
             writer.send("HSET {b}hash later 1\r\n");
             assertThat(watcher.call("HGET", "{b}hash", "late")).as("readers go on").isEqualTo("$1");
             haltAt(source, "off");
@@ -215,10 +198,8 @@ class SlotMigrationTest {
             assertThat(blocked.reply()).startsWith("-MOVED 3300");
             assertThat(subscriber.reply()).contains("sunsubscribe");
             assertThat(cache.reply()).contains("invalidate", "{b}set");
-            TestNodes.await(
-                    "the watch ends",
-                    60,
-                    () -> TestNodes.info(source, "watching_clients").equals("0"));
+            Await.until(
+                    "the watch ends", () -> TestNodes.info(source, "watching_clients").equals("0"));
             watcher.call("MULTI");
             assertThat(watcher.call("EXEC")).isEqualTo("*-1");
             assertThat(LongValuesTest.digests(target)).isEqualTo(digests);
@@ -235,8 +216,8 @@ class SlotMigrationTest {
                         dir, options("cluster-node-timeout", "15000"), "0 8191", "8192 16383"));
         Node source = nodes.get(0);
         Node target = nodes.get(1);
-        TestNodes.ask(source, "SETRANGE", "{b}s", "48000000", "end");
-        TestNodes.ask(source, "PEXPIREAT", "{b}s", "9999999999999");
+        ask(source, "SETRANGE", "{b}s", "48000000", "end");
+        ask(source, "PEXPIREAT", "{b}s", "9999999999999");
         haltAt(source, "replicating");
         move(source, target, "3300", "3300");
         try (var writer = new RawConnection(source.port());
@@ -250,7 +231,7 @@ class SlotMigrationTest {
             String expiry = writer.call("PEXPIRETIME", "{b}s");
 
             haltAt(source, "off");
-            TestNodes.await("moved", 60, () -> state(source).equals("success"));
+            Await.until("moved", () -> state(source).equals("success"));
 
             assertThat(observer.call("DEBUG", "DIGEST-VALUE", "{b}s")).isEqualTo(value);
             assertThat(observer.call("PEXPIRETIME", "{b}s")).isEqualTo(expiry);
@@ -265,29 +246,29 @@ class SlotMigrationTest {
     }
 
     private void cancel(Node source, Node target) {
-        assertThat(TestNodes.ask(source, "CLUSTER", "CANCELSLOTMIGRATIONS"))
+        assertThat(ask(source, "CLUSTER", "CANCELSLOTMIGRATIONS"))
                 .isEqualTo("-ERR No migrations ongoing");
         moveHalfway(source, target);
-        assertThat(TestNodes.ask(source, "CLUSTER", "SETSLOT", "9", "MIGRATING", id(target)))
+        assertThat(ask(source, "CLUSTER", "SETSLOT", "9", "MIGRATING", id(target)))
                 .isEqualTo("-ERR Slot export in progress.");
-        assertThat(TestNodes.ask(target, "CLUSTER", "SETSLOT", "9", "IMPORTING", id(source)))
+        assertThat(ask(target, "CLUSTER", "SETSLOT", "9", "IMPORTING", id(source)))
                 .isEqualTo("-ERR Slot import in progress.");
 
-        assertThat(TestNodes.ask(source, "CLUSTER", "CANCELSLOTMIGRATIONS")).isEqualTo("+OK");
+        assertThat(ask(source, "CLUSTER", "CANCELSLOTMIGRATIONS")).isEqualTo("+OK");
 
         assertThat(state(source)).isEqualTo("cancelled");
         haltAt(source, "off");
-        TestNodes.await("target knows", 20, () -> state(target).equals("failed"));
-        TestNodes.await("copies are deleted", 20, () -> size(target) == 0);
+        Await.until("target knows", () -> state(target).equals("failed"));
+        Await.until("copies are deleted", () -> size(target) == 0);
     }
 
     private static void failForMemory(Node source, Node target) {
-        TestNodes.ask(target, "CONFIG", "SET", "maxmemory", "1");
+        ask(target, "CONFIG", "SET", "maxmemory", "1");
         move(source, target, "0", "8191");
-        TestNodes.await("it fails", 20, () -> state(source).equals("failed"));
-        assertThat(TestNodes.ask(source, "CLUSTER", "GETSLOTMIGRATIONS"))
+        Await.until("it fails", () -> state(source).equals("failed"));
+        assertThat(ask(source, "CLUSTER", "GETSLOTMIGRATIONS"))
                 .contains("Target node replied with error: -OOM command not allowed");
-        TestNodes.ask(target, "CONFIG", "SET", "maxmemory", "0");
+        ask(target, "CONFIG", "SET", "maxmemory", "0");
     }
 
     private void restart(Node source, Node target) throws Exception {
@@ -295,17 +276,17 @@ class SlotMigrationTest {
 
         target.close();
 
-        TestNodes.await("source knows", 20, () -> state(source).equals("failed"));
-        assertThat(TestNodes.ask(source, "CLUSTER", "GETSLOTMIGRATIONS"))
+        Await.until("source knows", () -> state(source).equals("failed"));
+        assertThat(ask(source, "CLUSTER", "GETSLOTMIGRATIONS"))
                 .contains("Connection lost to target.");
         Node back =
                 TestNodes.clustered(
                         dir.resolve("node1"),
                         options("appendonly", "yes", "appendfsync", "always"));
         nodes.set(1, back);
-        TestNodes.await("copies are deleted", 20, () -> size(back) == 0);
-        assertThat(TestNodes.ask(back, "CLUSTER", "NODES")).doesNotContain("-<-");
-        TestNodes.await("cluster is up", 20, () -> nodes.stream().allMatch(TestNodes::isOk));
+        Await.until("copies are deleted", () -> size(back) == 0);
+        assertThat(ask(back, "CLUSTER", "NODES")).doesNotContain("-<-");
+        Await.until("cluster is up", () -> nodes.stream().allMatch(TestNodes::isOk));
     }
 
     @Test
@@ -314,40 +295,33 @@ class SlotMigrationTest {
         Node source = nodes.get(0);
         Node target = nodes.get(1);
         int keys = size(source);
-        Node heir = TestNodes.clustered(dir.resolve("replica"), options());
-        nodes.add(heir);
-        try (var replica = new ServerProcess(ServerProcess.Kind.REDIS, dir, 2000)) {
-            TestNodes.await("it answers", 20, replica::answers);
+        Node heir = nodes.keep(TestNodes.clustered(dir.resolve("replica"), options()));
+        try (var replica = new ServerProcess(Kind.REDIS, dir, 2000).answering()) {
             String port = Integer.toString(source.port());
             replica.ask("CLUSTER", "MEET", "127.0.0.1", port);
-            TestNodes.ask(heir, "CLUSTER", "MEET", "127.0.0.1", port);
+            ask(heir, "CLUSTER", "MEET", "127.0.0.1", port);
             String sourceId = id(source);
             String targetId = id(target);
             // Each REPLICATE that a redis-server accepts begins its sync anew.
-            TestNodes.await(
+            Await.until(
                     "redis-server knows the source",
-                    20,
                     () -> replica.ask("CLUSTER", "REPLICATE", sourceId).equals("+OK"));
-            TestNodes.await(
+            Await.until(
                     "redis-server follows the source",
-                    30,
                     () -> replica.ask("DBSIZE").equals(":" + keys));
-            TestNodes.await(
+            Await.until(
                     "the other one knows the target",
-                    20,
-                    () -> TestNodes.ask(heir, "CLUSTER", "REPLICATE", targetId).equals("+OK"));
-            TestNodes.await(
+                    () -> ask(heir, "CLUSTER", "REPLICATE", targetId).equals("+OK"));
+            Await.until(
                     "the other one follows the target",
-                    30,
-                    () -> TestNodes.ask(heir, "ROLE").contains("$connected"));
+                    () -> ask(heir, "ROLE").contains("$connected"));
 
             takeOverHalfway(source, target, heir);
             move(source, heir, "0", "8000");
 
-            TestNodes.await("moved", 20, () -> state(source).equals("success"));
-            TestNodes.await("deleted", 30, () -> size(source) + size(heir) == keys);
-            TestNodes.await(
-                    "there too", 20, () -> replica.ask("DBSIZE").equals(":" + size(source)));
+            Await.until("moved", () -> state(source).equals("success"));
+            Await.until("deleted", () -> size(source) + size(heir) == keys);
+            Await.until("there too", () -> replica.ask("DBSIZE").equals(":" + size(source)));
             assertThat(replica.log()).doesNotContain("CRITICAL");
         }
     }
@@ -355,15 +329,14 @@ class SlotMigrationTest {
     /// A replica of the target is promoted in the middle of a move, and has to delete what has come.
     private void takeOverHalfway(Node source, Node target, Node heir) {
         moveHalfway(source, target);
-        TestNodes.await("it has copies", 20, () -> size(heir) > 0);
-        assertThat(TestNodes.ask(heir, "CLUSTER", "FAILOVER", "TAKEOVER")).isEqualTo("+OK");
+        Await.until("it has copies", () -> size(heir) > 0);
+        assertThat(ask(heir, "CLUSTER", "FAILOVER", "TAKEOVER")).isEqualTo("+OK");
         // Before that, the move could still succeed.
-        TestNodes.await(
-                "the target knows", 20, () -> TestNodes.ask(target, "ROLE").startsWith("[$slave"));
+        Await.until("the target knows", () -> ask(target, "ROLE").startsWith("[$slave"));
         haltAt(source, "off");
-        TestNodes.await("the move fails", 20, () -> state(source).equals("failed"));
-        TestNodes.await("copies are deleted", 20, () -> size(heir) == 0);
-        TestNodes.await("everywhere", 20, () -> size(target) == 0);
+        Await.until("the move fails", () -> state(source).equals("failed"));
+        Await.until("copies are deleted", () -> size(heir) == 0);
+        Await.until("everywhere", () -> size(target) == 0);
     }
 
     @Test
@@ -373,36 +346,30 @@ class SlotMigrationTest {
         Node source = nodes.get(0);
         Node target = nodes.get(1);
         int keys = size(source);
-        Node heir = TestNodes.clustered(dir.resolve("replica"), options());
-        nodes.add(heir);
-        TestNodes.ask(heir, "CLUSTER", "MEET", "127.0.0.1", Integer.toString(source.port()));
-        TestNodes.await(
+        Node heir = nodes.keep(TestNodes.clustered(dir.resolve("replica"), options()));
+        ask(heir, "CLUSTER", "MEET", "127.0.0.1", Integer.toString(source.port()));
+        Await.until(
                 "it knows the source",
-                20,
-                () -> TestNodes.ask(heir, "CLUSTER", "REPLICATE", id(source)).equals("+OK"));
-        TestNodes.await("it follows", 30, () -> TestNodes.ask(heir, "ROLE").contains("$connected"));
-        TestNodes.await(
+                () -> ask(heir, "CLUSTER", "REPLICATE", id(source)).equals("+OK"));
+        Await.until("it follows", () -> ask(heir, "ROLE").contains("$connected"));
+        Await.until(
                 "all know that",
-                30,
                 () ->
                         nodes.stream()
-                                .allMatch(node ->
-                                        TestNodes.ask(node, "CLUSTER", "NODES").contains("slave")));
+                                .allMatch(node -> ask(node, "CLUSTER", "NODES").contains("slave")));
 
         // A manual failover begins with such a pause.
         moveHalfway(source, target);
-        TestNodes.ask(source, "CLIENT", "PAUSE", "60000", "WRITE");
+        ask(source, "CLIENT", "PAUSE", "60000", "WRITE");
         haltAt(source, "off");
-        TestNodes.await("the move fails", 20, () -> state(source).equals("failed"));
-        TestNodes.ask(source, "CLIENT", "UNPAUSE");
-        TestNodes.await("copies are deleted", 20, () -> size(target) == 0);
+        Await.until("the move fails", () -> state(source).equals("failed"));
+        ask(source, "CLIENT", "UNPAUSE");
+        Await.until("copies are deleted", () -> size(target) == 0);
 
         moveHalfway(source, target);
-        assertThat(TestNodes.ask(heir, "CLUSTER", "FAILOVER")).isEqualTo("+OK");
-        TestNodes.await(
-                "it takes over", 20, () -> TestNodes.ask(heir, "ROLE").startsWith("[$master"));
-        assertThat(TestNodes.ask(heir, "CLUSTER", "INFO"))
-                .containsPattern("cluster_my_epoch:[0-9]{4}");
+        assertThat(ask(heir, "CLUSTER", "FAILOVER")).isEqualTo("+OK");
+        Await.until("it takes over", () -> ask(heir, "ROLE").startsWith("[$master"));
+        assertThat(ask(heir, "CLUSTER", "INFO")).containsPattern("cluster_my_epoch:[0-9]{4}");
         assertThat(size(heir)).isEqualTo(keys);
     }
 }

@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,23 +37,14 @@ class SmallHeapTest {
 
     @Test
     void givenMoreThanTheHeapHolds_whenCommandsGetIt_thenTheNodeGoesOn() throws Exception {
-        var limits =
-                List.of("-Xmx32m", "-XX:MaxDirectMemorySize=512m", "-XX:+ExitOnOutOfMemoryError");
+        var limits = ServerProcess.memory("32m", "512m");
         try (var node =
-                new ServerProcess(
-                        ServerProcess.Kind.DUNLIN,
+                ServerProcess.standalone(
                         limits,
                         dir,
-                        1000,
-                        "--cluster-enabled",
-                        "no",
-                        "--appendonly",
-                        "yes",
-                        "--appendfsync",
-                        "no",
-                        "--auto-aof-rewrite-percentage",
-                        "0")) {
-            TestNodes.await("it answers", 30, node::answers);
+                        "--appendonly yes",
+                        "--appendfsync no",
+                        "--auto-aof-rewrite-percentage 0")) {
             node.ask("SETRANGE", "long1", Integer.toString(LONG.length()), "1");
             node.ask("RPUSH", "numbers", "1");
             for (int i = 0; i < 80; i++) {
@@ -70,7 +62,7 @@ class SmallHeapTest {
 
             try (var waiting =
                     new RawConnection(node.port()).send("BLMOVE queue k LEFT LEFT 0\r\n")) {
-                TestNodes.await("it waits", 30, () -> node.info("blocked_clients").equals("1"));
+                Await.until("it waits", () -> node.info("blocked_clients").equals("1"));
                 node.ask("RPUSH", "queue", LONG);
                 assertThat(waiting.reply().length()).isEqualTo(1 + LONG.length());
             }

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
@@ -144,7 +147,7 @@ class SocketsTest {
             assertThat(idle.isClosedByPeer()).isTrue();
 
             assertThat(System.nanoTime() - startNs).isGreaterThan(900_000_000L);
-            assertThat(TestNodes.ask(node, "CLIENT", "LIST"))
+            assertThat(ask(node, "CLIENT", "LIST"))
                     .contains("cmd=subscribe", "cmd=blpop", "cmd=monitor");
         }
     }
@@ -158,28 +161,24 @@ class SocketsTest {
                                 "127.0.0.7",
                                 "cluster-announce-ip",
                                 "127.0.0.1");
-                var redis = new ServerProcess(ServerProcess.Kind.REDIS, dir, 15_000)) {
-            TestNodes.await("redis-server answers", 60, redis::answers);
-            TestNodes.ask(node, "CLUSTER", "MEET", "127.0.0.1", "" + redis.port());
+                var redis = new ServerProcess(Kind.REDIS, dir, 15_000).answering()) {
+            ask(node, "CLUSTER", "MEET", "127.0.0.1", "" + redis.port());
             String busPort = "@" + (node.port() + 10_000);
             int port = Ports.free();
-            TestNodes.ask(
-                    node, "CONFIG", "SET", "port", "" + port, "cluster-link-sendbuf-limit", "1mb");
-            TestNodes.await(
+            ask(node, "CONFIG", "SET", "port", "" + port, "cluster-link-sendbuf-limit", "1mb");
+            Await.until(
                     "the new port is known",
-                    60,
                     () -> redis.ask("CLUSTER", "NODES").contains(port + busPort + " master"));
             assertThat(Programs.output("", "ss", "-tn", "dport", "=", redis.port() + 10_000))
                     .contains("127.0.0.7");
 
             redis.freeze(true);
             for (int i = 0; i < 24; i++) {
-                TestNodes.ask(node, "PUBLISH", "news", "x".repeat(1 << 20));
+                ask(node, "PUBLISH", "news", "x".repeat(1 << 20));
             }
-            TestNodes.await(
+            Await.until(
                     "the link is closed",
-                    30,
-                    () -> !TestNodes.ask(node, "CLUSTER", "INFO").contains("limit_exceeded:0"));
+                    () -> !ask(node, "CLUSTER", "INFO").contains("limit_exceeded:0"));
         }
     }
 

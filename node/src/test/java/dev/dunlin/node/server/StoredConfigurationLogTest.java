@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +9,7 @@ import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandHarness;
+import dev.dunlin.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,13 +45,13 @@ class StoredConfigurationLogTest {
         Node node =
                 TestNodes.clustered(
                         dir, "appendonly", appendOnly, "propagation-error-behavior", "panic");
-        TestNodes.ask(node, "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
-        TestNodes.await("it serves", 30, () -> TestNodes.isOk(node));
+        ask(node, "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+        Await.until("it serves", () -> TestNodes.isOk(node));
         return node;
     }
 
     private static void apply(Node node, StoredConfiguration stored) {
-        assertThat(TestNodes.ask(node, "STOREDCONFIG", "APPLY", stored.text())).isEqualTo("+OK");
+        assertThat(ask(node, "STOREDCONFIG", "APPLY", stored.text())).isEqualTo("+OK");
     }
 
     @Test
@@ -84,8 +86,8 @@ class StoredConfigurationLogTest {
                 ISO_8859_1);
 
         try (Node node = start("yes")) {
-            assertThat(TestNodes.ask(node, "GET", "k")).isEqualTo("$after");
-            assertThat(TestNodes.ask(node, "FCALL", "answer", "0")).isEqualTo("$orders");
+            assertThat(ask(node, "GET", "k")).isEqualTo("$after");
+            assertThat(ask(node, "FCALL", "answer", "0")).isEqualTo("$orders");
             assertThat(TestNodes.info(node, "stored_configuration_version")).isEqualTo("2");
             assertThat(TestNodes.info(node, "unexpected_error_replies")).isEqualTo("0");
         }

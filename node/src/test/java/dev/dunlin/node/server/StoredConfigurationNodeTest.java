@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.config.StoredConfiguration;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Opened;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,36 +31,29 @@ class StoredConfigurationNodeTest {
                     List.of());
 
     @TempDir private Path dir;
-    private final List<Node> nodes = new ArrayList<>();
-
-    @AfterEach
-    void stop() {
-        nodes.forEach(Node::close);
-    }
+    @AutoClose private final Opened<Node> nodes = new Opened<>();
 
     private Node start(String name, String... directives) throws Exception {
-        nodes.add(TestNodes.clustered(Files.createDirectories(dir.resolve(name)), directives));
-        return nodes.getLast();
+        return nodes.keep(
+                TestNodes.clustered(Files.createDirectories(dir.resolve(name)), directives));
     }
 
     private Node startPrimary(String... directives) throws Exception {
         Node node = start("a", directives);
-        TestNodes.ask(node, "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
-        TestNodes.await("it serves", 30, () -> TestNodes.isOk(node));
+        ask(node, "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+        Await.until("it serves", () -> TestNodes.isOk(node));
         return node;
     }
 
     private static String apply(Node node, StoredConfiguration stored) {
-        return TestNodes.ask(node, "STOREDCONFIG", "APPLY", stored.text());
+        return ask(node, "STOREDCONFIG", "APPLY", stored.text());
     }
 
     private static void assertHasFirst(Node node) {
-        TestNodes.await(
-                "the function exists",
-                30,
-                () -> TestNodes.ask(node, "FCALL", "answer", "1", "k").equals(":42"));
-        assertThat(TestNodes.ask(node, "AUTH", "app", "secret")).isEqualTo("+OK");
-        assertThat(TestNodes.info(node, "maxmemory_policy")).isEqualTo("allkeys-lru");
+        Await.until(
+                "the function exists", () -> ask(node, "FCALL", "answer", "1", "k").equals(":42"));
+        assertThat(ask(node, "AUTH", "app", "secret")).isEqualTo("+OK");
+        assertThat(info(node, "maxmemory_policy")).isEqualTo("allkeys-lru");
     }
 
     @Test
@@ -66,11 +62,11 @@ class StoredConfigurationNodeTest {
         Node node = startPrimary("appendfsync", "no");
         var appendfsync = new ConfigItem(ConfigItem.Kind.SETTING, "appendfsync");
         apply(node, StoredConfiguration.EMPTY.next(Map.of(appendfsync, "ALWAYS"), List.of()));
-        TestNodes.ask(node, "CONFIG", "SET", "appendfsync", "everysec");
+        ask(node, "CONFIG", "SET", "appendfsync", "everysec");
 
-        assertThat(TestNodes.info(node, "directive_appendfsync"))
+        assertThat(info(node, "directive_appendfsync"))
                 .isEqualTo("now=everysec,own=no,stored=always,version=1");
-        assertThat(TestNodes.info(node, "directive_appendonly")).isEqualTo("now=no,own=no");
+        assertThat(info(node, "directive_appendonly")).isEqualTo("now=no,own=no");
     }
 
     @Test
@@ -80,17 +76,17 @@ class StoredConfigurationNodeTest {
         String[] own = {"save", "", "maxmemory-policy", "volatile-ttl"};
         Node first = startPrimary(own);
         assertThat(apply(first, FIRST)).isEqualTo("+OK");
-        assertThat(TestNodes.ask(first, "FCALL", "answer", "1", "k")).isEqualTo(":42");
+        assertThat(ask(first, "FCALL", "answer", "1", "k")).isEqualTo(":42");
         first.close();
 
         Node again = startPrimary(own);
         assertHasFirst(again);
-        assertThat(TestNodes.info(again, "stored_configuration_version")).isEqualTo("1");
+        assertThat(info(again, "stored_configuration_version")).isEqualTo("1");
 
         assertThat(apply(again, FIRST.revertedTo(StoredConfiguration.EMPTY))).isEqualTo("+OK");
-        assertThat(TestNodes.info(again, "maxmemory_policy")).isEqualTo("volatile-ttl");
-        assertThat(TestNodes.ask(again, "ACL", "USERS")).isEqualTo("[$default]");
-        assertThat(TestNodes.ask(again, "FUNCTION", "LIST")).isEqualTo("[]");
+        assertThat(info(again, "maxmemory_policy")).isEqualTo("volatile-ttl");
+        assertThat(ask(again, "ACL", "USERS")).isEqualTo("[$default]");
+        assertThat(ask(again, "FUNCTION", "LIST")).isEqualTo("[]");
     }
 
     @Test
@@ -101,7 +97,7 @@ class StoredConfigurationNodeTest {
         var second = FIRST.next(Map.of(), List.of(LIBRARY));
         for (var version : List.of(FIRST, second, second.revertedTo(FIRST))) {
             assertThat(apply(first, version)).isEqualTo("+OK");
-            TestNodes.ask(first, "INCR", "k");
+            ask(first, "INCR", "k");
         }
         first.close();
         Files.delete(dir.resolve("a/nodes.conf.stored"));
@@ -109,8 +105,8 @@ class StoredConfigurationNodeTest {
 
         Node again = startPrimary("appendonly", "yes");
 
-        assertThat(TestNodes.ask(again, "GET", "k")).isEqualTo("$3");
-        assertThat(TestNodes.ask(again, "FCALL", "answer", "1", "k")).isEqualTo(":42");
+        assertThat(ask(again, "GET", "k")).isEqualTo("$3");
+        assertThat(ask(again, "FCALL", "answer", "1", "k")).isEqualTo(":42");
     }
 
     @Test
@@ -120,33 +116,29 @@ class StoredConfigurationNodeTest {
         Node primary = startPrimary();
         Node replica = start("b");
         TestNodes.meet(List.of(primary, replica));
-        String primaryId = TestNodes.ask(primary, "CLUSTER", "MYID").substring(1);
-        TestNodes.ask(replica, "CLUSTER", "REPLICATE", primaryId);
-        TestNodes.await(
+        String primaryId = TestNodes.id(primary);
+        ask(replica, "CLUSTER", "REPLICATE", primaryId);
+        Await.until(
                 "it is in sync",
-                30,
                 () ->
                         TestNodes.isSynced(replica)
-                                && TestNodes.ask(primary, "CLUSTER", "REPLICAS", primaryId)
+                                && ask(primary, "CLUSTER", "REPLICAS", primaryId)
                                         .contains("slave"));
         assertThat(apply(replica, FIRST)).isEqualTo("+OK");
-        assertThat(TestNodes.ask(replica, "FUNCTION", "LIST")).isEqualTo("[]");
+        assertThat(ask(replica, "FUNCTION", "LIST")).isEqualTo("[]");
 
-        TestNodes.ask(replica, "CLUSTER", "FAILOVER");
+        ask(replica, "CLUSTER", "FAILOVER");
 
         assertHasFirst(replica);
-        TestNodes.await(
-                "it is replicated",
-                30,
-                () -> TestNodes.ask(primary, "FUNCTION", "LIST").contains("billing"));
-        assertThat(TestNodes.info(replica, "promotion_cause")).isEqualTo("planned");
-        assertThat(TestNodes.info(replica, "promotion_replaced")).isEqualTo(primaryId);
+        Await.until("it is replicated", () -> ask(primary, "FUNCTION", "LIST").contains("billing"));
+        assertThat(info(replica, "promotion_cause")).isEqualTo("planned");
+        assertThat(info(replica, "promotion_replaced")).isEqualTo(primaryId);
     }
 
     @Test
     void givenAnInvalidItem_whenApplied_thenNothingChangesAndNoPasswordIsQuoted() throws Exception {
         Node node = startPrimary();
-        TestNodes.ask(node, "FUNCTION", "LOAD", CODE.replace("billing", "other"));
+        ask(node, "FUNCTION", "LOAD", CODE.replace("billing", "other"));
         Map<Map<ConfigItem, String>, String> refusals =
                 Map.of(
                         Map.of(new ConfigItem(ConfigItem.Kind.SETTING, "hz"), "fast"),
@@ -174,8 +166,8 @@ class StoredConfigurationNodeTest {
                         .contains(reason)
                         .doesNotContain("hunter2"));
 
-        assertThat(TestNodes.info(node, "maxmemory_policy")).isEqualTo("noeviction");
-        assertThat(TestNodes.info(node, "stored_configuration_version")).isEqualTo("0");
+        assertThat(info(node, "maxmemory_policy")).isEqualTo("noeviction");
+        assertThat(info(node, "stored_configuration_version")).isEqualTo("0");
     }
 
     @Test
@@ -187,9 +179,8 @@ class StoredConfigurationNodeTest {
 
         assertThat(apply(node, FIRST)).isEqualTo("+OK");
         assertThat(apply(node, other)).contains("already has another stored configuration");
-        assertThat(TestNodes.ask(node, "STOREDCONFIG", "APPLY", other.text(), "FORCE"))
-                .isEqualTo("+OK");
-        assertThat(TestNodes.ask(node, "ACL", "USERS")).isEqualTo("[$default]");
+        assertThat(ask(node, "STOREDCONFIG", "APPLY", other.text(), "FORCE")).isEqualTo("+OK");
+        assertThat(ask(node, "ACL", "USERS")).isEqualTo("[$default]");
     }
 
     @Test
@@ -203,13 +194,13 @@ class StoredConfigurationNodeTest {
                         List.of());
         apply(node, stored);
 
-        assertThat(TestNodes.ask(node, "ACL", "SAVE")).isEqualTo("+OK");
-        assertThat(TestNodes.ask(node, "ACL", "LOAD")).isEqualTo("+OK");
+        assertThat(ask(node, "ACL", "SAVE")).isEqualTo("+OK");
+        assertThat(ask(node, "ACL", "LOAD")).isEqualTo("+OK");
         assertHasFirst(node);
 
         apply(node, stored.revertedTo(StoredConfiguration.EMPTY));
-        assertThat(TestNodes.ask(node, "ACL", "USERS")).isEqualTo("[$app $default]");
-        assertThat(TestNodes.ask(node, "AUTH", "app", "own")).isEqualTo("+OK");
+        assertThat(ask(node, "ACL", "USERS")).isEqualTo("[$app $default]");
+        assertThat(ask(node, "AUTH", "app", "own")).isEqualTo("+OK");
     }
 
     @Test
@@ -217,19 +208,19 @@ class StoredConfigurationNodeTest {
             throws Exception {
         Path aclFile = Files.writeString(dir.resolve("users.acl"), "");
         Node node = startPrimary("aclfile", aclFile.toString());
-        TestNodes.ask(node, "ACL", "SETUSER", "app", "on", "nopass");
-        TestNodes.ask(node, "ACL", "SAVE");
+        ask(node, "ACL", "SETUSER", "app", "on", "nopass");
+        ask(node, "ACL", "SAVE");
         var deleted = FIRST.next(Map.of(), List.of(APP));
         assertThat(apply(node, deleted)).isEqualTo("+OK");
 
-        assertThat(TestNodes.ask(node, "ACL", "LOAD")).isEqualTo("+OK");
-        assertThat(TestNodes.ask(node, "ACL", "USERS")).isEqualTo("[$default]");
+        assertThat(ask(node, "ACL", "LOAD")).isEqualTo("+OK");
+        assertThat(ask(node, "ACL", "USERS")).isEqualTo("[$default]");
         node.close();
         Node again = startPrimary("aclfile", aclFile.toString());
-        assertThat(TestNodes.ask(again, "ACL", "USERS")).isEqualTo("[$default]");
+        assertThat(ask(again, "ACL", "USERS")).isEqualTo("[$default]");
 
         assertThat(apply(again, deleted.revertedTo(StoredConfiguration.EMPTY))).isEqualTo("+OK");
-        assertThat(TestNodes.ask(again, "AUTH", "app", "any")).isEqualTo("+OK");
+        assertThat(ask(again, "AUTH", "app", "any")).isEqualTo("+OK");
     }
 
     @Test
@@ -246,7 +237,7 @@ class StoredConfigurationNodeTest {
                                 "nopass on allkeys"),
                         List.of(POLICY));
 
-        assertThat(TestNodes.ask(node, "STOREDCONFIG", "CHECK", next.text(), "VALUES"))
+        assertThat(ask(node, "STOREDCONFIG", "CHECK", next.text(), "VALUES"))
                 .contains(
                         "$setting maxmemory $1073741824",
                         "$setting maxmemory-policy $volatile-ttl",

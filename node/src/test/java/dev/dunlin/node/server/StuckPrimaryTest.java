@@ -2,7 +2,6 @@
 package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.JudgedCluster.ask;
-import static dev.dunlin.node.server.JudgedCluster.await;
 import static dev.dunlin.node.server.JudgedCluster.awaitReplicated;
 import static dev.dunlin.node.server.JudgedCluster.awaitTask;
 import static dev.dunlin.node.server.JudgedCluster.beginImport;
@@ -10,6 +9,7 @@ import static dev.dunlin.node.server.JudgedCluster.info;
 import static dev.dunlin.node.server.JudgedCluster.ok;
 import static dev.dunlin.node.server.JudgedCluster.replicate;
 
+import dev.dunlin.testkit.Await;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,8 +38,8 @@ class StuckPrimaryTest {
 
             ok(primary, "DEBUG SLEEP " + NODE_TIMEOUT_MS * 1.8 / 1000);
 
-            await("the replica takes over", () -> ask(replica, "GET b").equals("$1"));
-            await("the primary follows it", () -> info(primary, "role").equals("slave"));
+            Await.until("the replica takes over", () -> ask(replica, "GET b").equals("$1"));
+            Await.until("the primary follows it", () -> info(primary, "role").equals("slave"));
         }
     }
 }

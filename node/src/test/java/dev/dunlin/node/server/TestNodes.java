@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.persistence.aof.SystemDisk;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.InfoField;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /// Real nodes inside the test's process.
@@ -20,18 +22,18 @@ public final class TestNodes {
 
     /// Starts a node on loopback, on a free port.
     ///
-    /// @param directives name, value, name, value...
-    public static Node start(Path dir, String... directives) throws Exception {
+    /// @param directives name, value, name, value..., as [Programs#words] takes them
+    public static Node start(Path dir, Object... directives) throws Exception {
         return start(dir, () -> {}, directives);
     }
 
     /// Starts a node that calls `onStop` when it must end by itself.
-    public static Node start(Path dir, Runnable onStop, String... directives) throws Exception {
+    public static Node start(Path dir, Runnable onStop, Object... directives) throws Exception {
         return Node.start(settings(dir, directives), onStop);
     }
 
     /// Starts a node on a machine whose clock the test can set.
-    static Node start(Path dir, LongSupplier wallClock, String... directives) throws Exception {
+    static Node start(Path dir, LongSupplier wallClock, Object... directives) throws Exception {
         return Node.start(
                 settings(dir, directives),
                 () -> {},
@@ -39,27 +41,22 @@ public final class TestNodes {
                 () -> Instant.ofEpochMilli(wallClock.getAsLong()));
     }
 
-    static Settings settings(Path dir, String... directives) throws Exception {
+    static Settings settings(Path dir, Object... directives) throws Exception {
         var settings = new Settings();
         settings.parse("port", List.of(Integer.toString(Ports.free())));
         settings.parse("bind", List.of("127.0.0.1"));
         settings.parse("dir", List.of(dir.toString()));
-        for (int i = 0; i < directives.length; i += 2) {
-            settings.parse(directives[i], List.of(directives[i + 1]));
+        String[] words = Programs.words(directives);
+        for (int i = 0; i < words.length; i += 2) {
+            settings.parse(words[i], List.of(words[i + 1]));
         }
         return settings;
     }
 
-    /// Waits until a condition holds.
-    public static void await(String what, int seconds, BooleanSupplier condition) {
-        Await.until(what, seconds * 1000L, condition::getAsBoolean);
-    }
-
     /// Waits until no rewrite of the append-only file is running or due.
     public static void awaitRewritten(Node node) {
-        await(
+        Await.until(
                 "the log is rewritten",
-                30,
                 () ->
                         info(node, "aof_rewrite_in_progress").equals("0")
                                 && info(node, "aof_rewrite_scheduled").equals("0"));
@@ -93,16 +90,14 @@ public final class TestNodes {
         }
         meet(nodes);
         for (int i = 0; i < 3; i++) {
-            String primary = ask(nodes.get(i), "CLUSTER", "MYID").substring(1);
+            String primary = id(nodes.get(i));
             Node replica = nodes.get(i + 3);
-            await(
+            Await.until(
                     "replica accepts",
-                    30,
                     () -> ask(replica, "CLUSTER", "REPLICATE", primary).equals("+OK"));
         }
-        await(
+        Await.until(
                 "cluster is up and replicas are synced",
-                60,
                 () ->
                         nodes.stream().allMatch(TestNodes::isOk)
                                 && nodes.subList(3, 6).stream().allMatch(TestNodes::isSynced));
@@ -110,12 +105,47 @@ public final class TestNodes {
     }
 
     /// Starts a node of a cluster, and waits until it has loaded its data.
-    static Node clustered(Path dir, String... directives) throws Exception {
-        List<String> all = new ArrayList<>(List.of("cluster-enabled", "yes"));
-        all.addAll(List.of(directives));
-        Node node = start(dir, all.toArray(String[]::new));
-        node.ready().get(60, TimeUnit.SECONDS);
-        return node;
+    static Node clustered(Path dir, Object... directives) throws Exception {
+        return ready(dir, "cluster-enabled", "yes", directives);
+    }
+
+    /// Starts a node, and waits until it has loaded its data.
+    public static Node ready(Path dir, Object... directives) throws Exception {
+        return ready(start(dir, directives));
+    }
+
+    /// Waits until a node has loaded its data. It closes a node that refuses them.
+    public static Node ready(Node node) throws Exception {
+        try {
+            node.ready().get(60, TimeUnit.SECONDS);
+            return node;
+        } catch (Exception refused) {
+            node.close();
+            throw refused;
+        }
+    }
+
+    /// Makes a standalone node a replica, and waits until its link is up.
+    public static void follow(Node replica, int port) {
+        assertThat(line(replica, "REPLICAOF 127.0.0.1 " + port)).startsWith("+OK");
+        Await.until("the replica is synced", () -> isSynced(replica));
+    }
+
+    /// Makes a node of a cluster a replica, and waits until its link is up.
+    static void replicate(Node replica, Node primary) {
+        Await.until(
+                "the replica accepts",
+                () -> ask(replica, "CLUSTER", "REPLICATE", id(primary)).equals("+OK"));
+        Await.until("the replica is synced", () -> isSynced(replica));
+    }
+
+    static String id(Node node) {
+        return ask(node, "CLUSTER", "MYID").substring(1);
+    }
+
+    /// Sends a command whose words are separated by spaces.
+    static String line(Node node, String command) {
+        return ask(node, command.split(" ", -1));
     }
 
     /// Primaries without replicas, in a cluster.
@@ -124,14 +154,14 @@ public final class TestNodes {
     static List<Node> primaries(Path dir, String[] directives, String... ranges) throws Exception {
         List<Node> nodes = new ArrayList<>();
         for (int i = 0; i < ranges.length; i++) {
-            Node node = clustered(dir.resolve("node" + i), directives);
+            Node node = clustered(dir.resolve("node" + i), (Object[]) directives);
             nodes.add(node);
             String[] range = ranges[i].split(" ", -1);
             ask(node, "CLUSTER", "ADDSLOTSRANGE", range[0], range[1]);
             ask(node, "CLUSTER", "SET-CONFIG-EPOCH", Integer.toString(i + 1));
         }
         meet(nodes);
-        await("cluster is up", 60, () -> nodes.stream().allMatch(TestNodes::isOk));
+        Await.until("cluster is up", () -> nodes.stream().allMatch(TestNodes::isOk));
         return nodes;
     }
 
@@ -139,9 +169,8 @@ public final class TestNodes {
     /// on a busy machine.
     static void meet(List<Node> nodes) {
         long[] lastNs = {0};
-        await(
+        Await.until(
                 "all nodes know each other",
-                60,
                 () -> {
                     if (System.nanoTime() - lastNs[0] > 3_000_000_000L) {
                         lastNs[0] = System.nanoTime();

@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,16 +31,11 @@ class TlsPeersTest {
                     "5000");
 
     @TempDir private Path dir;
-    private TlsServers servers;
+    @AutoClose private TlsServers servers;
 
     @BeforeEach
     void makeCertificates() throws IOException {
         servers = new TlsServers(dir);
-    }
-
-    @AfterEach
-    void stop() {
-        servers.close();
     }
 
     private static String id(TlsServers.Server server) {
@@ -106,9 +101,8 @@ class TlsPeersTest {
         first.await("+OK", "SET", "foo", "bar");
         for (var other : List.of(second, redis)) {
             other.await("-MOVED 12182 127.0.0.1:" + first.tlsPort(), "GET", "foo");
-            TestNodes.await(
+            Await.until(
                     "the plain port is known",
-                    60,
                     () -> other.askPlain("GET", "foo").endsWith(":" + first.port()));
         }
         for (String command : List.of("SLOTS", "NODES")) {

@@ -6,7 +6,9 @@ import dev.dunlin.node.config.CommandLine;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.server.ServerProcess.Kind;
 import dev.dunlin.testkit.Authority;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
 import java.io.IOException;
@@ -47,9 +49,8 @@ final class TlsServers implements AutoCloseable {
 
         void await(String part, Object... words) {
             try (var connection = connect()) {
-                TestNodes.await(
+                Await.until(
                         part + " in " + List.of(words),
-                        60,
                         () -> connection.call(Programs.words(words)).contains(part));
             }
         }
@@ -104,18 +105,16 @@ final class TlsServers implements AutoCloseable {
         int tlsPort = Ports.free();
         var process =
                 new ServerProcess(
-                        ServerProcess.Kind.REDIS,
+                        Kind.REDIS,
                         directory,
                         15_000,
-                        Programs.words(
-                                "--cluster-enabled",
-                                "no",
-                                "--tls-port",
-                                tlsPort,
-                                server.serverOptions(),
-                                List.of(Programs.words(options))));
+                        "--cluster-enabled no",
+                        "--tls-port",
+                        tlsPort,
+                        server.serverOptions(),
+                        List.of(Programs.words(options)));
         ends.push(process::close);
-        TestNodes.await("redis-server answers", 60, process::answers);
+        Await.until("redis-server answers", process::answers);
         return new Server(process.port(), tlsPort, context, process.home(), process::close);
     }
 

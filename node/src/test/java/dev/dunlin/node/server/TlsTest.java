@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.secrets.TlsFiles;
+import dev.dunlin.node.server.ServerProcess.Kind;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
@@ -17,7 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,16 +35,11 @@ class TlsTest {
     private static final String JDK_ENGINE = "--tls-ciphersuites TLS_AES_256_GCM_SHA384";
 
     @TempDir private Path dir;
-    private TlsServers servers;
+    @AutoClose private TlsServers servers;
 
     @BeforeEach
     void makeCertificates() throws IOException {
         servers = new TlsServers(dir);
-    }
-
-    @AfterEach
-    void stop() {
-        servers.close();
     }
 
     private String handshake(TlsServers.Server node, Object... options) throws IOException {
@@ -214,9 +210,7 @@ class TlsTest {
                     servers.server.certificate(),
                     StandardCopyOption.REPLACE_EXISTING);
             Await.until(
-                    "renewed",
-                    30_000,
-                    () -> handshake(node).replace(" ", "").contains("subject=CN=next"));
+                    "renewed", () -> handshake(node).replace(" ", "").contains("subject=CN=next"));
 
             servers.authority.openssl(
                     "req -x509 -newkey ed25519 -subj /CN=third -keyout third.key -out third.crt -passout pass:sesame");
@@ -246,9 +240,8 @@ class TlsTest {
                 assertThat(third.reply()).isEqualTo("-ERR max number of clients reached");
             }
             deaf.send("GET large\r\n".repeat(100));
-            TestNodes.await(
+            Await.until(
                     "disconnected",
-                    30,
                     () -> admin.call("INFO", "clients").contains("connected_clients:1\r"));
         }
     }
@@ -260,16 +253,15 @@ class TlsTest {
         List<RawConnection> subscribers = new ArrayList<>();
         try (var node =
                 new ServerProcess(
-                        ServerProcess.Kind.DUNLIN,
-                        List.of("-Xmx128m", "-XX:MaxDirectMemorySize=64m"),
-                        dir,
-                        15_000,
-                        Programs.words(
+                                Kind.DUNLIN,
+                                List.of("-Xmx128m", "-XX:MaxDirectMemorySize=64m"),
+                                dir,
+                                15_000,
                                 "--cluster-enabled no",
                                 "--tls-port",
                                 tlsPort,
-                                servers.server.serverOptions()))) {
-            TestNodes.await("the node answers", 120, node::answers);
+                                servers.server.serverOptions())
+                        .answering()) {
             for (int i = 0; i < 25; i++) {
                 subscribers.add(new RawConnection(tlsPort, servers.context.getSocketFactory()));
                 subscribers.getLast().call("SUBSCRIBE", "news");

@@ -4,7 +4,9 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.secrets.TlsFiles;
+import dev.dunlin.node.server.ServerProcess.Kind;
 import dev.dunlin.testkit.Authority;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
@@ -64,12 +66,12 @@ class UnauthenticatedClientsTest {
                         issued.serverOptions());
         try (var node =
                 new ServerProcess(
-                        ServerProcess.Kind.DUNLIN,
-                        List.of("-Xmx128m", "-XX:MaxDirectMemorySize=64m"),
-                        dir,
-                        15_000,
-                        options)) {
-            TestNodes.await("the node answers", 120, node::answers);
+                                Kind.DUNLIN,
+                                List.of("-Xmx128m", "-XX:MaxDirectMemorySize=64m"),
+                                dir,
+                                15_000,
+                                options)
+                        .answering()) {
             try (var authenticated = new RawConnection(tlsPort, tls)) {
                 authenticated.call("CONFIG", "SET", "requirepass", "sesame");
                 long beforeBytes = node.residentBytes();
@@ -98,7 +100,7 @@ class UnauthenticatedClientsTest {
                     } finally {
                         connections.forEach(RawConnection::close);
                     }
-                    TestNodes.await("they are gone", 60, () -> clients(authenticated) == 1);
+                    Await.until("they are gone", () -> clients(authenticated) == 1);
                 }
                 assertThat(authenticated.call("INFO", "stats")).contains("evicted_clients:0");
             }

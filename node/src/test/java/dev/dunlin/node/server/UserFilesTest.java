@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.node.config.CommandLine;
+import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Ports;
-import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -63,7 +65,7 @@ class UserFilesTest {
     }
 
     private static boolean accepts(Node node, String user, String password) {
-        return TestNodes.ask(node, "AUTH", user, password).equals("+OK");
+        return ask(node, "AUTH", user, password).equals("+OK");
     }
 
     @ParameterizedTest
@@ -76,7 +78,7 @@ class UserFilesTest {
                 "\uFEFFuser default off\r\n\r\n# ours\r\nuser ann on >pw +acl (+get %R~a*)\r\n",
                 Charset.forName(encoding));
         try (Node node = start("aclfile users.acl")) {
-            assertThat(TestNodes.ask(node, "SET", "a", "1")).startsWith("-NOAUTH");
+            assertThat(ask(node, "SET", "a", "1")).startsWith("-NOAUTH");
             assertThat(as(node.port(), "ann", "pw", "ACL", "SAVE")).isEqualTo("+OK");
 
             try (var redis = Judge.startOldest(dir, "--aclfile", file.toString())) {
@@ -100,7 +102,7 @@ class UserFilesTest {
 
             assertThat(as(node.port(), "default", "locked", "ACL", "USERS"))
                     .isEqualTo("[$ann $default]");
-            assertThat(TestNodes.ask(node, "PING")).startsWith("-NOAUTH");
+            assertThat(ask(node, "PING")).startsWith("-NOAUTH");
         }
     }
 
@@ -131,7 +133,7 @@ class UserFilesTest {
         try (var node = start("aclfile users")) {
             write("users", "user al on\nuser al off\n");
 
-            assertThat(TestNodes.ask(node, "ACL", "LOAD"))
+            assertThat(ask(node, "ACL", "LOAD"))
                     .isEqualTo(
                             "-ERR WARNING: Duplicate user 'al' found on line 2. WARNING: ACL errors detected, no change to the previously active ACL rules was performed");
         }
@@ -143,14 +145,13 @@ class UserFilesTest {
         write("password", "# rotated in March\nsecret\n");
         try (var node =
                 new ServerProcess(
-                        ServerProcess.Kind.DUNLIN,
+                        Kind.DUNLIN,
                         dir,
                         15_000,
-                        Programs.words(
-                                "--cluster-enabled no",
-                                "--requirepass-file",
-                                dir.resolve("password")))) {
-            TestNodes.await("it is ready", 60, () -> node.log().contains("ready port"));
+                        "--cluster-enabled no",
+                        "--requirepass-file",
+                        dir.resolve("password"))) {
+            Await.until("it is ready", () -> node.log().contains("ready port"));
 
             assertThat(node.log())
                     .contains("requirepass-file begins with #")
@@ -166,8 +167,8 @@ class UserFilesTest {
         var own = PosixFilePermissions.fromString("rw-r-----");
         try (Node node = start("user gone on nopass\nuser default on nopass ~* &* +@all")) {
             Files.setPosixFilePermissions(dir.resolve("redis.conf"), own);
-            TestNodes.ask(node, "ACL", "DELUSER", "gone");
-            TestNodes.ask(
+            ask(node, "ACL", "DELUSER", "gone");
+            ask(
                     node,
                     "ACL",
                     "SETUSER",
@@ -178,12 +179,12 @@ class UserFilesTest {
                     "db=1",
                     "(~(a) +get)",
                     "(%R~* %W~* ~a)");
-            before = TestNodes.ask(node, "ACL", "LIST");
+            before = ask(node, "ACL", "LIST");
 
-            assertThat(TestNodes.ask(node, "CONFIG", "REWRITE")).isEqualTo("+OK");
+            assertThat(ask(node, "CONFIG", "REWRITE")).isEqualTo("+OK");
         }
         try (Node node = restart()) {
-            assertThat(TestNodes.ask(node, "ACL", "LIST")).isEqualTo(before).contains("o'hara");
+            assertThat(ask(node, "ACL", "LIST")).isEqualTo(before).contains("o'hara");
             assertThat(Files.getPosixFilePermissions(dir.resolve("redis.conf"))).isEqualTo(own);
         }
     }
@@ -205,9 +206,8 @@ class UserFilesTest {
             write("users.acl", "user ann on >renewed +ping");
 
             assertThat(bob.isClosedByPeer()).isTrue();
-            TestNodes.await(
+            Await.until(
                     "all are read",
-                    30,
                     () ->
                             as(node.port(), "default", "spare", "CONFIG", "GET", "masterauth")
                                     .endsWith("$renewed]"));
@@ -225,17 +225,17 @@ class UserFilesTest {
         try (Node node =
                 start(
                         "appendonly yes\nrename-command DEL \"\"\nrename-command SET Put\nuser ann on >pw ~* +@all -set")) {
-            assertThat(TestNodes.ask(node, "SET", "a", "1")).startsWith("-ERR unknown command");
-            assertThat(TestNodes.ask(node, "EVAL", "redis.call('del', 'a')", "0"))
+            assertThat(ask(node, "SET", "a", "1")).startsWith("-ERR unknown command");
+            assertThat(ask(node, "EVAL", "redis.call('del', 'a')", "0"))
                     .contains("Unknown Redis command");
             assertThat(as(node.port(), "ann", "pw", "PUT", "a", "1")).startsWith("-NOPERM");
-            TestNodes.ask(node, "PUT", "a", "1");
-            TestNodes.ask(node, "PUT", "b", "2", "EX", "1000");
-            TestNodes.ask(node, "PUT", "c", "3");
-            TestNodes.ask(node, "EXPIRE", "c", "-1");
+            ask(node, "PUT", "a", "1");
+            ask(node, "PUT", "b", "2", "EX", "1000");
+            ask(node, "PUT", "c", "3");
+            ask(node, "EXPIRE", "c", "-1");
         }
         try (Node node = restart()) {
-            assertThat(TestNodes.ask(node, "MGET", "a", "b", "c")).isEqualTo("[$1 $2 $-1]");
+            assertThat(ask(node, "MGET", "a", "b", "c")).isEqualTo("[$1 $2 $-1]");
         }
     }
 

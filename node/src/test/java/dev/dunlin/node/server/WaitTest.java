@@ -3,6 +3,8 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.Await;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,24 +18,17 @@ class WaitTest {
             throws Exception {
         try (var primary = TestNodes.start(dir.resolve("primary"));
                 var replica =
-                        new ServerProcess(
-                                ServerProcess.Kind.REDIS,
-                                dir,
-                                1000,
-                                "--cluster-enabled",
-                                "no",
-                                "--replicaof",
-                                "127.0.0.1 " + primary.port());
+                        ServerProcess.standalone(
+                                Kind.REDIS, dir, "--replicaof", "127.0.0.1 " + primary.port());
                 var worker = new RawConnection(primary.port());
                 var other = new RawConnection(primary.port())) {
             worker.send("BLPOP jobs 0\r\n");
-            TestNodes.await(
+            Await.until(
                     "it is blocked",
-                    10,
+                    10_000,
                     () -> other.call("INFO", "clients").contains("blocked_clients:1"));
-            TestNodes.await(
+            Await.until(
                     "the replica has everything so far",
-                    30,
                     () -> {
                         other.call("SET", "k", "v");
                         return other.call("WAIT", "1", "1000").equals(":1");

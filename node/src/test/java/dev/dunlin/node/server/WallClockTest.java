@@ -5,6 +5,7 @@ import static dev.dunlin.node.server.TestNodes.ask;
 import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -37,8 +38,7 @@ class WallClockTest {
                                 () -> System.currentTimeMillis() + replicaAheadMs.get(),
                                 "replicaof",
                                 "127.0.0.1 " + primary.port())) {
-            TestNodes.await(
-                    "the link is up", 30, () -> info(replica, "master_link_status").equals("up"));
+            Await.until("the link is up", () -> info(replica, "master_link_status").equals("up"));
             for (AtomicLong clock : new AtomicLong[] {primaryAheadMs, replicaAheadMs}) {
                 for (long hours : new long[] {1, 0, -1, 0}) {
                     clock.set(hours * HOUR_MS);
@@ -50,7 +50,7 @@ class WallClockTest {
 
             ask(primary, "SET", "k", "v", "EX", "1800");
             primaryAheadMs.set(HOUR_MS);
-            TestNodes.await("it has expired", 10, () -> ask(primary, "GET", "k").equals("$-1"));
+            Await.until("it has expired", 10_000, () -> ask(primary, "GET", "k").equals("$-1"));
         }
     }
 

@@ -10,7 +10,9 @@ import java.util.concurrent.locks.LockSupport;
 public final class Await {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long POLL_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(150);
-    private static final long TIMEOUT_MS = 20_000;
+
+    /// Below `repl-timeout`, so that no condition comes true only because that has expired.
+    private static final long TIMEOUT_MS = 50_000;
 
     private Await() {}
 
@@ -46,7 +48,7 @@ public final class Await {
         }
     }
 
-    /// The same with a timeout of 20 s.
+    /// The same with a timeout of 50 s.
     public static void until(String what, Condition condition) {
         until(what, TIMEOUT_MS, condition);
     }

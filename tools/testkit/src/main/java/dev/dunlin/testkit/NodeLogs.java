@@ -84,7 +84,7 @@ public final class NodeLogs
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        running = context;
+        beforeEach(context);
         forgetLines();
         READ_BYTES.clear();
     }
@@ -92,6 +92,9 @@ public final class NodeLogs
     @Override
     public void beforeEach(ExtensionContext context) {
         running = context;
+        // JUnit closes fields with @AutoClose after the callbacks, and its store after those.
+        AutoCloseable lastCheck = () -> judge(null, expectedIn(context));
+        context.getStore(ExtensionContext.Namespace.GLOBAL).put(NodeLogs.class, lastCheck);
     }
 
     @Override
@@ -112,14 +115,15 @@ public final class NodeLogs
         for (Path log : TestDirectories.logs()) {
             readNewLines(log);
         }
-        List<String> expected =
-                Stream.of(context.getElement(), context.getTestClass())
-                        .flatMap(element ->
-                                AnnotationSupport.findAnnotation(element, ExpectedErrors.class)
-                                        .stream())
-                        .flatMap(annotation -> Stream.of(annotation.value()))
-                        .toList();
-        judge(context.getExecutionException().orElse(null), expected);
+        judge(context.getExecutionException().orElse(null), expectedIn(context));
+    }
+
+    private static List<String> expectedIn(ExtensionContext context) {
+        return Stream.of(context.getElement(), context.getTestClass())
+                .flatMap(element ->
+                        AnnotationSupport.findAnnotation(element, ExpectedErrors.class).stream())
+                .flatMap(annotation -> Stream.of(annotation.value()))
+                .toList();
     }
 
     private static synchronized void judge(@Nullable Throwable failure, List<String> expected) {

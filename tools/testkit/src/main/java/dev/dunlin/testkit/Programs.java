@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /// Runs other programs. A test whose program is missing is left out; see [Needs].
 ///
-/// A word is a text, a number, a path or a list of them.
+/// A word is a text, a number, a path, or a list or an array of them.
 public final class Programs {
     private static final int SECONDS_MAX = 120;
 
@@ -68,9 +68,11 @@ public final class Programs {
     public static String[] words(Object... parts) {
         return Stream.of(parts)
                 .flatMap(part ->
-                        part instanceof List<?> list
-                                ? Stream.of(words(list.toArray()))
-                                : Stream.of(String.valueOf(part)))
+                        switch (part) {
+                            case List<?> list -> Stream.of(words(list.toArray()));
+                            case Object[] array -> Stream.of(words(array));
+                            default -> Stream.of(part.toString());
+                        })
                 .toArray(String[]::new);
     }
 }

@@ -3,7 +3,7 @@ package dev.dunlin.formats.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,16 +13,11 @@ class MemoryTest {
     private static final int SOURCE = 50;
     private static final int LONGEST = 50;
 
-    private NativeRegion region;
+    @AutoClose private NativeRegion region;
 
     @BeforeEach
     void open() {
         region = NativeRegion.reserve(BYTES);
-    }
-
-    @AfterEach
-    void close() {
-        region.close();
     }
 
     @ParameterizedTest

@@ -11,7 +11,7 @@ import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class ReplicaStreamParserTest {
@@ -47,12 +47,7 @@ class ReplicaStreamParserTest {
     }
 
     private final Recorder handler = new Recorder();
-    private ReplicaStreamParser parser = new ReplicaStreamParser(100, 1 << 16, handler);
-
-    @AfterEach
-    void close() {
-        parser.close();
-    }
+    @AutoClose private ReplicaStreamParser parser = new ReplicaStreamParser(100, 1 << 16, handler);
 
     private void feed(String text) throws ProtocolViolation {
         ByteBuf in = Unpooled.copiedBuffer(text, ISO_8859_1);

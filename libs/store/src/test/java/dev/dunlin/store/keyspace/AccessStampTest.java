@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.offheap.SlabAllocator;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AccessStampTest {
     private static final long MINUTE_MS = 60_000;
 
-    private final SlabAllocator allocator = SlabAllocator.create(1 << 20);
+    @AutoClose private final SlabAllocator allocator = SlabAllocator.create(1 << 20);
     private final long entry = allocator.address(allocator.allocate(64));
     private final AccessStamp stamp = new AccessStamp();
     private long nowMs = 1_700_000_000_000L;
@@ -22,11 +22,6 @@ class AccessStampTest {
     AccessStampTest() {
         stamp.time(nowMs);
         Entry.initialize(entry, ValueKind.STRING, 1, 1, false, stamp.fresh());
-    }
-
-    @AfterEach
-    void close() {
-        allocator.close();
     }
 
     private void pass(long ms) {

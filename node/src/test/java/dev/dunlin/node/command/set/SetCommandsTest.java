@@ -15,7 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,13 +23,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// What the differential test does not show: the encodings of Redis 7.2, randomness, and what SPOP logs.
 class SetCommandsTest {
-    private final CommandHarness harness = new CommandHarness(false);
+    @AutoClose private final CommandHarness harness = new CommandHarness(false);
     private final Client client = harness.client();
-
-    @AfterEach
-    void close() {
-        harness.close();
-    }
 
     private Reply call(String... words) {
         return harness.call(client, words);

@@ -7,6 +7,7 @@ import dev.dunlin.node.command.Reply;
 import dev.dunlin.node.command.RespConnection;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -119,8 +120,7 @@ class SketchPersistenceTest {
                                 "aof-use-rdb-preamble",
                                 "no");
                 var client = new RespConnection(node.port())) {
-            TestNodes.await(
-                    "the log is open", 30, () -> TestNodes.info(node, "loading").equals("0"));
+            Await.until("the log is open", () -> TestNodes.info(node, "loading").equals("0"));
             create(client);
             String before = digest(client);
             assertThat(client.call("DEBUG", "RELOAD")).hasToString("+OK");
@@ -142,9 +142,8 @@ class SketchPersistenceTest {
                 var other = new RespConnection(replica.port())) {
             create(client);
             other.call("REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
-            TestNodes.await(
+            Await.until(
                     "the replica is in sync",
-                    30,
                     () -> TestNodes.info(replica, "master_link_status").equals("up"));
             for (int i = 0; i < 300; i++) {
                 for (List<String> command : Payloads.changes(i)) {

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,13 +26,8 @@ class StreamEffectsTest {
     private static final int COMMANDS = Integer.getInteger("differential.commands", 4000);
     private static final long SEED = Seeds.LONG_RUN;
 
-    private final CommandHarness harness = new CommandHarness(false);
+    @AutoClose private final CommandHarness harness = new CommandHarness(false);
     private final Client client = harness.client();
-
-    @AfterEach
-    void close() {
-        harness.close();
-    }
 
     private List<String> logOf(String... command) {
         harness.takeLog();

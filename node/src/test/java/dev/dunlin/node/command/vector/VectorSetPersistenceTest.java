@@ -8,6 +8,7 @@ import dev.dunlin.node.command.RespConnection;
 import dev.dunlin.node.command.sketch.Payloads;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -118,8 +119,7 @@ class VectorSetPersistenceTest {
                                 "aof-use-rdb-preamble",
                                 "no");
                 var client = new RespConnection(node.port())) {
-            TestNodes.await(
-                    "the log is open", 30, () -> TestNodes.info(node, "loading").equals("0"));
+            Await.until("the log is open", () -> TestNodes.info(node, "loading").equals("0"));
             create(client);
             add(client, "large", 700, new Random(1));
             String before = digest(client);
@@ -147,9 +147,8 @@ class VectorSetPersistenceTest {
             add(client, "large", 700, new Random(1));
             other.call("REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
             change(client, "large", 300, new Random(2));
-            TestNodes.await(
+            Await.until(
                     "the replica is in sync",
-                    30,
                     () -> TestNodes.info(replica, "master_link_status").equals("up"));
             change(client, "large", 100, new Random(3));
             add(client, "new", 100, new Random(4));

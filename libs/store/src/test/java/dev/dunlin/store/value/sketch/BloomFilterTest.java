@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.offheap.SlabAllocator;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -14,15 +14,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BloomFilterTest {
     private static final int ITEMS = 1_000_000;
 
-    private final Keyspace keyspace = new Keyspace(SlabAllocator.create(), 1, 1, 42);
+    @AutoClose private final Keyspace keyspace = new Keyspace(SlabAllocator.create(), 1, 1, 42);
     private final BloomFilter filter = new BloomFilter(keyspace);
     private final long item =
             keyspace.allocator().address(keyspace.allocator().allocate(Long.BYTES));
-
-    @AfterEach
-    void close() {
-        keyspace.close();
-    }
 
     private void create(long capacity, double errorRate, boolean scaling) {
         long bytes = BloomFilter.bytesFor(capacity, errorRate, scaling);
