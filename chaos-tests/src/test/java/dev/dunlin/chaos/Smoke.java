@@ -13,10 +13,9 @@ import dev.dunlin.chaos.run.Runner;
 import dev.dunlin.chaos.run.Verdict;
 import dev.dunlin.chaos.scenario.ScenarioRun;
 import dev.dunlin.chaos.scenario.Scenarios;
+import dev.dunlin.testkit.Io;
 import dev.dunlin.testkit.Needs;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -101,11 +100,7 @@ public final class Smoke {
                         SEED,
                         List.of(Measure.FAILOVER_MS, Measure.LOST_WRITES));
         report.add(result);
-        try {
-            report.end(Verdict.PASS);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Io.run(() -> report.end(Verdict.PASS));
         return result;
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.testkit.Words;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -66,16 +67,8 @@ class OptionsTest {
     void givenAWantedCluster_whenParsed_thenSeedsAreItsShards() {
         var options =
                 parse(
-                        "--data-dir",
-                        "/x",
-                        "--seeds",
-                        "a:1,b:1,c:1,d:1,e:1,f:1",
-                        "--ensure-shards",
-                        "3",
-                        "--ensure-replicas",
-                        "1",
-                        "--kubernetes",
-                        "orders");
+                        Words.of(
+                                "--data-dir /x --seeds a:1,b:1,c:1,d:1,e:1,f:1 --ensure-shards 3 --ensure-replicas 1 --kubernetes orders"));
 
         assertThat(requireNonNull(options.layout()).shards().get(1))
                 .containsExactly(new HostPort("c", 1), new HostPort("d", 1));

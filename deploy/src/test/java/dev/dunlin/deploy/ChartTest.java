@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.marcnuri.helm.LintResult;
+import dev.dunlin.testkit.Words;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -354,23 +355,10 @@ class ChartTest {
         HelmTemplate reused = Chart.helm(DEFAULT).given(installed.stored());
         for (String added :
                 List.of(
-                        "probes.port",
-                        "probes.readinessPeriodSeconds",
-                        "auth",
-                        "tls",
-                        "metrics",
-                        "logFormat",
-                        "userId",
-                        "backup",
-                        "persistence.initialSize",
-                        "controlPlane.podManagementPolicy",
-                        "networkPolicy.monitors",
-                        "controlPlane.tokensSecret",
-                        "controlPlane.tokensKey",
-                        "console",
-                        "memory.directMiB",
-                        "controlPlane.kubernetes",
-                        "controlPlane.serviceAccountName")) {
+                        Words.of(
+                                "probes.port probes.readinessPeriodSeconds auth tls metrics logFormat userId backup"
+                                        + " persistence.initialSize controlPlane.podManagementPolicy networkPolicy.monitors controlPlane.tokensSecret"
+                                        + " controlPlane.tokensKey console memory.directMiB controlPlane.kubernetes controlPlane.serviceAccountName"))) {
             reused.set(added, "null");
         }
 

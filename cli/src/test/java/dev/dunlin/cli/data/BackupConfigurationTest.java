@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.cli.Cli;
 import dev.dunlin.testkit.SystemTest;
+import dev.dunlin.testkit.Words;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,15 +93,10 @@ class BackupConfigurationTest {
                 cluster.cli()
                         .runInteractive(
                                 "y\n",
-                                "restore",
-                                place.toString(),
-                                "--with-config",
-                                "--except",
-                                "leaked",
-                                "-o",
-                                "json",
-                                "--seed",
-                                cluster.address());
+                                Words.of(
+                                        "restore {} --with-config --except leaked -o json --seed {}",
+                                        place,
+                                        cluster.address()));
 
         assertThat(result.status()).as(result.err()).isZero();
         assertThat(new ObjectMapper().readTree(result.out()).at("/configuration").toString())

@@ -93,18 +93,14 @@ final class TestServers implements Closeable {
         }
     }
 
-    private boolean connect() {
-        try {
-            while (clients.size() < size) {
-                var client = new RespClient(port(clients.size()));
-                open.add(client::close);
-                client.call("DBSIZE");
-                clients.add(client);
-            }
-            return true;
-        } catch (IOException _) {
-            return false;
+    private boolean connect() throws IOException {
+        while (clients.size() < size) {
+            var client = new RespClient(port(clients.size()));
+            open.add(client::close);
+            client.call("DBSIZE");
+            clients.add(client);
         }
+        return true;
     }
 
     private void formCluster() throws Exception {

@@ -9,6 +9,7 @@ import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.RespClient;
 import dev.dunlin.testkit.SystemTest;
+import dev.dunlin.testkit.Words;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -276,19 +277,12 @@ abstract class LocalClusterContract {
     private String startMove(String target, int slots, int slotsPerSecond) throws IOException {
         var started =
                 cluster.ok(
-                        "reshard",
-                        "--to",
-                        target,
-                        "--count",
-                        Integer.toString(slots),
-                        "--slots-per-second",
-                        Integer.toString(slotsPerSecond),
-                        "--reason",
-                        "one\nwf-9 \u001b[2J",
-                        "--yes",
-                        "--detach",
-                        "-o",
-                        "json");
+                        Words.of(
+                                "reshard --to {} --count {} --slots-per-second {} --reason {} --yes --detach -o json",
+                                target,
+                                slots,
+                                slotsPerSecond,
+                                "one\nwf-9 \u001b[2J"));
         return TestCluster.json(started.out()).get("metadata").get("id").asText();
     }
 
@@ -381,17 +375,9 @@ abstract class LocalClusterContract {
         String code =
                 "#!lua name=billing\nredis.register_function('charge', function(k) return redis.call('INCR', k[1]) end) -- \u20ac\n";
         cluster.ok(
-                "call",
-                "--",
-                "ACL",
-                "SETUSER",
-                "app",
-                "on",
-                ">secret",
-                "~*",
-                "+@all",
-                "-@admin",
-                "(~other:* +get)");
+                Words.of(
+                        "call -- ACL SETUSER app on >secret ~* +@all -@admin {}",
+                        "(~other:* +get)"));
         cluster.ok("call", "CONFIG", "SET", "notify-keyspace-events", "Ex");
         var loaded =
                 cluster.cli()
@@ -417,17 +403,9 @@ abstract class LocalClusterContract {
         try {
             assertThat(
                             redisCli(
-                                    "-p",
-                                    port(added),
-                                    "--user",
-                                    "app",
-                                    "--pass",
-                                    "secret",
-                                    "--no-auth-warning",
-                                    "FCALL",
-                                    "charge",
-                                    "1",
-                                    "@account"))
+                                    Words.of(
+                                            "-p {} --user app --pass secret --no-auth-warning FCALL charge 1 @account",
+                                            port(added))))
                     .isEqualTo("1");
             assertThat(cluster.cli().run("check").out()).doesNotContain("CONFIGURATION_");
             redisCli("-p", port(added), "ACL", "SETUSER", "app", ">other");

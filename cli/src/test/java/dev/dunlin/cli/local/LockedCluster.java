@@ -18,15 +18,12 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /// Nodes and a control plane as processes, with every lock that docs/control-plane.md describes. Each secret begins with [#PLANTED].
 final class LockedCluster implements AutoCloseable {
     static final String PLANTED = "planted-secret-";
     static final Path MANUAL = Path.of("../docs/control-plane.md");
     static final long TIMEOUT_MS = 120_000;
-    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /// @param plainPort 0 if it has none
     record Node(int tlsPort, int plainPort) {
@@ -146,17 +143,14 @@ final class LockedCluster implements AutoCloseable {
     }
 
     private void awaitAnswer(Await.Condition answers) throws Exception {
-        await(
+        Await.until(
                 "all processes answer",
+                TIMEOUT_MS,
                 () -> {
                     assertThat(processes)
                             .as("their logs are in %s", directory)
                             .allMatch(Process::isAlive);
-                    try {
-                        return answers.holds();
-                    } catch (IOException _) {
-                        return false;
-                    }
+                    return answers.holds();
                 });
     }
 
@@ -190,22 +184,11 @@ final class LockedCluster implements AutoCloseable {
                 HttpResponse.BodyHandlers.ofString());
     }
 
-    /// Asks less often than [Await] does, because each question costs a handshake or a process.
-    static void await(String what, Await.Condition condition) throws Exception {
-        Await.until(
-                what,
-                TIMEOUT_MS,
-                () -> {
-                    boolean holds = condition.holds();
-                    if (!holds) {
-                        LockSupport.parkNanos(POLL_NS);
-                    }
-                    return holds;
-                });
-    }
-
     void awaitMetric(String sample) throws Exception {
-        await(sample, () -> page("/metrics").body().contains("\ndunlin_controlplane_" + sample));
+        Await.until(
+                sample,
+                TIMEOUT_MS,
+                () -> page("/metrics").body().contains("\ndunlin_controlplane_" + sample));
     }
 
     String log() throws IOException {

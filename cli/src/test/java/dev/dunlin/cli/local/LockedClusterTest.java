@@ -17,6 +17,7 @@ import dev.dunlin.controlplane.v1.RunCheckRequest;
 import dev.dunlin.controlplane.v1.StartWorkflowRequest;
 import dev.dunlin.controlplane.v1.WatchStatusRequest;
 import dev.dunlin.testkit.Authority;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
@@ -220,8 +221,9 @@ class LockedClusterTest {
                             .watchStatus(WatchStatusRequest.getDefaultInstance());
             assertThat(watch.next().getNodesCount()).isEqualTo(3);
             cluster.write("tokens", TOKENS.replace(PLANTED + "viewer", PLANTED + "renewed"));
-            LockedCluster.await(
+            Await.until(
                     "the new token counts",
+                    LockedCluster.TIMEOUT_MS,
                     () -> as("renewed").run("workflow", "list").status() == 0);
             moveTo(node(0));
             assertThatThrownBy(() -> watch.forEachRemaining(_ -> {}))
@@ -235,21 +237,25 @@ class LockedClusterTest {
         caller = second.issue("client");
         cluster.install("tls", second.issue("server"));
         cluster.install("node-tls", caller);
-        LockedCluster.await(
+        Await.until(
                 "the new authority counts",
+                LockedCluster.TIMEOUT_MS,
                 () -> as("admin").run("workflow", "list").status() == 0);
         assertThat(former.run("status").err()).contains("--tls-cert");
 
         // The nodes still have the first authority, so new connections show which one is in use.
-        LockedCluster.await(
+        Await.until(
                 "the nodes are strangers",
+                LockedCluster.TIMEOUT_MS,
                 () -> {
                     cluster.callAll("CLIENT KILL USER controlplane");
                     return as("admin").run("status").err().contains("signed by a CA");
                 });
         cluster.install("node-tls", cluster.authority.issue("renewed"));
-        LockedCluster.await(
-                "the nodes are known again", () -> as("admin").run("check").status() == 0);
+        Await.until(
+                "the nodes are known again",
+                LockedCluster.TIMEOUT_MS,
+                () -> as("admin").run("check").status() == 0);
     }
 
     private void metricsAreThoseThatOthersName() throws Exception {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.dunlin.testkit.SystemTest;
+import dev.dunlin.testkit.Words;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import java.nio.file.Path;
@@ -114,13 +115,9 @@ class OneShardClusterTest {
             assertThat(
                             cluster.cli()
                                     .run(
-                                            "up",
-                                            "--shards",
-                                            "1",
-                                            "--replicas",
-                                            "1",
-                                            "--port-base",
-                                            "" + cluster.port(0))
+                                            Words.of(
+                                                    "up --shards 1 --replicas 1 --port-base {}",
+                                                    "" + cluster.port(0)))
                                     .err())
                     .contains("two nodes cannot fail over", "--accept-no-failover");
             cluster.up();

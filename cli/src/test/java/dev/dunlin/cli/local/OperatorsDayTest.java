@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
+import dev.dunlin.testkit.Words;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.cluster.SlotHash;
@@ -60,13 +61,9 @@ class OperatorsDayTest {
                     "#!lua name=orders\r\nredis.register_function('put', function(keys, args) return redis.call('SET', keys[1], args[1]) end)\r\n",
                     StandardCharsets.UTF_16);
             cluster.ok(
-                    "user",
-                    "set",
-                    "app",
-                    "~* +@all -@admin",
-                    "--new-password-file",
-                    "app.password",
-                    "--yes");
+                    Words.of(
+                            "user set app {} --new-password-file app.password --yes",
+                            "~* +@all -@admin"));
             cluster.ok("function", "set", "orders.lua", "--yes");
             var address =
                     RedisURI.builder()
@@ -185,13 +182,9 @@ class OperatorsDayTest {
         List<String> primaries = cluster.primaries();
         for (String node : primaries.subList(0, 2)) {
             Programs.run(
-                    "redis-cli",
-                    "-p",
-                    node.substring(node.indexOf(':') + 1),
-                    "CONFIG",
-                    "SET",
-                    "cluster-announce-location",
-                    "/db-1");
+                    Words.of(
+                            "redis-cli -p {} CONFIG SET cluster-announce-location /db-1",
+                            node.substring(node.indexOf(':') + 1)));
         }
         cluster.ok("drain", "db-1", SETTLE, "--yes");
         assertThat(cluster.primaries())

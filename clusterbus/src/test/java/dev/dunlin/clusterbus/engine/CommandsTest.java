@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.membership.NumericAddress;
+import dev.dunlin.testkit.Words;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -309,13 +310,8 @@ class CommandsTest {
     void givenAddresses_whenChecked_thenOnlyNumericOnesAreValid() {
         for (String good :
                 List.of(
-                        "1.2.3.4",
-                        "255.255.255.255",
-                        "::",
-                        "::1",
-                        "fe80::1:2",
-                        "1:2:3:4:5:6:7:8",
-                        "::ffff:1.2.3.4")) {
+                        Words.of(
+                                "1.2.3.4 255.255.255.255 :: ::1 fe80::1:2 1:2:3:4:5:6:7:8 ::ffff:1.2.3.4"))) {
             assertThat(NumericAddress.valid(good)).as(good).isTrue();
         }
         for (String bad :

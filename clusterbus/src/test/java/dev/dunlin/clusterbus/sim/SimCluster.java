@@ -254,15 +254,6 @@ public final class SimCluster {
         node.config = configOf(node.index);
     }
 
-    /// From now on the name service does not know this node, or knows it again.
-    public void nameKnown(SimNode node, boolean known) {
-        if (known) {
-            unknownNames.remove(nameOf(node.index));
-        } else {
-            unknownNames.add(nameOf(node.index));
-        }
-    }
-
     private static String nameOf(int index) {
         return "node-" + index + ".sim";
     }

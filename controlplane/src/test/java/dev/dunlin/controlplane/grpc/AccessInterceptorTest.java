@@ -11,6 +11,7 @@ import dev.dunlin.controlplane.access.AccessRules;
 import dev.dunlin.controlplane.access.Role;
 import dev.dunlin.controlplane.v1.CheckServiceGrpc;
 import dev.dunlin.controlplane.v1.RunCheckRequest;
+import dev.dunlin.testkit.Words;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -45,16 +46,8 @@ import org.junit.jupiter.api.io.TempDir;
 class AccessInterceptorTest {
     private static final Set<String> FOR_ADMINS =
             Set.of(
-                    "Create",
-                    "Add",
-                    "Remove",
-                    "Set",
-                    "AcceptLoss",
-                    "Call",
-                    "Change",
-                    "ReadLibrary",
-                    "Replace",
-                    "Scale");
+                    Words.of(
+                            "Create Add Remove Set AcceptLoss Call Change ReadLibrary Replace Scale"));
 
     @TempDir Path temp;
 

@@ -9,7 +9,6 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,8 +25,7 @@ class AdviceTest {
     @TempDir Path temp;
 
     private List<Finding> check(FakeCluster cluster, Finding.Check wanted) throws Exception {
-        var client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
-        try (var harness = new Harness(temp, cluster, client)) {
+        try (var harness = new Harness(temp, cluster)) {
             return HealthChecks.run(harness.changes.snapshot(), false).stream()
                     .filter(finding -> finding.check() == wanted)
                     .toList();
@@ -77,8 +75,7 @@ class AdviceTest {
     @Test
     void givenTheOnlyReplicaOfAShard_whenItsRemovalIsPlanned_thenThePlanWarns() throws Exception {
         var cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
-        var client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
-        try (var harness = new Harness(temp, cluster, client)) {
+        try (var harness = new Harness(temp, cluster)) {
             assertThat(harness.changes.removeNode("127.0.0.1:7004").warnings())
                     .singleElement()
                     .asString()
@@ -136,8 +133,7 @@ class AdviceTest {
         List<String> remedy =
                 List.of(check(cluster, Finding.Check.OPEN_SLOT).getFirst().remedy().split(" ", -1));
 
-        try (var harness =
-                new Harness(temp, cluster, new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
+        try (var harness = new Harness(temp, cluster)) {
             Plan plan =
                     harness.changes.reshard(
                             remedy.contains("--from")
@@ -162,8 +158,7 @@ class AdviceTest {
                 .put(100, cluster.at(WorkflowFaultTest.at(7001)).id);
 
         assertThat(check(cluster, Finding.Check.OPEN_SLOT)).isEmpty();
-        try (var harness =
-                new Harness(temp, cluster, new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
+        try (var harness = new Harness(temp, cluster)) {
             Plan plan = harness.changes.rebalance(Map.of("127.0.0.1:7001", 0.0), 0, false);
             assertThat(harness.await(harness.changes.start(plan, "", "", 0)).failure()).isNull();
         }
@@ -187,8 +182,7 @@ class AdviceTest {
     void givenAnotherMemberAtAPrimarysAddress_whenChecked_thenThatIsAnErrorAndItsSlotsAreNotServed()
             throws Exception {
         var cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
-        try (var harness =
-                new Harness(temp, cluster, new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
+        try (var harness = new Harness(temp, cluster)) {
             ClusterSnapshot healthy = harness.changes.snapshot();
             var reports = new TreeMap<HostPort, ClusterSnapshot.Report>(healthy.reports());
             reports.put(
@@ -224,8 +218,7 @@ class AdviceTest {
         var cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
         var replica = cluster.at(WorkflowFaultTest.at(7006));
         replica.up = replicaIsUp;
-        try (var harness =
-                new Harness(temp, cluster, new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
+        try (var harness = new Harness(temp, cluster)) {
             ClusterSnapshot snapshot = harness.changes.snapshot();
             var answer = snapshot.answered(WorkflowFaultTest.at(7002)).orElseThrow();
             var view = new ArrayList<>(answer.view());

@@ -8,7 +8,6 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.config.ConfigItem.Kind;
 import dev.dunlin.controlplane.health.Finding;
-import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.journal.WorkflowStore;
 import dev.dunlin.controlplane.workflow.plan.Plan;
@@ -49,8 +48,7 @@ class ConfigurationChangesTest {
     }
 
     private Harness controlPlane(String name) throws Exception {
-        return new Harness(
-                temp.resolve(name), cluster, new FakeNodeClient(cluster, 1, Fault.NONE, 0));
+        return new Harness(temp.resolve(name), cluster);
     }
 
     private static ConfigItem setting(String name) {

@@ -39,6 +39,11 @@ public final class Harness implements AutoCloseable {
     public final Pacer pacer;
     public final CountDownLatch crashed = new CountDownLatch(1);
 
+    /// A control plane whose calls all succeed.
+    public Harness(Path directory, FakeCluster cluster) throws IOException {
+        this(directory, cluster, new FakeNodeClient(cluster, 1, FakeNodeClient.Fault.NONE, 0));
+    }
+
     public Harness(Path directory, FakeCluster cluster, NodeClient client) throws IOException {
         this(directory, cluster, client, () -> {}, () -> {});
     }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.config.ConfigItem;
-import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import dev.dunlin.controlplane.workflow.journal.JournalCodec;
 import dev.dunlin.controlplane.workflow.journal.Order;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
@@ -45,7 +44,7 @@ class PreconditionsTest {
     @BeforeEach
     void start() throws Exception {
         cluster.runDunlin();
-        harness = new Harness(temp, cluster, new FakeNodeClient(cluster, 1, Fault.NONE, 0));
+        harness = new Harness(temp, cluster);
         maintenance = new Maintenance(harness.changes);
     }
 

@@ -156,8 +156,7 @@ class WorkflowFaultTest {
     @EnumSource(Scenario.class)
     void givenNoFault_whenRun_thenTheClusterIsAsPlanned(Scenario scenario) throws Exception {
         var cluster = scenario.cluster();
-        try (var harness =
-                new Harness(temp, cluster, new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
+        try (var harness = new Harness(temp, cluster)) {
             var workflow = harness.changes.start(scenario.plan(harness.changes), "", "", 0);
 
             var status = harness.await(workflow);
@@ -214,8 +213,7 @@ class WorkflowFaultTest {
     void givenAPortAsANameOrANegativeWeight_whenPlanned_thenTheRefusalExplainsIt()
             throws Exception {
         var cluster = Scenario.MIGRATE.cluster();
-        try (var harness =
-                new Harness(temp, cluster, new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
+        try (var harness = new Harness(temp, cluster)) {
             for (String name : List.of("7004", "localhost:7004")) {
                 assertThat(refusal(() -> harness.changes.failover(name, false)))
                         .hasMessageEndingWith("Did you mean 127.0.0.1:7004?");
@@ -237,11 +235,7 @@ class WorkflowFaultTest {
             Scenario scenario, FakeCluster cluster, Path directory, Fault fault, int n)
             throws Exception {
         Plan plan;
-        try (var planning =
-                new Harness(
-                        directory.resolve("plan"),
-                        cluster,
-                        new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
+        try (var planning = new Harness(directory.resolve("plan"), cluster)) {
             plan = scenario.plan(planning.changes);
         }
         return runWithFaults(plan, cluster, directory, fault, n, Fault.NONE, 0);
@@ -424,11 +418,7 @@ class WorkflowFaultTest {
             var cluster = Scenario.MIGRATE_WHOLE.cluster();
             Path directory = temp.resolve("atomic-" + n);
             Plan plan;
-            try (var planning =
-                    new Harness(
-                            directory.resolve("plan"),
-                            cluster,
-                            new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
+            try (var planning = new Harness(directory.resolve("plan"), cluster)) {
                 plan = Scenario.MIGRATE_WHOLE.plan(planning.changes);
             }
             var client = new FakeNodeClient(cluster, n, fault, n);
@@ -507,8 +497,7 @@ class WorkflowFaultTest {
         source.migrating.put(100, target.id);
         target.importing.put(100, source.id);
         target.data.slot(100).put(keyIn(100), "different");
-        var client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
-        try (var harness = new Harness(temp, cluster, client)) {
+        try (var harness = new Harness(temp, cluster)) {
             var status =
                     harness.await(
                             harness.changes.start(
@@ -534,8 +523,7 @@ class WorkflowFaultTest {
             throws Exception {
         var cluster = Scenario.REMOVE_REPLICA.cluster();
         var removed = cluster.at(at(7006)).id;
-        try (var harness =
-                new Harness(temp, cluster, new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
+        try (var harness = new Harness(temp, cluster)) {
             var plan = Scenario.REMOVE_REPLICA.plan(harness.changes);
             cluster.at(at(7005)).up = false;
             var status = harness.await(harness.changes.start(plan, "", "", 0));
@@ -557,8 +545,7 @@ class WorkflowFaultTest {
         var node = cluster.at(at(7003));
         var forget = new Step.ForgetNode(new Step.Member(node.id, node.address, 17003));
         var plan = Plan.of(Plan.Kind.REMOVE_NODE, "", List.of(forget), List.of(), List.of(), 0);
-        try (var harness =
-                new Harness(temp, cluster, new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
+        try (var harness = new Harness(temp, cluster)) {
             var status = harness.await(harness.runner.start(plan, Order.own("", "", 0)));
 
             assertThat(status.failure()).isNotNull();
@@ -581,8 +568,7 @@ class WorkflowFaultTest {
             case TARGET_IMPORTING -> owner.importing.put(100, other.id);
             case THIRD_IMPORTING -> cluster.at(at(7003)).importing.put(100, other.id);
         }
-        try (var harness =
-                new Harness(temp, cluster, new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
+        try (var harness = new Harness(temp, cluster)) {
             var plan = harness.changes.reshard(List.of(), "127.0.0.1:7001", 0, SlotSet.of(100));
             var status = harness.await(harness.changes.start(plan, "", "", 0));
 
@@ -600,8 +586,7 @@ class WorkflowFaultTest {
     @Test
     void givenTheTargetIsGoneForGood_whenMoved_thenItGivesUpWithTheSlotClosed() throws Exception {
         var cluster = Scenario.MIGRATE.cluster();
-        var client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
-        try (var harness = new Harness(temp, cluster, client)) {
+        try (var harness = new Harness(temp, cluster)) {
             var plan = Scenario.MIGRATE.plan(harness.changes);
             cluster.at(at(7005)).up = false;
             cluster.at(at(7002)).up = false;
@@ -619,8 +604,7 @@ class WorkflowFaultTest {
     void givenARunningMove_whenCancelled_thenNoSlotIsOpenAndARetryEndsIt() throws Exception {
         var cluster = Scenario.MIGRATE.cluster();
         // Stalled from the start: the target does not answer until the workflow was cancelled.
-        var client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
-        try (var harness = new Harness(temp, cluster, client)) {
+        try (var harness = new Harness(temp, cluster)) {
             var plan = Scenario.MIGRATE.plan(harness.changes);
             var workflow = harness.runner.start(plan, Order.own("", "", 0));
             var _ = harness.runner.cancel(workflow.status().id());
@@ -640,8 +624,7 @@ class WorkflowFaultTest {
     @Test
     void givenTheClusterChangedSincePlanning_whenStarted_thenThePlanIsRefused() throws Exception {
         var cluster = Scenario.MIGRATE.cluster();
-        var client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
-        try (var harness = new Harness(temp, cluster, client)) {
+        try (var harness = new Harness(temp, cluster)) {
             var plan = Scenario.MIGRATE.plan(harness.changes);
             cluster.failOver(cluster.at(at(7003)));
 
@@ -654,8 +637,7 @@ class WorkflowFaultTest {
     @Test
     void givenTheSameRequestTwice_whenStarted_thenThereIsOneWorkflow() throws Exception {
         var cluster = Scenario.MIGRATE.cluster();
-        var client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
-        try (var harness = new Harness(temp, cluster, client)) {
+        try (var harness = new Harness(temp, cluster)) {
             var plan = Scenario.MIGRATE.plan(harness.changes);
             var first = harness.changes.start(plan, "same", "", 0);
             var _ = harness.await(first);
@@ -670,8 +652,7 @@ class WorkflowFaultTest {
     @Test
     void givenTheSameClusterAndRequest_whenPlannedTwice_thenTheHashIsTheSame() throws Exception {
         var cluster = Scenario.MIGRATE.cluster();
-        var client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
-        try (var harness = new Harness(temp, cluster, client)) {
+        try (var harness = new Harness(temp, cluster)) {
             var first = harness.changes.rebalance(Map.of("127.0.0.1:7001", 2.0), 0, false);
             var second = harness.changes.rebalance(Map.of("127.0.0.1:7001", 2.0), 0, false);
             var other = harness.changes.rebalance(Map.of("127.0.0.1:7001", 3.0), 0, false);
@@ -685,8 +666,7 @@ class WorkflowFaultTest {
     void givenANodeThatHoldsKeys_whenAdded_thenItIsRefused() throws Exception {
         var cluster = Scenario.MIGRATE.cluster();
         cluster.addNode(7009).data.slot(1).put("x", "y");
-        var client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
-        try (var harness = new Harness(temp, cluster, client)) {
+        try (var harness = new Harness(temp, cluster)) {
             var refused = refusal(() -> harness.changes.addNode(at(7009), false, "", false));
 
             assertThat(refused.code()).isEqualTo(Refused.Code.PRECONDITION);
@@ -697,8 +677,7 @@ class WorkflowFaultTest {
     @Test
     void givenAPrimaryIsRemoved_whenRun_thenItsSlotsAndReplicasAreElsewhere() throws Exception {
         var cluster = Scenario.MIGRATE.cluster();
-        var client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
-        try (var harness = new Harness(temp, cluster, client)) {
+        try (var harness = new Harness(temp, cluster)) {
             var status =
                     harness.await(
                             harness.changes.start(
@@ -718,8 +697,7 @@ class WorkflowFaultTest {
     void givenClientsWithAnOldMap_whenAPrimaryIsRemoved_thenItRedirectsThemUntilTheyKnow()
             throws Exception {
         var cluster = Scenario.MIGRATE.cluster();
-        var client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
-        try (var harness = new Harness(temp, cluster, client)) {
+        try (var harness = new Harness(temp, cluster)) {
             var plan = harness.changes.removeNode("127.0.0.1:7003");
             var leaving = cluster.at(at(7003));
             leaving.staleClientWrites = 40;
@@ -736,8 +714,7 @@ class WorkflowFaultTest {
     void givenAClientThatAsksEverySixSeconds_whenAPrimaryIsRemoved_thenItIsRedirectedToo()
             throws Exception {
         var cluster = Scenario.MIGRATE.cluster();
-        var client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
-        try (var harness = new Harness(temp, cluster, client)) {
+        try (var harness = new Harness(temp, cluster)) {
             var plan = harness.changes.removeNode("127.0.0.1:7003");
             var leaving = cluster.at(at(7003));
             leaving.staleClientWrites = 2;
@@ -754,8 +731,7 @@ class WorkflowFaultTest {
     void givenClientsThatNeverLearn_whenAPrimaryIsRemoved_thenItLeavesAllTheSame()
             throws Exception {
         var cluster = Scenario.MIGRATE.cluster();
-        var client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
-        try (var harness = new Harness(temp, cluster, client)) {
+        try (var harness = new Harness(temp, cluster)) {
             var plan = harness.changes.removeNode("127.0.0.1:7003");
             cluster.at(at(7003)).staleClientWrites = Integer.MAX_VALUE;
 

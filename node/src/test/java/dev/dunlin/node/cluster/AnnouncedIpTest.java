@@ -61,8 +61,7 @@ class AnnouncedIpTest {
     void givenAName_whenANodeStartsAndLaterGetsAnother_thenItAnnouncesTheAddress()
             throws Exception {
         try (Node node =
-                TestNodes.start(
-                        dir, "cluster-enabled", "yes", "cluster-announce-ip", "localhost")) {
+                TestNodes.start(dir, "cluster-enabled yes", "cluster-announce-ip localhost")) {
             assertThat(ask(node, "CLUSTER", "NODES")).contains(" 127.0.0.1:" + node.port() + "@");
             assertThat(ask(node, "CONFIG", "GET", "cluster-announce-ip"))
                     .isEqualTo("[$cluster-announce-ip $localhost]");

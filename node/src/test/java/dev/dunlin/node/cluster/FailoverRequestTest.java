@@ -76,7 +76,7 @@ class FailoverRequestTest {
 
     @Test
     void givenAPassword_whenAsked_thenOnlyWhoKnowsItIsHeard() throws Exception {
-        try (Node node = TestNodes.start(dir, "cluster-enabled", "yes", "requirepass", "secret")) {
+        try (Node node = TestNodes.start(dir, "cluster-enabled yes", "requirepass secret")) {
             String id;
             try (var c = new RawConnection(node.port())) {
                 c.call("AUTH", "secret");

@@ -6,8 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import dev.dunlin.testkit.Io;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -27,11 +26,7 @@ class HumanNodenameTest {
     }
 
     private static String read(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Io.get(() -> Files.readString(file));
     }
 
     private static String name(Node node, String name) {

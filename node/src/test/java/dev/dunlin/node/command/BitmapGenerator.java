@@ -7,6 +7,7 @@ import static dev.dunlin.node.command.CommandGenerator.options;
 import static dev.dunlin.node.command.CommandGenerator.pick;
 import static dev.dunlin.node.command.CommandGenerator.with;
 
+import dev.dunlin.testkit.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -39,13 +40,7 @@ final class BitmapGenerator {
             default ->
                     nonsense(
                             r,
-                            "SETBIT",
-                            "GETBIT",
-                            "BITCOUNT",
-                            "BITPOS",
-                            "BITOP",
-                            "BITFIELD",
-                            "BITFIELD_RO");
+                            Words.of("SETBIT GETBIT BITCOUNT BITPOS BITOP BITFIELD BITFIELD_RO"));
         };
     }
 

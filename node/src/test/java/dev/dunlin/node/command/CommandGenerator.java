@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.testkit.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -43,23 +44,9 @@ public enum CommandGenerator implements Family {
                 default ->
                         nonsense(
                                 r,
-                                "GET",
-                                "SET",
-                                "SETNX",
-                                "SETEX",
-                                "GETEX",
-                                "APPEND",
-                                "SETRANGE",
-                                "GETRANGE",
-                                "INCRBYFLOAT",
-                                "MSET",
-                                "MSETNX",
-                                "LCS",
-                                "STRLEN",
-                                "INCR",
-                                "INCRBY",
-                                "GETDEL",
-                                "NOSUCH");
+                                Words.of(
+                                        "GET SET SETNX SETEX GETEX APPEND SETRANGE GETRANGE INCRBYFLOAT MSET MSETNX LCS STRLEN INCR INCRBY GETDEL"
+                                                + " NOSUCH"));
             };
         }
     },
@@ -102,16 +89,8 @@ public enum CommandGenerator implements Family {
                 default ->
                         nonsense(
                                 r,
-                                "HSET",
-                                "HMSET",
-                                "HGET",
-                                "HDEL",
-                                "HINCRBY",
-                                "HRANDFIELD",
-                                "HSCAN",
-                                "HSETNX",
-                                "HLEN",
-                                "HGETALL");
+                                Words.of(
+                                        "HSET HMSET HGET HDEL HINCRBY HRANDFIELD HSCAN HSETNX HLEN HGETALL"));
             };
         }
     },
@@ -217,21 +196,8 @@ public enum CommandGenerator implements Family {
                 default ->
                         nonsense(
                                 r,
-                                "DEL",
-                                "EXPIRE",
-                                "TTL",
-                                "RENAME",
-                                "COPY",
-                                "MOVE",
-                                "SWAPDB",
-                                "KEYS",
-                                "SCAN",
-                                "OBJECT",
-                                "DBSIZE",
-                                "TYPE",
-                                "PERSIST",
-                                "RANDOMKEY",
-                                "FLUSHDB");
+                                Words.of(
+                                        "DEL EXPIRE TTL RENAME COPY MOVE SWAPDB KEYS SCAN OBJECT DBSIZE TYPE PERSIST RANDOMKEY FLUSHDB"));
             };
         }
     },
@@ -480,30 +446,9 @@ public enum CommandGenerator implements Family {
             case 1 ->
                     pick(
                             r,
-                            "0x1p3",
-                            "0x.8",
-                            "0X1.8P-2",
-                            "1e4932",
-                            "1e4933",
-                            "-1e4932",
-                            "1e-4950",
-                            "1e-4960",
-                            "1e-30",
-                            ".5",
-                            "5.",
-                            ".",
-                            "+.5e+1",
-                            "infinity",
-                            "-inf",
-                            "nan",
-                            "1e",
-                            "0x",
-                            "1e5x",
-                            "1_0",
-                            "0e99999999999",
-                            "1e99999999999",
-                            "1e-99999999999",
-                            "123456789012345678901234567890.12345678901234567890");
+                            Words.of(
+                                    "0x1p3 0x.8 0X1.8P-2 1e4932 1e4933 -1e4932 1e-4950 1e-4960 1e-30 .5 5. . +.5e+1 infinity -inf nan 1e 0x"
+                                            + " 1e5x 1_0 0e99999999999 1e99999999999 1e-99999999999 123456789012345678901234567890.12345678901234567890"));
             case 2 -> "" + r.nextDouble();
             case 3 -> "" + r.nextInt(100) + "." + r.nextInt(100);
             case 4 -> "-" + r.nextInt(100) + "." + r.nextInt(100);
@@ -520,14 +465,8 @@ public enum CommandGenerator implements Family {
         return r.nextInt(6) == 0
                 ? pick(
                         r,
-                        "-1",
-                        "x",
-                        "1048574",
-                        "1048576",
-                        "536870911",
-                        "536870912",
-                        "9223372036854775807",
-                        "4294967295")
+                        Words.of(
+                                "-1 x 1048574 1048576 536870911 536870912 9223372036854775807 4294967295"))
                 : "" + r.nextInt(100);
     }
 
@@ -574,21 +513,7 @@ public enum CommandGenerator implements Family {
     }
 
     static String database(Random r) {
-        return pick(
-                r,
-                "0",
-                "1",
-                "2",
-                "3",
-                "0",
-                "1",
-                "2",
-                "3",
-                "4",
-                "-1",
-                "x",
-                "9999999999",
-                "99999999999999999999");
+        return pick(r, Words.of("0 1 2 3 0 1 2 3 4 -1 x 9999999999 99999999999999999999"));
     }
 
     static String pattern(Random r) {

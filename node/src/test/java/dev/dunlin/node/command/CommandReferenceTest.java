@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Seeds;
+import dev.dunlin.testkit.Words;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,16 +55,9 @@ class CommandReferenceTest {
     /// Commands with the syntax of Valkey, which has more options than Redis.
     private static final Set<String> VALKEY_SYNTAX =
             Set.of(
-                    "bgsave",
-                    "client|kill",
-                    "client|list",
-                    "cluster|replicate",
-                    "cluster|setslot",
-                    "geosearch",
-                    "geosearchstore",
-                    "hsetex",
-                    "shutdown",
-                    "zscan");
+                    Words.of(
+                            "bgsave client|kill client|list cluster|replicate cluster|setslot geosearch geosearchstore hsetex shutdown"
+                                    + " zscan"));
 
     @TempDir private Path folder;
     private final CommandHarness harness = new CommandHarness(false);

@@ -66,8 +66,7 @@ class ConnectionDifferentialTest {
                         "",
                         "databases",
                         DATABASES,
-                        "io-transport",
-                        "nio",
+                        "io-transport nio",
                         "requirepass",
                         ConnectionGenerator.PASSWORD);
     }

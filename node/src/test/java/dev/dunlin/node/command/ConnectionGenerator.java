@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import static dev.dunlin.node.command.CommandGenerator.pick;
+
+import dev.dunlin.testkit.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -72,19 +75,8 @@ final class ConnectionGenerator {
                                     "CLIENT",
                                     pick(
                                             r,
-                                            "LIST",
-                                            "PAUSE",
-                                            "UNBLOCK",
-                                            "TRACKING",
-                                            "SETNAME",
-                                            "NO-EVICT",
-                                            "CACHING",
-                                            "NOSUCH",
-                                            "ID",
-                                            "INFO",
-                                            "GETREDIR",
-                                            "HELP",
-                                            "UNPAUSE")),
+                                            Words.of(
+                                                    "LIST PAUSE UNBLOCK TRACKING SETNAME NO-EVICT CACHING NOSUCH ID INFO GETREDIR HELP UNPAUSE"))),
                             nonsense(r, 4));
             default -> List.of("GET", "k");
         };
@@ -231,10 +223,5 @@ final class ConnectionGenerator {
 
     private static String word(Random r) {
         return pick(r, WORDS);
-    }
-
-    @SafeVarargs
-    private static <T> T pick(Random r, T... from) {
-        return from[r.nextInt(from.length)];
     }
 }

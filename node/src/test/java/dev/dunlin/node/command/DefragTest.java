@@ -7,7 +7,6 @@ import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,25 +29,11 @@ class DefragTest {
         node =
                 TestNodes.start(
                         folder,
-                        "activedefrag",
-                        "no",
-                        "active-defrag-ignore-bytes",
-                        1,
-                        "active-defrag-cycle-min",
-                        50,
-                        "active-defrag-cycle-max",
-                        99);
+                        "activedefrag no",
+                        "active-defrag-ignore-bytes 1",
+                        "active-defrag-cycle-min 50",
+                        "active-defrag-cycle-max 99");
         client = new RespConnection(node.port());
-    }
-
-    private long info(String field) {
-        try {
-            String text = client.call("INFO", "everything").string();
-            int at = text.indexOf("\r\n" + field + ":") + field.length() + 3;
-            return Long.parseLong(text.substring(at, text.indexOf('\r', at)));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private void fillAndDeleteMost() throws IOException {
@@ -89,19 +74,20 @@ class DefragTest {
     @Test
     void givenMostKeysDeleted_whenDefragIsTurnedOn_thenTheirMemoryGoesBack() throws Exception {
         fillAndDeleteMost();
-        long used = info("allocator_allocated");
+        long used = client.info("allocator_allocated");
         // About a tenth of some 18 MB is in use.
-        assertThat(info("allocator_resident")).isGreaterThan(used + 8_000_000);
-        assertThat(info("active_defrag_running")).isZero();
+        assertThat(client.info("allocator_resident")).isGreaterThan(used + 8_000_000);
+        assertThat(client.info("active_defrag_running")).isZero();
 
         client.call("CONFIG", "SET", "activedefrag", "yes");
 
         // Each of the 75 size classes may keep one slab that is not full, and one more.
         Await.until(
-                "given back", () -> info("allocator_resident") < used + 150 * 65_536L + 1_000_000);
-        assertThat(info("active_defrag_hits")).isPositive();
-        assertThat(info("active_defrag_key_hits")).isPositive();
-        assertThat(info("total_active_defrag_time")).isNotNegative();
+                "given back",
+                () -> client.info("allocator_resident") < used + 150 * 65_536L + 1_000_000);
+        assertThat(client.info("active_defrag_hits")).isPositive();
+        assertThat(client.info("active_defrag_key_hits")).isPositive();
+        assertThat(client.info("total_active_defrag_time")).isNotNegative();
         for (int i = 0; i < KEYS; i += 10) {
             assertThat(client.call("EXISTS", "key:" + i).integer()).isEqualTo(1);
         }
@@ -121,11 +107,11 @@ class DefragTest {
             batch.add(List.of("DEL", "key:" + i));
         }
         run(batch);
-        long used = info("allocator_allocated");
-        assertThat(info("allocator_resident")).isGreaterThan(used + 4_000_000);
+        long used = client.info("allocator_allocated");
+        assertThat(client.info("allocator_resident")).isGreaterThan(used + 4_000_000);
 
         assertThat(client.call("MEMORY", "PURGE").text()).isEqualTo("OK");
 
-        Await.until("given back", () -> info("allocator_resident") < used + 2_500_000);
+        Await.until("given back", () -> client.info("allocator_resident") < used + 2_500_000);
     }
 }

@@ -4,8 +4,8 @@ package dev.dunlin.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Words;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,15 +32,9 @@ class EvictionTest {
         ours = servers.ours;
     }
 
-    private static long info(RespConnection server, String field) throws IOException {
-        String text = server.call("INFO", "everything").string();
-        int at = text.indexOf("\r\n" + field + ":") + field.length() + 3;
-        return Long.parseLong(text.substring(at, text.indexOf('\r', at)));
-    }
-
     /// Sets `maxmemory` to what the server uses now and this much more.
     private static long limit(RespConnection server, long moreBytes) throws IOException {
-        long limit = info(server, "used_memory") + moreBytes;
+        long limit = server.info("used_memory") + moreBytes;
         assertThat(server.call("CONFIG", "SET", "maxmemory", "" + limit).text()).isEqualTo("OK");
         return limit;
     }
@@ -128,13 +122,7 @@ class EvictionTest {
         policy("allkeys-lru");
         ours.call("SET", "k", "v");
         ours.call(
-                "RESTORE",
-                "k",
-                "0",
-                ours.call("DUMP", "k").string(),
-                "REPLACE",
-                "IDLETIME",
-                "1000");
+                Words.of("RESTORE k 0 {} REPLACE IDLETIME 1000", ours.call("DUMP", "k").string()));
         ours.call("CONFIG", "SET", "maxmemory-policy", "volatile-lrm");
 
         for (String unchanged : List.of("GET k", "TOUCH k", "SET k w NX", "PERSIST k")) {
@@ -213,12 +201,12 @@ class EvictionTest {
             } else {
                 fill(ours, "key:", i, 1000, 500);
             }
-            most = Math.max(most, info(ours, "used_memory"));
+            most = Math.max(most, ours.info("used_memory"));
         }
 
         assertThat(most).isLessThan(limit + limit / 100).isGreaterThan(limit - MEGABYTE);
         long keys = ours.call("DBSIZE").integer();
-        assertThat(info(ours, "evicted_keys")).isBetween(40_000 - keys, 40_001 - keys);
+        assertThat(ours.info("evicted_keys")).isBetween(40_000 - keys, 40_001 - keys);
         if (policy.startsWith("volatile")) {
             assertThat(ours.call("GET", "kept").string()).isEqualTo("forever");
         }
@@ -232,8 +220,8 @@ class EvictionTest {
 
         assertThat(ours.call("SET", "one", "more").text())
                 .isEqualTo("OOM command not allowed when used memory > 'maxmemory'.");
-        assertThat(info(ours, "evicted_keys")).isZero();
-        assertThat(info(ours, "current_eviction_exceeded_time")).isPositive();
+        assertThat(ours.info("evicted_keys")).isZero();
+        assertThat(ours.info("current_eviction_exceeded_time")).isPositive();
 
         ours.call("CONFIG", "SET", "maxmemory", "0");
         assertThat(ours.call("SET", "one", "more").text()).isEqualTo("OK");
@@ -249,10 +237,10 @@ class EvictionTest {
         servers.awaitSameData(ours, 0);
         limit(ours, MEGABYTE);
         fill(ours, "key:", 2000, 10_000, 500);
-        assertThat(info(ours, "evicted_keys")).isGreaterThan(1000);
+        assertThat(ours.info("evicted_keys")).isGreaterThan(1000);
 
         servers.awaitSameData(ours, 0);
-        assertThat(info(servers.theirs, "evicted_keys")).isZero();
+        assertThat(servers.theirs.info("evicted_keys")).isZero();
         String stats = servers.theirs.call("INFO", "commandstats").string();
         assertThat(stats).contains(lazy.equals("yes") ? "cmdstat_unlink:" : "cmdstat_del:");
     }
@@ -268,9 +256,9 @@ class EvictionTest {
         fill(servers.theirs, "key:", 5000, 1000, 500);
 
         servers.awaitSameData(servers.theirs, 0);
-        assertThat(info(ours, "evicted_keys")).isZero();
+        assertThat(ours.info("evicted_keys")).isZero();
         ours.call("CONFIG", "SET", "replica-ignore-maxmemory", "no");
-        Await.until("replica evicts by itself", () -> ask("evicted_keys") > 0);
+        Await.until("replica evicts by itself", () -> ours.info("evicted_keys") > 0);
         assertThat(servers.theirs.call("DBSIZE").integer()).isEqualTo(6000);
     }
 
@@ -293,8 +281,8 @@ class EvictionTest {
         // The hashes take some 700 KB each, so evicting one makes room for all of these keys.
         fill(ours, "s:", 0, 800, 500);
 
-        assertThat(info(ours, "evicted_keys")).isEqualTo(1);
-        Await.until("the rest is freed", () -> ask("lazyfreed_objects") > 0);
+        assertThat(ours.info("evicted_keys")).isEqualTo(1);
+        Await.until("the rest is freed", () -> ours.info("lazyfreed_objects") > 0);
     }
 
     @Test
@@ -310,12 +298,15 @@ class EvictionTest {
             large.call("CLIENT", "SETNAME", "large");
             kept.sendAll(gets(12));
             small.sendAll(gets(9));
-            Await.until("waiting", () -> ask("mem_clients_normal") > 10 * MEGABYTE);
+            Await.until("waiting", () -> ours.info("mem_clients_normal") > 10 * MEGABYTE);
             large.sendAll(gets(100));
 
-            Await.until("evicted", () -> !clients().contains("name=large"));
-            assertThat(clients()).contains("name=kept").contains("name=small");
-            assertThat(info(ours, "evicted_clients")).isEqualTo(1);
+            Await.until(
+                    "evicted", () -> !ours.call("CLIENT", "LIST").string().contains("name=large"));
+            assertThat(ours.call("CLIENT", "LIST").string())
+                    .contains("name=kept")
+                    .contains("name=small");
+            assertThat(ours.info("evicted_clients")).isEqualTo(1);
             for (int i = 0; i < 9; i++) {
                 assertThat(small.read().string()).hasSize((int) MEGABYTE);
             }
@@ -330,30 +321,22 @@ class EvictionTest {
         try (var slow = servers.another(ours)) {
             slow.sendAll(gets(20));
 
-            Await.until("refused", () -> set().startsWith("OOM"));
+            Await.until("refused", () -> ours.call("SET", "k", "v").text().startsWith("OOM"));
             for (int i = 0; i < 20; i++) {
                 slow.read();
             }
-            Await.until("accepted", () -> set().equals("OK"));
-        }
-    }
-
-    private String set() {
-        try {
-            return ours.call("SET", "k", "v").text();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            Await.until("accepted", () -> ours.call("SET", "k", "v").text().equals("OK"));
         }
     }
 
     @Test
     void givenALargeValue_whenItIsReplacedByAShortOne_thenItsMemoryIsFree() throws Exception {
-        long before = info(ours, "used_memory");
+        long before = ours.info("used_memory");
         for (String shorter : List.of("short", "5")) {
             ours.call("SET", "k", "x".repeat((int) MEGABYTE));
             ours.call("SET", "k", shorter);
 
-            Await.until(shorter, () -> ask("used_memory") < before + MEGABYTE / 2);
+            Await.until(shorter, () -> ours.info("used_memory") < before + MEGABYTE / 2);
         }
     }
 
@@ -369,7 +352,7 @@ class EvictionTest {
                 assertThat(e).hasMessageMatching("(?i).*(broken pipe|reset).*");
             }
 
-            Await.until("evicted", () -> ask("evicted_clients") == 1);
+            Await.until("evicted", () -> ours.info("evicted_clients") == 1);
         }
         assertThat(ours.call("EXISTS", "k").integer()).isZero();
     }
@@ -401,21 +384,5 @@ class EvictionTest {
 
     private static List<List<String>> gets(int count) {
         return Collections.nCopies(count, List.of("GET", "v"));
-    }
-
-    private long ask(String field) {
-        try {
-            return info(ours, field);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private String clients() {
-        try {
-            return ours.call("CLIENT", "LIST").string();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -8,6 +8,7 @@ import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.Words;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -133,14 +134,10 @@ class HashExpiryReplicationTest {
                 assertThat(pairs(theirs, key)).isEqualTo(pairs(ours, key));
                 assertThat(
                                 ours.call(
-                                        "MIGRATE",
-                                        "127.0.0.1",
-                                        "" + redis.port(),
-                                        key,
-                                        "0",
-                                        "5000",
-                                        "COPY",
-                                        "REPLACE"))
+                                        Words.of(
+                                                "MIGRATE 127.0.0.1 {} {} 0 5000 COPY REPLACE",
+                                                "" + redis.port(),
+                                                key)))
                         .hasToString("+OK");
                 assertThat(pairs(theirs, key)).isEqualTo(pairs(ours, key));
             }
@@ -221,11 +218,8 @@ class HashExpiryReplicationTest {
     private Node start(String name) throws Exception {
         return TestNodes.start(
                 folder.resolve(name),
-                "io-transport",
-                "nio",
-                "repl-diskless-sync-delay",
-                0,
-                "enable-debug-command",
-                "yes");
+                "io-transport nio",
+                "repl-diskless-sync-delay 0",
+                "enable-debug-command yes");
     }
 }

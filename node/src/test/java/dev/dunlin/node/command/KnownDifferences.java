@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.formats.number.ScoreText;
 import dev.dunlin.node.config.Version;
+import dev.dunlin.testkit.Words;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -521,14 +522,8 @@ final class KnownDifferences {
         return StreamDifferences.without(
                 arrayInfo,
                 Set.of(
-                        "slices",
-                        "directory-size",
-                        "super-dir-entries",
-                        "slice-size",
-                        "dense-slices",
-                        "sparse-slices",
-                        "avg-dense-size",
-                        "avg-dense-fill",
-                        "avg-sparse-size"));
+                        Words.of(
+                                "slices directory-size super-dir-entries slice-size dense-slices sparse-slices avg-dense-size"
+                                        + " avg-dense-fill avg-sparse-size")));
     }
 }

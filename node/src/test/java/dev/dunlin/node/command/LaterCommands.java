@@ -18,6 +18,7 @@ import static dev.dunlin.node.command.CommandGenerator.value;
 import static dev.dunlin.node.command.CommandGenerator.with;
 import static dev.dunlin.node.command.CommandGenerator.words;
 
+import dev.dunlin.testkit.Words;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -71,13 +72,7 @@ enum LaterCommands {
                 default ->
                         nonsense(
                                 r,
-                                "HEXPIRE",
-                                "HPERSIST",
-                                "HTTL",
-                                "HGETEX",
-                                "HSETEX",
-                                "HGETDEL",
-                                "HPEXPIREAT");
+                                Words.of("HEXPIRE HPERSIST HTTL HGETEX HSETEX HGETDEL HPEXPIREAT"));
             };
         }
     },

@@ -11,6 +11,7 @@ import static dev.dunlin.node.command.CommandGenerator.value;
 import static dev.dunlin.node.command.CommandGenerator.with;
 import static dev.dunlin.node.command.CommandGenerator.words;
 
+import dev.dunlin.testkit.Words;
 import java.util.List;
 import java.util.Random;
 
@@ -77,19 +78,8 @@ final class ListGenerator {
             default ->
                     nonsense(
                             r,
-                            "LPUSH",
-                            "RPUSHX",
-                            "LPOP",
-                            "LLEN",
-                            "LRANGE",
-                            "LINDEX",
-                            "LSET",
-                            "LINSERT",
-                            "LREM",
-                            "LTRIM",
-                            "LPOS",
-                            "LMOVE",
-                            "RPOPLPUSH");
+                            Words.of(
+                                    "LPUSH RPUSHX LPOP LLEN LRANGE LINDEX LSET LINSERT LREM LTRIM LPOS LMOVE RPOPLPUSH"));
         };
     }
 

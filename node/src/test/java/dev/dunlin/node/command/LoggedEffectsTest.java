@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Seeds;
+import dev.dunlin.testkit.Words;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -216,14 +217,9 @@ public class LoggedEffectsTest {
         try (var redis =
                         Judge.startOldest(
                                 folder,
-                                "--databases",
-                                "" + CommandHarness.DATABASES,
-                                "--appendonly",
-                                "yes",
-                                "--aof-use-rdb-preamble",
-                                "no",
-                                "--auto-aof-rewrite-percentage",
-                                "0");
+                                Words.of(
+                                        "--databases {} --appendonly yes --aof-use-rdb-preamble no --auto-aof-rewrite-percentage 0",
+                                        CommandHarness.DATABASES));
                 var theirs = new RespConnection(redis.port())) {
             theirs.call("DEBUG", "SET-ACTIVE-EXPIRE", "0");
             // Strings of 512 MB would fill the file.

@@ -48,12 +48,9 @@ final class NodeAndRedis implements AutoCloseable {
         return new NodeAndRedis(
                 TestNodes.start(
                         folder,
-                        "io-transport",
-                        "nio",
-                        "enable-debug-command",
-                        "yes",
-                        "repl-diskless-sync-delay",
-                        0),
+                        "io-transport nio",
+                        "enable-debug-command yes",
+                        "repl-diskless-sync-delay 0"),
                 redis);
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import static dev.dunlin.node.command.CommandGenerator.pick;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.Node;
@@ -143,10 +144,6 @@ class PubSubDifferentialTest {
             words.add(pick(random, from));
         }
         return words;
-    }
-
-    private static String pick(Random random, String... from) {
-        return from[random.nextInt(from.length)];
     }
 
     @Test

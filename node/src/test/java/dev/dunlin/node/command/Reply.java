@@ -3,10 +3,10 @@ package dev.dunlin.node.command;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.testkit.Io;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -43,11 +43,7 @@ public record Reply(char type, String text, List<Reply> elements) {
 
     /// {@return the reply that these bytes are}
     static Reply of(byte[] bytes) {
-        try {
-            return read(new DataInputStream(new ByteArrayInputStream(bytes)));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Io.get(() -> read(new DataInputStream(new ByteArrayInputStream(bytes))));
     }
 
     private static String line(DataInputStream in) throws IOException {

@@ -3,17 +3,18 @@ package dev.dunlin.node.command;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.io.ByteArrayOutputStream;
+import dev.dunlin.testkit.InfoField;
+import dev.dunlin.testkit.RespClient;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// A client that sends and reads plain RESP, so that replies can be compared exactly.
 public final class RespConnection implements AutoCloseable {
-    private static final byte[] END_OF_LINE = {'\r', '\n'};
 
     private final Socket socket;
     private final ReplyInput replies;
@@ -39,6 +40,11 @@ public final class RespConnection implements AutoCloseable {
         return call(List.of(words));
     }
 
+    /// {@return a number of INFO}
+    long info(String field) throws IOException {
+        return Long.parseLong(InfoField.value(call("INFO", "everything").string(), field));
+    }
+
     /// {@return the next reply}
     public Reply read() throws IOException {
         return Reply.read(in);
@@ -55,32 +61,15 @@ public final class RespConnection implements AutoCloseable {
 
     /// Sends several commands at once.
     void sendAll(List<List<String>> commands) throws IOException {
-        var request = new ByteArrayOutputStream();
-        for (List<String> words : commands) {
-            write(words, request);
-        }
-        out.write(request.toByteArray());
+        sendRaw(
+                commands.stream()
+                        .map(words -> RespClient.request(words.toArray()))
+                        .collect(Collectors.joining()));
     }
 
     /// Sends bytes as they are, one per char.
     public void sendRaw(String bytes) throws IOException {
         out.write(bytes.getBytes(ISO_8859_1));
-    }
-
-    private static void write(List<String> words, ByteArrayOutputStream request) {
-        writeNumber('*', words.size(), request);
-        for (String word : words) {
-            byte[] bytes = word.getBytes(ISO_8859_1);
-            writeNumber('$', bytes.length, request);
-            request.writeBytes(bytes);
-            request.writeBytes(END_OF_LINE);
-        }
-    }
-
-    private static void writeNumber(char type, int number, ByteArrayOutputStream request) {
-        request.write(type);
-        request.writeBytes(Integer.toString(number).getBytes(ISO_8859_1));
-        request.writeBytes(END_OF_LINE);
     }
 
     /// {@return everything up to and including this text, one byte per char}

@@ -11,6 +11,7 @@ import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
+import dev.dunlin.testkit.Words;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,9 +129,7 @@ class RoundTripTest {
     void givenABaseOfCommands_whenANodeAndRedisLoadIt_thenTheyHaveTheNewDataTypes()
             throws Exception {
         Files.copy(sourceFolder.resolve("dump.rdb"), ourFolder.resolve("dump.rdb"));
-        try (Node node =
-                        TestNodes.ready(
-                                ourFolder, "appendonly", "yes", "aof-use-rdb-preamble", "no");
+        try (Node node = TestNodes.ready(ourFolder, "appendonly yes", "aof-use-rdb-preamble no");
                 var ours = new RespConnection(node.port())) {
             rewrite(ours);
         }
@@ -160,11 +159,7 @@ class RoundTripTest {
     void givenReplication_whenTheDataPassesThroughANode_thenRedisGetsTheSame() throws Exception {
         try (Node node =
                         TestNodes.ready(
-                                ourFolder,
-                                "repl-diskless-sync-delay",
-                                "0",
-                                "rdb-format",
-                                "redis-8.8");
+                                ourFolder, "repl-diskless-sync-delay 0", "rdb-format redis-8.8");
                 RedisServer target = Judge.REDIS_8_8.start(targetFolder);
                 var ours = new RespConnection(node.port());
                 var theirs = new RespConnection(target.port())) {
@@ -243,17 +238,8 @@ class RoundTripTest {
             server.call("COPY", "{}stream", "{}copy");
             assertThat(
                             server.call(
-                                            "XREADGROUP",
-                                            "GROUP",
-                                            "group",
-                                            "other",
-                                            "COUNT",
-                                            "1",
-                                            "CLAIM",
-                                            "1000",
-                                            "STREAMS",
-                                            "{}copy",
-                                            ">")
+                                            Words.of(
+                                                    "XREADGROUP GROUP group other COUNT 1 CLAIM 1000 STREAMS {}copy >"))
                                     .toString())
                     .contains("2-1");
             server.call("XADD", "{}copy", "IDMP", "producer", "one", "*", "a", "3");

@@ -11,6 +11,7 @@ import static dev.dunlin.node.command.CommandGenerator.scanOptions;
 import static dev.dunlin.node.command.CommandGenerator.value;
 import static dev.dunlin.node.command.CommandGenerator.with;
 
+import dev.dunlin.testkit.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -119,22 +120,9 @@ final class SetGenerator {
             default ->
                     nonsense(
                             r,
-                            "SADD",
-                            "SREM",
-                            "SISMEMBER",
-                            "SMISMEMBER",
-                            "SCARD",
-                            "SMEMBERS",
-                            "SRANDMEMBER",
-                            "SMOVE",
-                            "SINTER",
-                            "SINTERSTORE",
-                            "SINTERCARD",
-                            "SUNION",
-                            "SUNIONSTORE",
-                            "SDIFF",
-                            "SDIFFSTORE",
-                            "SSCAN");
+                            Words.of(
+                                    "SADD SREM SISMEMBER SMISMEMBER SCARD SMEMBERS SRANDMEMBER SMOVE SINTER SINTERSTORE SINTERCARD SUNION"
+                                            + " SUNIONSTORE SDIFF SDIFFSTORE SSCAN"));
         };
     }
 
@@ -178,14 +166,8 @@ final class SetGenerator {
             case 5 ->
                     pick(
                             r,
-                            "32767",
-                            "32768",
-                            "-32768",
-                            "-32769",
-                            "2147483647",
-                            "2147483648",
-                            "-2147483648",
-                            "-2147483649");
+                            Words.of(
+                                    "32767 32768 -32768 -32769 2147483647 2147483648 -2147483648 -2147483649"));
             default -> "member" + r.nextInt(r.nextBoolean() ? 10 : 300);
         };
     }

@@ -13,6 +13,7 @@ import static dev.dunlin.node.command.CommandGenerator.scanOptions;
 import static dev.dunlin.node.command.CommandGenerator.with;
 import static dev.dunlin.node.command.CommandGenerator.words;
 
+import dev.dunlin.testkit.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -196,24 +197,9 @@ final class SortedSetGenerator {
             case 1 ->
                     pick(
                             r,
-                            "inf",
-                            "-inf",
-                            "+inf",
-                            "-0",
-                            "0",
-                            "nan",
-                            "1e300",
-                            "-1e-300",
-                            "4611686018427387904",
-                            "4611686018427387905",
-                            "-9223372036854775808",
-                            "9007199254740993",
-                            "123456789012345678",
-                            "1e17",
-                            "99999999999999999",
-                            "0.1",
-                            "0.0001",
-                            "0.00001");
+                            Words.of(
+                                    "inf -inf +inf -0 0 nan 1e300 -1e-300 4611686018427387904 4611686018427387905 -9223372036854775808"
+                                            + " 9007199254740993 123456789012345678 1e17 99999999999999999 0.1 0.0001 0.00001"));
             case 2 -> "" + r.nextGaussian() * Math.pow(10, r.nextInt(40) - 20);
             case 3 -> "" + r.nextInt(100) / 8.0;
             default -> "" + (r.nextInt(40) - 20);

@@ -10,6 +10,7 @@ import static dev.dunlin.node.command.CommandGenerator.pick;
 import static dev.dunlin.node.command.CommandGenerator.with;
 import static dev.dunlin.node.command.CommandGenerator.words;
 
+import dev.dunlin.testkit.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -142,21 +143,9 @@ public final class StreamGenerator {
                 r,
                 nonsense(
                         r,
-                        "XADD",
-                        "XLEN",
-                        "XRANGE",
-                        "XREVRANGE",
-                        "XDEL",
-                        "XTRIM",
-                        "XREAD",
-                        "XSETID",
-                        "XGROUP",
-                        "XREADGROUP",
-                        "XACK",
-                        "XPENDING",
-                        "XCLAIM",
-                        "XAUTOCLAIM",
-                        "XINFO"),
+                        Words.of(
+                                "XADD XLEN XRANGE XREVRANGE XDEL XTRIM XREAD XSETID XGROUP XREADGROUP XACK XPENDING XCLAIM XAUTOCLAIM"
+                                        + " XINFO")),
                 words("XGROUP", pick(r, "HELP", "help", "NOSUCH", "CREATE", "DESTROY")),
                 words("XINFO", pick(r, "HELP", "help", "NOSUCH", "STREAM", "GROUPS")),
                 words("XREAD", "STREAMS", key(r)),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import static dev.dunlin.node.command.CommandGenerator.pick;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -68,10 +69,6 @@ class TrackingDifferentialTest {
         public void close() throws IOException {
             connection.close();
         }
-    }
-
-    private static String pick(Random random, String... from) {
-        return from[random.nextInt(from.length)];
     }
 
     private static List<String> read(Random random) {

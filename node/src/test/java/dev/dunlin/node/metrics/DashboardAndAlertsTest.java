@@ -49,10 +49,8 @@ class DashboardAndAlertsTest {
                                 dir.resolve("primary"),
                                 "http-port",
                                 "" + ports.get(0),
-                                "cluster-enabled",
-                                "yes",
-                                "repl-diskless-sync-delay",
-                                "0");
+                                "cluster-enabled yes",
+                                "repl-diskless-sync-delay 0");
                 Node replica =
                         TestNodes.start(
                                 dir.resolve("replica"),

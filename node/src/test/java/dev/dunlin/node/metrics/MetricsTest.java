@@ -28,7 +28,7 @@ class MetricsTest {
     private Node start() throws Exception {
         port = Ports.free();
         return TestNodes.start(
-                dir, "http-port", "" + port, "databases", "100", "busy-reply-threshold", "10");
+                dir, "http-port", "" + port, "databases 100", "busy-reply-threshold 10");
     }
 
     @Test
@@ -127,13 +127,7 @@ class MetricsTest {
         Path log = dir.resolve("exporter.log");
         try (Node node =
                 TestNodes.start(
-                        dir,
-                        "http-port",
-                        "" + port,
-                        "cluster-enabled",
-                        "yes",
-                        "appendonly",
-                        "yes")) {
+                        dir, "http-port", "" + port, "cluster-enabled yes", "appendonly yes")) {
             node.ready().get();
             ask(node, "GET", "a");
             Process exporter =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Io;
 import dev.dunlin.testkit.NodeProgram;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
@@ -88,11 +89,7 @@ final class Started implements AutoCloseable {
     }
 
     static String read(Path file) {
-        try {
-            return String.join("\n", Files.readAllLines(file));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Io.get(() -> String.join("\n", Files.readAllLines(file)));
     }
 
     @Override

@@ -7,12 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
+import dev.dunlin.testkit.Io;
+import dev.dunlin.testkit.Opened;
 import dev.dunlin.testkit.RespClient;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,10 +55,18 @@ class ReplicationFaultTest {
         return request;
     }
 
+    @AutoClose private final ScriptedPrimary primary = Io.get(ScriptedPrimary::new);
+    @AutoClose private final Opened<FakeNode> nodes = new Opened<>();
+
+    /// {@return a node that has begun to connect to the scripted primary}
+    private FakeNode following() throws Exception {
+        follow(nodes.keep(new FakeNode(directory, FakeNode.config())), primary.port());
+        return nodes.getLast();
+    }
+
     @Test
     void givenATransferThatBreaks_whenTheReplicaComesBack_thenItsOldDataStood() throws Exception {
-        try (var primary = new ScriptedPrimary();
-                var node = new FakeNode(directory, FakeNode.config())) {
+        try (var node = new FakeNode(directory, FakeNode.config())) {
             node.set(0, "old", "stays");
             follow(node, primary.port());
             String first;
@@ -78,8 +89,7 @@ class ReplicationFaultTest {
 
     @Test
     void givenTheStreamRightBehindTheData_whenLoaded_thenNotAByteIsLost() throws Exception {
-        try (var primary = new ScriptedPrimary();
-                var node = new FakeNode(directory, FakeNode.config())) {
+        try (var node = new FakeNode(directory, FakeNode.config())) {
             node.holdLoads();
             follow(node, primary.port());
             try (var connection = primary.acceptPsync()) {
@@ -99,30 +109,26 @@ class ReplicationFaultTest {
 
     @Test
     void givenARequestForTheOffset_whenAnswered_thenItIsTheOneBeforeTheRequest() throws Exception {
-        try (var primary = new ScriptedPrimary();
-                var node = new FakeNode(directory, FakeNode.config())) {
-            follow(node, primary.port());
-            try (var connection = primary.acceptPsync()) {
-                firstRequest(connection);
-                connection.send("+FULLRESYNC " + A + " 100\r\n" + rdb(100));
-                connection.expect("REPLCONF ACK 100");
-                connection.send(resp("SET", "k", "1") + resp("REPLCONF", "GETACK", "*"));
+        FakeNode node = following();
+        try (var connection = primary.acceptPsync()) {
+            firstRequest(connection);
+            connection.send("+FULLRESYNC " + A + " 100\r\n" + rdb(100));
+            connection.expect("REPLCONF ACK 100");
+            connection.send(resp("SET", "k", "1") + resp("REPLCONF", "GETACK", "*"));
 
-                String ack = connection.next();
-                while (ack.equals("REPLCONF ACK 100")) {
-                    // A heartbeat that was sent before the commands arrived.
-                    ack = connection.next();
-                }
-                assertThat(ack).isEqualTo("REPLCONF ACK 127");
-                connection.expect("REPLCONF ACK 164");
+            String ack = connection.next();
+            while (ack.equals("REPLCONF ACK 100")) {
+                // A heartbeat that was sent before the commands arrived.
+                ack = connection.next();
             }
+            assertThat(ack).isEqualTo("REPLCONF ACK 127");
+            connection.expect("REPLCONF ACK 164");
         }
     }
 
     @Test
     void givenALinkLostWhileLoading_whenLoaded_thenItGoesOnWithAPartialSync() throws Exception {
-        try (var primary = new ScriptedPrimary();
-                var node = new FakeNode(directory, FakeNode.config())) {
+        try (var node = new FakeNode(directory, FakeNode.config())) {
             node.holdLoads();
             follow(node, primary.port());
             try (var connection = primary.acceptPsync()) {
@@ -142,8 +148,7 @@ class ReplicationFaultTest {
 
     @Test
     void givenALoadThatFails_whenTheReplicaComesBack_thenItAsksForEverything() throws Exception {
-        try (var primary = new ScriptedPrimary();
-                var node = new FakeNode(directory, FakeNode.config())) {
+        try (var node = new FakeNode(directory, FakeNode.config())) {
             node.failLoads(1);
             follow(node, primary.port());
             try (var connection = primary.acceptPsync()) {
@@ -161,8 +166,7 @@ class ReplicationFaultTest {
     @Test
     void givenAPromotionWhileLoading_whenAskedForTheOldHistory_thenItIsNotClaimed()
             throws Exception {
-        try (var primary = new ScriptedPrimary();
-                var node = new FakeNode(directory, FakeNode.config())) {
+        try (var node = new FakeNode(directory, FakeNode.config())) {
             node.set(0, "old", "1");
             node.holdLoads();
             follow(node, primary.port());
@@ -184,69 +188,59 @@ class ReplicationFaultTest {
     @Test
     void givenAnInlineCommandInTheStream_whenTheReplicaComesBack_thenItTrustsNothing()
             throws Exception {
-        try (var primary = new ScriptedPrimary();
-                var node = new FakeNode(directory, FakeNode.config())) {
-            follow(node, primary.port());
-            try (var connection = primary.acceptPsync()) {
-                firstRequest(connection);
-                connection.send("+FULLRESYNC " + A + " 100\r\n" + rdb(100) + "SET k v\r\n");
-                connection.expect("REPLCONF ACK 100");
-            }
-            try (var connection = primary.acceptPsync()) {
-                connection.expect("PSYNC ? -1");
-            }
+        FakeNode node = following();
+        try (var connection = primary.acceptPsync()) {
+            firstRequest(connection);
+            connection.send("+FULLRESYNC " + A + " 100\r\n" + rdb(100) + "SET k v\r\n");
+            connection.expect("REPLCONF ACK 100");
+        }
+        try (var connection = primary.acceptPsync()) {
+            connection.expect("PSYNC ? -1");
         }
     }
 
     @Test
     void givenATransactionThatIsCutOff_whenTheReplicaComesBack_thenItAsksFromBeforeIt()
             throws Exception {
-        try (var primary = new ScriptedPrimary();
-                var node = new FakeNode(directory, FakeNode.config())) {
-            follow(node, primary.port());
-            try (var connection = primary.acceptPsync()) {
-                firstRequest(connection);
-                connection.send("+FULLRESYNC " + A + " 100\r\n" + rdb(100));
-                connection.expect("REPLCONF ACK 100");
-                connection.send(
-                        resp("SET", "k", "1")
-                                + resp("MULTI")
-                                + resp("SET", "k", "torn")
-                                + resp("ping").substring(0, 3));
-                Await.until("first is applied", () -> node.offset() == 127);
-                connection.send("");
-            }
-            try (var connection = primary.acceptPsync()) {
-                connection.expect("PSYNC " + A + " 128");
-                assertThat(node.get(0, "k")).isEqualTo("1");
-            }
+        FakeNode node = following();
+        try (var connection = primary.acceptPsync()) {
+            firstRequest(connection);
+            connection.send("+FULLRESYNC " + A + " 100\r\n" + rdb(100));
+            connection.expect("REPLCONF ACK 100");
+            connection.send(
+                    resp("SET", "k", "1")
+                            + resp("MULTI")
+                            + resp("SET", "k", "torn")
+                            + resp("ping").substring(0, 3));
+            Await.until("first is applied", () -> node.offset() == 127);
+            connection.send("");
+        }
+        try (var connection = primary.acceptPsync()) {
+            connection.expect("PSYNC " + A + " 128");
+            assertThat(node.get(0, "k")).isEqualTo("1");
         }
     }
 
     @Test
     void givenAnOldPrimary_whenItDoesNotKnowPsync_thenSyncWorks() throws Exception {
-        try (var primary = new ScriptedPrimary();
-                var node = new FakeNode(directory, FakeNode.config())) {
-            follow(node, primary.port());
-            try (var connection = primary.acceptPsync()) {
-                firstRequest(connection);
-                connection.send("-ERR unknown command 'PSYNC'\r\n");
-                connection.expect("SYNC");
-                connection.send("\n\n" + rdb(0) + resp("SET", "x", "1"));
-                Await.until("stream flows", () -> node.get(0, "x").equals("1"));
-            }
-            try (var connection = primary.acceptPsync()) {
-                // The node has made up a replication id, which must not be one of the primary's.
-                assertThat(firstRequest(connection)).doesNotContain(A.hex());
-            }
+        FakeNode node = following();
+        try (var connection = primary.acceptPsync()) {
+            firstRequest(connection);
+            connection.send("-ERR unknown command 'PSYNC'\r\n");
+            connection.expect("SYNC");
+            connection.send("\n\n" + rdb(0) + resp("SET", "x", "1"));
+            Await.until("stream flows", () -> node.get(0, "x").equals("1"));
+        }
+        try (var connection = primary.acceptPsync()) {
+            // The node has made up a replication id, which must not be one of the primary's.
+            assertThat(firstRequest(connection)).doesNotContain(A.hex());
         }
     }
 
     @Test
     void givenASilentPrimary_whenTheTimeoutPasses_thenTheLinkIsMadeAnew() throws Exception {
         ReplicationConfig impatient = FakeNode.config().withTimes(300, 10_000);
-        try (var primary = new ScriptedPrimary();
-                var node = new FakeNode(directory, impatient);
+        try (var node = new FakeNode(directory, impatient);
                 var mute = primary(node, primary)) {
             // On this connection the primary never answers.
             assertThat(mute.next()).isEqualTo("PING");
@@ -273,21 +267,18 @@ class ReplicationFaultTest {
 
     @Test
     void givenGarbageInsteadOfReplies_whenRead_thenTheLinkClosesAndRetries() throws Exception {
-        try (var primary = new ScriptedPrimary();
-                var node = new FakeNode(directory, FakeNode.config())) {
-            follow(node, primary.port());
-            try (var connection = primary.accept()) {
-                connection.send("x".repeat(5_000));
-                connection.expect("PING");
-                Await.until("refused", () -> node.linkState() == LinkState.CONNECT);
-            }
-            try (var connection = primary.acceptPsync()) {
-                firstRequest(connection);
-                connection.send("+FULLRESYNC " + A + " 5\r\n+what\r\n");
-                Await.until("refused", () -> node.linkState() == LinkState.CONNECT);
-            }
-            noFileIsLeft();
+        FakeNode node = following();
+        try (var connection = primary.accept()) {
+            connection.send("x".repeat(5_000));
+            connection.expect("PING");
+            Await.until("refused", () -> node.linkState() == LinkState.CONNECT);
         }
+        try (var connection = primary.acceptPsync()) {
+            firstRequest(connection);
+            connection.send("+FULLRESYNC " + A + " 5\r\n+what\r\n");
+            Await.until("refused", () -> node.linkState() == LinkState.CONNECT);
+        }
+        noFileIsLeft();
     }
 
     @Test
@@ -434,8 +425,7 @@ class ReplicationFaultTest {
 
     @Test
     void givenAReplicaWithoutALink_whenSomebodyWantsToFollowIt_thenItSaysSo() throws Exception {
-        try (var primary = new ScriptedPrimary();
-                var node = new FakeNode(directory, FakeNode.config());
+        try (var node = new FakeNode(directory, FakeNode.config());
                 var client = new RespClient(node.port())) {
             follow(node, primary.port());
 

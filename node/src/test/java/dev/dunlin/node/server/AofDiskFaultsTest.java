@@ -30,15 +30,14 @@ class AofDiskFaultsTest {
     private final FaultyDisk disk = new FaultyDisk();
 
     private Node start(String policy) throws Exception {
-        var settings =
-                TestNodes.settings(dir, "save", "", "appendonly", "yes", "appendfsync", policy);
+        var settings = TestNodes.settings(dir, "save", "", "appendonly yes", "appendfsync", policy);
         Node node = Node.start(settings, () -> {}, disk);
         Await.until("it serves", () -> ask(node, "PING").equals("+PONG"));
         return node;
     }
 
     private void assertKept(String... keys) throws Exception {
-        try (Node node = TestNodes.start(dir, "appendonly", "yes", "save", "")) {
+        try (Node node = TestNodes.start(dir, "appendonly yes", "save", "")) {
             Await.until("it serves", () -> TestNodes.ask(node, "PING").equals("+PONG"));
             for (String key : keys) {
                 assertThat(TestNodes.ask(node, "GET", key)).as(key).isEqualTo("$1");

@@ -62,14 +62,11 @@ class AofInteropTest {
     private static Node dunlin(Path dir, String... more) throws Exception {
         return TestNodes.ready(
                 dir,
-                "appendonly",
-                "yes",
+                "appendonly yes",
                 "save",
                 "",
-                "enable-debug-command",
-                "yes",
-                "auto-aof-rewrite-percentage",
-                0,
+                "enable-debug-command yes",
+                "auto-aof-rewrite-percentage 0",
                 more);
     }
 

@@ -23,7 +23,7 @@ class AofReplicationTest {
     @TempDir private Path dir;
 
     private Node start(String name, String... more) throws Exception {
-        return TestNodes.ready(dir.resolve(name), "save", "", "repl-diskless-sync-delay", 0, more);
+        return TestNodes.ready(dir.resolve(name), "save", "", "repl-diskless-sync-delay 0", more);
     }
 
     private static void awaitOn(Node node) {

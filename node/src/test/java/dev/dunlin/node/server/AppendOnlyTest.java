@@ -22,7 +22,7 @@ class AppendOnlyTest {
     @TempDir private Path dir;
 
     private Node start(String... more) throws Exception {
-        return TestNodes.ready(dir, "appendonly", "yes", "save", "", more);
+        return TestNodes.ready(dir, "appendonly yes", "save", "", more);
     }
 
     private List<String> files() throws Exception {
@@ -169,8 +169,7 @@ class AppendOnlyTest {
         Path increment = dir.resolve("appendonlydir/appendonly.aof.1.incr.aof");
         byte[] all = upToTheLastCommand(increment);
         Files.write(increment, java.util.Arrays.copyOf(all, all.length - 3));
-        Node refused =
-                TestNodes.start(dir, "appendonly", "yes", "save", "", "aof-load-truncated", "no");
+        Node refused = TestNodes.start(dir, "appendonly yes", "save", "", "aof-load-truncated no");
         try (refused) {
             Await.until("it is refused", () -> isLoading(refused));
         }

@@ -33,7 +33,7 @@ class BrokenInvariantTest {
     private Node start() throws Exception {
         return TestNodes.ready(
                 TestNodes.start(
-                        dir, ended::countDown, "enable-debug-command", "yes", "appendonly", "yes"));
+                        dir, ended::countDown, "enable-debug-command yes", "appendonly yes"));
     }
 
     @Test

@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.InfoField;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -184,12 +185,7 @@ class ClientLimitsTest {
     }
 
     private long info(String name) {
-        return other.call("INFO", "everything")
-                .lines()
-                .filter(line -> line.startsWith(name + ":"))
-                .mapToLong(line -> Long.parseLong(line.substring(name.length() + 1).strip()))
-                .findFirst()
-                .orElseThrow();
+        return Long.parseLong(InfoField.value(other.call("INFO", "everything"), name));
     }
 
     /// {@return bytes in buffers of connections; the node and this test share a process, but the test uses none}

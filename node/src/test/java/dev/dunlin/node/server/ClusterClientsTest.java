@@ -9,6 +9,7 @@ import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
+import dev.dunlin.testkit.Words;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -209,19 +210,11 @@ class ClusterClientsTest {
         String requests = Integer.toString(BENCHMARK_REQUESTS);
         Process process =
                 Programs.builder(
-                                "redis-benchmark",
-                                "--cluster",
-                                "-p",
-                                Integer.toString(port),
-                                "-t",
-                                "set,get",
-                                "-n",
-                                requests,
-                                "-r",
-                                requests,
-                                "-c",
-                                "12",
-                                "-q")
+                                Words.of(
+                                        "redis-benchmark --cluster -p {} -t set,get -n {} -r {} -c 12 -q",
+                                        port,
+                                        requests,
+                                        requests))
                         .redirectErrorStream(true)
                         .start();
         process.getOutputStream().close();

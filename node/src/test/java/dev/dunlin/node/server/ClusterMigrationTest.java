@@ -17,6 +17,7 @@ import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.Words;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -256,12 +257,8 @@ class ClusterMigrationTest {
         try (var admin = new RawConnection(dunlin)) {
             assertThat(
                             admin.call(
-                                    "CONFIG",
-                                    "SET",
-                                    "requirepass",
-                                    "password",
-                                    "slowlog-log-slower-than",
-                                    "0"))
+                                    Words.of(
+                                            "CONFIG SET requirepass password slowlog-log-slower-than 0")))
                     .isEqualTo("+OK");
             try (var c = new RawConnection(dunlin)) {
                 assertThat(c.call("AUTH", InternalSecret.USER, "0".repeat(40)))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Opened;
+import dev.dunlin.testkit.Words;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -114,15 +115,10 @@ class ClusterTest {
 
             assertThat(
                             from.call(
-                                    "MIGRATE",
-                                    "127.0.0.1",
-                                    targetPort,
-                                    "",
-                                    "0",
-                                    "5000",
-                                    "KEYS",
-                                    "{bar}moved",
-                                    "{bar}absent"))
+                                    Words.of(
+                                            "MIGRATE 127.0.0.1 {} {} 0 5000 KEYS {bar}moved {bar}absent",
+                                            targetPort,
+                                            "")))
                     .isEqualTo("+OK");
 
             assertThat(from.call("GET", "{bar}stays")).isEqualTo("$2");

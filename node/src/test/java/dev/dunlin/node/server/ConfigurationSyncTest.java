@@ -30,7 +30,7 @@ class ConfigurationSyncTest {
     private Node start(int index, String... more) throws Exception {
         return nodes.keep(
                 TestNodes.clustered(
-                        dir.resolve("node" + index), "cluster-node-timeout", 2000, more));
+                        dir.resolve("node" + index), "cluster-node-timeout 2000", more));
     }
 
     private Node restart(int index) throws Exception {

@@ -46,8 +46,7 @@ class DamagedFilesTest {
 
     private Node start(Path home, Runnable onStop, String... more) throws Exception {
         return open.keep(
-                TestNodes.ready(
-                        TestNodes.start(home, onStop, "appendonly", "yes", "save", "", more)));
+                TestNodes.ready(TestNodes.start(home, onStop, "appendonly yes", "save", "", more)));
     }
 
     private Node start(String... more) throws Exception {

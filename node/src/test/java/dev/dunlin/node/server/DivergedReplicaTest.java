@@ -10,6 +10,8 @@ import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.Opened;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.RespClient;
+import dev.dunlin.testkit.Words;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
@@ -35,7 +37,7 @@ class DivergedReplicaTest {
     private Node start(String name, Object... directives) throws Exception {
         return nodes.keep(
                 TestNodes.ready(
-                        dir.resolve(name), "repl-diskless-sync-delay", 0, "save", "", directives));
+                        dir.resolve(name), "repl-diskless-sync-delay 0", "save", "", directives));
     }
 
     private static void awaitField(Node node, String field, String value) {
@@ -142,11 +144,7 @@ class DivergedReplicaTest {
     private void writeAppendOnlyFile(String... commands) throws Exception {
         var text = new StringBuilder();
         for (String command : commands) {
-            String[] words = command.split(" ", -1);
-            text.append('*').append(words.length).append("\r\n");
-            for (String word : words) {
-                text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
-            }
+            text.append(RespClient.request((Object[]) Words.of(command)));
         }
         Path files = Files.createDirectories(dir.resolve("node/appendonlydir"));
         Files.writeString(files.resolve("appendonly.aof.1.incr.aof"), text);

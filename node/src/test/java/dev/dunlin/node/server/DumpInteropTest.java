@@ -31,7 +31,7 @@ class DumpInteropTest {
     @TempDir private Path dir;
 
     private static Node dunlin(Path dir) throws Exception {
-        return TestNodes.ready(dir, "save", "", "enable-debug-command", "yes");
+        return TestNodes.ready(dir, "save", "", "enable-debug-command yes");
     }
 
     private static String digest(int port) {

@@ -21,15 +21,13 @@ class ExternalPortTest {
                                 dir.resolve("first"),
                                 "external-port",
                                 "" + external,
-                                "cluster-announce-external",
-                                "one.example:31000");
+                                "cluster-announce-external one.example:31000");
                 Node second =
                         TestNodes.clustered(
                                 dir.resolve("second"),
                                 "external-port",
                                 "" + Ports.free(),
-                                "cluster-announce-external",
-                                "two.example:31010");
+                                "cluster-announce-external two.example:31010");
                 var outside = new RawConnection(external)) {
             ask(first, "CLUSTER", "ADDSLOTSRANGE", "0", "99");
             ask(second, "CLUSTER", "ADDSLOTSRANGE", "100", "16383");

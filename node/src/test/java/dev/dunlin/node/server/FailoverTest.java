@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.RedisServer;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,15 +18,7 @@ class FailoverTest {
     @TempDir private Path dir;
 
     private Node node(String name, String... directives) throws Exception {
-        return TestNodes.start(dir.resolve(name), directives, "repl-diskless-sync-delay", 0);
-    }
-
-    private static String info(RedisServer redis, String field) {
-        try {
-            return redis.info(field);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return TestNodes.start(dir.resolve(name), directives, "repl-diskless-sync-delay 0");
     }
 
     private static void handedOver(Node from, Node to) {
@@ -143,7 +133,7 @@ class FailoverTest {
         try (Node ours = node("ours");
                 var redis = RedisServer.below(dir)) {
             redis.ask("REPLICAOF", "127.0.0.1", Integer.toString(ours.port()));
-            Await.until("link is up", () -> info(redis, "master_link_status").equals("up"));
+            Await.until("link is up", () -> redis.info("master_link_status").equals("up"));
             for (int i = 0; i < 500; i++) {
                 ask(ours, "SET", "k" + i, "v");
             }
@@ -152,11 +142,11 @@ class FailoverTest {
             Await.until(
                     "redis is the primary",
                     () ->
-                            info(redis, "role").equals("master")
+                            redis.info("role").equals("master")
                                     && TestNodes.info(ours, "master_link_status").equals("up"));
             assertThat(redis.ask("DBSIZE")).isEqualTo("500");
-            assertThat(info(redis, "sync_full")).isEqualTo("0");
-            assertThat(info(redis, "sync_partial_ok")).isEqualTo("1");
+            assertThat(redis.info("sync_full")).isEqualTo("0");
+            assertThat(redis.info("sync_partial_ok")).isEqualTo("1");
             redis.ask("SET", "there", "1");
 
             assertThat(redis.ask("FAILOVER")).isEqualTo("OK");
@@ -164,9 +154,9 @@ class FailoverTest {
                     "we are the primary again",
                     () ->
                             TestNodes.info(ours, "role").equals("master")
-                                    && info(redis, "master_link_status").equals("up"));
+                                    && redis.info("master_link_status").equals("up"));
             assertThat(ask(ours, "DBSIZE")).isEqualTo(":501");
-            assertThat(info(redis, "master_failover_state")).isEqualTo("no-failover");
+            assertThat(redis.info("master_failover_state")).isEqualTo("no-failover");
         }
     }
 

@@ -3,10 +3,10 @@ package dev.dunlin.node.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.testkit.Io;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -25,11 +25,7 @@ final class Flood implements AutoCloseable {
     private boolean broken;
 
     private Flood(int port) {
-        try {
-            socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        socket = Io.get(() -> new Socket(InetAddress.getLoopbackAddress(), port));
     }
 
     /// {@return a client that reads all replies, and keeps only the first bytes}
@@ -117,10 +113,6 @@ final class Flood implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Io.run(() -> socket.close());
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.server.CommandShapes.Shape;
+import dev.dunlin.testkit.Words;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,42 +25,14 @@ final class HugeRequests {
     /// The types of values; each has the keys `TYPE:small`, `TYPE:many` and `TYPE:long`.
     static final List<String> TYPES =
             List.of(
-                    "string",
-                    "hash",
-                    "list",
-                    "set",
-                    "sortedset",
-                    "geo",
-                    "stream",
-                    "array",
-                    "hyperloglog",
-                    "bf",
-                    "cf",
-                    "cms",
-                    "topk",
-                    "tdigest",
-                    "vector");
+                    Words.of(
+                            "string hash list set sortedset geo stream array hyperloglog bf cf cms topk tdigest vector"));
 
     private static final List<String> INTEGERS =
             List.of(
-                    "0",
-                    "0",
-                    "1",
-                    "-1",
-                    "2",
-                    "100",
-                    "65535",
-                    "99999",
-                    "1000000",
-                    "-1000000",
-                    "16000000",
-                    "-16000000",
-                    "100000000",
-                    "2147483647",
-                    "-2147483648",
-                    "4000000000",
-                    "9223372036854775807",
-                    "-9223372036854775807");
+                    Words.of(
+                            "0 0 1 -1 2 100 65535 99999 1000000 -1000000 16000000 -16000000 100000000 2147483647 -2147483648"
+                                    + " 4000000000 9223372036854775807 -9223372036854775807"));
     private static final List<String> NUMBERS =
             List.of("0", "1", "0.5", "1e-7", "1e-300", "20000", "1e300", "-inf", "+inf");
 

@@ -47,12 +47,9 @@ final class JudgedCluster implements AutoCloseable {
         Node node =
                 TestNodes.clustered(
                         home,
-                        "enable-debug-command",
-                        "yes",
-                        "repl-diskless-sync-delay",
-                        0,
-                        "cluster-node-timeout",
-                        4000,
+                        "enable-debug-command yes",
+                        "repl-diskless-sync-delay 0",
+                        "cluster-node-timeout 4000",
                         directives);
         stops.put(node.port(), node::close);
         homes.put(node.port(), home);

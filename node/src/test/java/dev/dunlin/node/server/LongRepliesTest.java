@@ -33,7 +33,7 @@ class LongRepliesTest {
 
     @BeforeEach
     void start() throws Exception {
-        node = TestNodes.start(dir, "io-transport", transport, "appendonly", "yes");
+        node = TestNodes.start(dir, "io-transport", transport, "appendonly yes");
         client = new RawConnection(node.port());
         Await.until("the end of loading", () -> client.call("PING").equals("+PONG"));
     }

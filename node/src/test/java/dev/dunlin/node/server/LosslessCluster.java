@@ -57,18 +57,13 @@ final class LosslessCluster implements AutoCloseable {
                         home(index),
                         "port",
                         ports.get(index),
-                        "cluster-enabled",
-                        "yes",
-                        "cluster-node-timeout",
-                        "2000",
-                        "appendonly",
-                        "yes",
+                        "cluster-enabled yes",
+                        "cluster-node-timeout 2000",
+                        "appendonly yes",
                         "appendfsync",
                         appendfsync,
-                        "enable-debug-command",
-                        "yes",
-                        "repl-diskless-sync-delay",
-                        "0");
+                        "enable-debug-command yes",
+                        "repl-diskless-sync-delay 0");
         return TestNodes.ready(Node.start(settings, () -> {}, disks.get(index)));
     }
 

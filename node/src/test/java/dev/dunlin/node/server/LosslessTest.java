@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.Words;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -184,13 +185,9 @@ class LosslessTest {
                 () -> {
                     cluster.ask(
                             0,
-                            "CLUSTER",
-                            "MIGRATESLOTS",
-                            "SLOTSRANGE",
-                            "5000",
-                            "5100",
-                            "NODE",
-                            cluster.id(1));
+                            Words.of(
+                                    "CLUSTER MIGRATESLOTS SLOTSRANGE 5000 5100 NODE {}",
+                                    cluster.id(1)));
                     write.run();
                     return cluster.ask(0, "CLUSTER", "GETSLOTMIGRATIONS").contains("success");
                 });

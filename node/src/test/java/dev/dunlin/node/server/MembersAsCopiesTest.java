@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Opened;
+import dev.dunlin.testkit.Words;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -110,16 +111,7 @@ class MembersAsCopiesTest {
     }
 
     private static void migrate(Node from, Node to) {
-        assertThat(
-                        ask(
-                                from,
-                                "CLUSTER",
-                                "MIGRATESLOTS",
-                                "SLOTSRANGE",
-                                "5061",
-                                "5061",
-                                "NODE",
-                                id(to)))
+        assertThat(ask(from, Words.of("CLUSTER MIGRATESLOTS SLOTSRANGE 5061 5061 NODE {}", id(to))))
                 .isEqualTo("+OK");
     }
 

@@ -7,6 +7,7 @@ import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
+import dev.dunlin.testkit.Words;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -145,18 +146,12 @@ class MixedClusterTest {
             long slots = slots(target);
 
             ProcessCluster.redisCli(
-                    "--cluster",
-                    "reshard",
-                    source.address(),
-                    "--cluster-from",
-                    source.id(),
-                    "--cluster-to",
-                    target.id(),
-                    "--cluster-slots",
-                    "300",
-                    "--cluster-pipeline",
-                    "10",
-                    "--cluster-yes");
+                    Words.of(
+                            "--cluster reshard {} --cluster-from {} --cluster-to {} --cluster-slots 300 --cluster-pipeline 10"
+                                    + " --cluster-yes",
+                            source.address(),
+                            source.id(),
+                            target.id()));
 
             assertThat(slots(target)).isEqualTo(slots + 300);
             cluster.awaitWhole();

@@ -92,7 +92,7 @@ class NewerDataTest {
     void givenIdempotentAdds_whenTheNodeRestartsFromItsLog_thenARepeatedOneAddsNothing()
             throws Exception {
         String first;
-        try (Node node = TestNodes.start(dir, "appendonly", "yes", "save", "")) {
+        try (Node node = TestNodes.start(dir, "appendonly yes", "save", "")) {
             node.ready().get(30, TimeUnit.SECONDS);
             first = line(node, "XADD stream IDMPAUTO producer MAXLEN 0 * a b");
         }

@@ -7,6 +7,7 @@ import dev.dunlin.node.server.ServerProcess.Kind;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Opened;
 import dev.dunlin.testkit.SystemTest;
+import dev.dunlin.testkit.Words;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
@@ -187,15 +188,7 @@ class NewestDataWinsTest {
     }
 
     private static void migrate(ServerProcess from, ServerProcess to) {
-        assertThat(
-                        from.ask(
-                                "CLUSTER",
-                                "MIGRATESLOTS",
-                                "SLOTSRANGE",
-                                "3300",
-                                "3300",
-                                "NODE",
-                                to.id()))
+        assertThat(from.ask(Words.of("CLUSTER MIGRATESLOTS SLOTSRANGE 3300 3300 NODE {}", to.id())))
                 .isEqualTo("+OK");
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.RedisServer;
+import dev.dunlin.testkit.Words;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,36 +24,14 @@ class ObservationTest {
     /// What Redis 7.2 has and 7.0 has not, then what came even later or is ours.
     private static final List<String> LATER_FIELDS =
             List.of(
-                    "primary_port_clients",
-                    "cross_slot_commands",
-                    "total_blocking_keys",
-                    "total_blocking_keys_on_nokey",
-                    "eventloop_cycles",
-                    "eventloop_duration_sum",
-                    "eventloop_duration_cmd_sum",
-                    "instantaneous_eventloop_cycles_per_sec",
-                    "instantaneous_eventloop_duration_usec",
-                    "acl_access_denied_auth",
-                    "acl_access_denied_cmd",
-                    "acl_access_denied_key",
-                    "acl_access_denied_channel",
-                    "acl_access_denied_db",
-                    "listener0",
-                    "pubsub_clients",
-                    "watching_clients",
-                    "total_watched_keys",
-                    "expired_subkeys",
-                    "evicted_scripts",
-                    "file_checks",
-                    "file_damages",
-                    "file_awaiting_repair",
-                    "total_divergences",
-                    "total_older_primaries",
-                    "client_query_buffer_limit_disconnections",
-                    "client_output_buffer_limit_disconnections",
-                    "module",
-                    "availability_zone",
-                    "dunlin_version");
+                    Words.of(
+                            "primary_port_clients cross_slot_commands total_blocking_keys total_blocking_keys_on_nokey"
+                                    + " eventloop_cycles eventloop_duration_sum eventloop_duration_cmd_sum instantaneous_eventloop_cycles_per_sec"
+                                    + " instantaneous_eventloop_duration_usec acl_access_denied_auth acl_access_denied_cmd acl_access_denied_key"
+                                    + " acl_access_denied_channel acl_access_denied_db listener0 pubsub_clients watching_clients"
+                                    + " total_watched_keys expired_subkeys evicted_scripts file_checks file_damages file_awaiting_repair"
+                                    + " total_divergences total_older_primaries client_query_buffer_limit_disconnections"
+                                    + " client_output_buffer_limit_disconnections module availability_zone dunlin_version"));
 
     @TempDir private Path dir;
     @AutoClose private Node node;
@@ -172,18 +151,7 @@ class ObservationTest {
             c.call("ACL", "GETUSER", "hidden");
             // There is no such key, so nothing is sent.
             String port = Integer.toString(node.port());
-            c.call(
-                    "MIGRATE",
-                    "127.0.0.1",
-                    port,
-                    "",
-                    "0",
-                    "1",
-                    "AUTH2",
-                    "me",
-                    "hidden",
-                    "KEYS",
-                    "a");
+            c.call(Words.of("MIGRATE 127.0.0.1 {} {} 0 1 AUTH2 me hidden KEYS a", port, ""));
             assertThat(c.call("COMMANDLOG", "GET", "-1", "slow"))
                     .doesNotContain("hidden")
                     .contains("[$AUTH $(redacted) $(redacted)]")

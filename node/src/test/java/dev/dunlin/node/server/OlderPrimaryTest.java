@@ -27,7 +27,7 @@ class OlderPrimaryTest {
     private Node start(String name, Object... directives) throws Exception {
         return nodes.keep(
                 TestNodes.ready(
-                        dir.resolve(name), "repl-diskless-sync-delay", 0, "save", "", directives));
+                        dir.resolve(name), "repl-diskless-sync-delay 0", "save", "", directives));
     }
 
     private static void awaitField(Node node, String field, String value) {

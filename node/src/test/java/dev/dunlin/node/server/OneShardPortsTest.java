@@ -45,12 +45,9 @@ class OneShardPortsTest {
             nodes.add(
                     TestNodes.clustered(
                             dir.resolve("node" + i),
-                            "cluster-voters",
-                            "all",
-                            "cluster-node-timeout",
-                            "10000",
-                            "repl-diskless-sync-delay",
-                            "0",
+                            "cluster-voters all",
+                            "cluster-node-timeout 10000",
+                            "repl-diskless-sync-delay 0",
                             "save",
                             "",
                             "tls-cert-file",

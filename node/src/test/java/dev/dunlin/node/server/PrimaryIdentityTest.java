@@ -6,6 +6,7 @@ import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Words;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Timeout;
@@ -60,17 +61,7 @@ class PrimaryIdentityTest {
     }
 
     private static void addReplicationUser(Node node) {
-        assertThat(
-                        ask(
-                                node,
-                                "ACL",
-                                "SETUSER",
-                                "sync",
-                                "on",
-                                ">secret",
-                                "+psync",
-                                "+replconf",
-                                "+ping"))
+        assertThat(ask(node, Words.of("ACL SETUSER sync on >secret +psync +replconf +ping")))
                 .isEqualTo("+OK");
     }
 }

@@ -33,8 +33,7 @@ class PropagationErrorsTest {
                 TestNodes.start(
                         dir.resolve("replica"),
                         ended::countDown,
-                        "replica-read-only",
-                        "no",
+                        "replica-read-only no",
                         "propagation-error-behavior",
                         behavior,
                         "replicaof",

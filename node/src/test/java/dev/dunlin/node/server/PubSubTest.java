@@ -34,8 +34,7 @@ class PubSubTest {
                 Node replica =
                         TestNodes.start(
                                 dir.resolve("r"),
-                                "appendonly",
-                                "yes",
+                                "appendonly yes",
                                 "replicaof",
                                 "127.0.0.1 " + primary.port())) {
             Await.until(

@@ -3,6 +3,8 @@ package dev.dunlin.node.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.testkit.Io;
+import dev.dunlin.testkit.RespClient;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -65,20 +67,12 @@ public final class RawConnection implements AutoCloseable {
 
     /// Sends a command and returns its reply.
     public String call(String... words) {
-        var request = new StringBuilder("*" + words.length + "\r\n");
-        for (String word : words) {
-            request.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
-        }
-        return send(request.toString()).reply();
+        return send(RespClient.request((Object[]) words)).reply();
     }
 
     /// {@return the next reply as it is on the wire, without line ends: `+OK`, `:1`, `$value`, `$-1`, `[$a $b]`}
     public String reply() {
-        try {
-            return read();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Io.get(() -> read());
     }
 
     /// {@return whether anything arrives within this time}
@@ -99,11 +93,7 @@ public final class RawConnection implements AutoCloseable {
     }
 
     private void restoreTimeout() {
-        try {
-            socket.setSoTimeout(TIMEOUT_MS);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Io.run(() -> socket.setSoTimeout(TIMEOUT_MS));
     }
 
     /// {@return whether the other side has closed the connection, after reading the remaining replies}
@@ -181,10 +171,6 @@ public final class RawConnection implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Io.run(() -> socket.close());
     }
 }

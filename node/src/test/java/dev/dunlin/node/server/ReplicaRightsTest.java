@@ -18,7 +18,7 @@ class ReplicaRightsTest {
     @TempDir private Path dir;
 
     private Node node(String name, String... directives) throws Exception {
-        return TestNodes.start(dir.resolve(name), directives, "repl-diskless-sync-delay", 0);
+        return TestNodes.start(dir.resolve(name), directives, "repl-diskless-sync-delay 0");
     }
 
     private static void follow(Node replica, Node primary) {

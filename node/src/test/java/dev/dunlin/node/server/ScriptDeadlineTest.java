@@ -129,7 +129,7 @@ class ScriptDeadlineTest {
                             .formatted(text.length(), text));
         }
         Files.writeString(dir.resolve("appendonly.aof"), file);
-        try (Node node = TestNodes.start(dir, "appendonly", "yes", "busy-reply-threshold", "50");
+        try (Node node = TestNodes.start(dir, "appendonly yes", "busy-reply-threshold 50");
                 var client = new RawConnection(node.port())) {
             Await.until("it serves", () -> ask(node, "PING").equals("+PONG"));
             send(client, "FCALL", "slow", "0");

@@ -43,8 +43,7 @@ class ScriptTest {
     void givenAScriptThatNeverEnds_whenOthersAsk_thenTheyHearBusyAndCanEndIt(String transport)
             throws Exception {
         try (Node node =
-                        TestNodes.start(
-                                dir, "io-transport", transport, "busy-reply-threshold", "50");
+                        TestNodes.start(dir, "io-transport", transport, "busy-reply-threshold 50");
                 var script = new RawConnection(node.port());
                 var atOnce = new RawConnection(node.port());
                 var other = new RawConnection(node.port())) {

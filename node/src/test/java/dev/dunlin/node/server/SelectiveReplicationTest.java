@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.Words;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +31,7 @@ class SelectiveReplicationTest {
     private Node start(String name, String appendonly) throws Exception {
         Node node =
                 TestNodes.ready(
-                        dir.resolve(name), "appendonly", appendonly, "repl-diskless-sync-delay", 0);
+                        dir.resolve(name), "appendonly", appendonly, "repl-diskless-sync-delay 0");
         TestNodes.awaitRewritten(node);
         return node;
     }
@@ -111,10 +112,8 @@ class SelectiveReplicationTest {
                         TestNodes.start(
                                 dir,
                                 unixMs::get,
-                                "repl-diskless-sync-delay",
-                                "0",
-                                "enable-debug-command",
-                                "yes");
+                                "repl-diskless-sync-delay 0",
+                                "enable-debug-command yes");
                 Node replica = start("replica", "no")) {
             follow(replica, primary);
             ask(primary, "DEBUG", "SET-ACTIVE-EXPIRE", "0");
@@ -164,13 +163,9 @@ class SelectiveReplicationTest {
             ask(source, "DEBUG", "HALT-SLOT-MIGRATIONS", "replicating");
             ask(
                     source,
-                    "CLUSTER",
-                    "MIGRATESLOTS",
-                    "SLOTSRANGE",
-                    "5061",
-                    "5061",
-                    "NODE",
-                    ask(target, "CLUSTER", "MYID").substring(1));
+                    Words.of(
+                            "CLUSTER MIGRATESLOTS SLOTSRANGE 5061 5061 NODE {}",
+                            ask(target, "CLUSTER", "MYID").substring(1)));
             Await.until(
                     "the keys are copied",
                     () -> ask(source, "CLUSTER", "GETSLOTMIGRATIONS").contains("replicating"));

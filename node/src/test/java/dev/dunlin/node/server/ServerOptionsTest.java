@@ -69,12 +69,9 @@ class ServerOptionsTest {
         try (Node node =
                 TestNodes.start(
                         dir,
-                        "rdb-key-save-delay",
-                        "100",
-                        "key-load-delay",
-                        "-1",
-                        "enable-debug-assert",
-                        "yes")) {
+                        "rdb-key-save-delay 100",
+                        "key-load-delay -1",
+                        "enable-debug-assert yes")) {
             node.ready().get();
             assertThat(ask(node, "PING")).isEqualTo("+PONG");
         }

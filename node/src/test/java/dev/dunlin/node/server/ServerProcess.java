@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.InfoField;
+import dev.dunlin.testkit.Io;
 import dev.dunlin.testkit.NodeProgram;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
@@ -104,16 +105,14 @@ public final class ServerProcess implements AutoCloseable {
         command.addAll(List.of("--cluster-node-timeout", Integer.toString(nodeTimeoutMs)));
         command.addAll(List.of("--repl-diskless-sync-delay", "0", "--save", ""));
         command.addAll(options);
-        try {
-            process =
-                    Programs.builder(command)
-                            .redirectErrorStream(true)
-                            .redirectOutput(
-                                    ProcessBuilder.Redirect.appendTo(home.resolve("log").toFile()))
-                            .start();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        process =
+                Io.get(() ->
+                        Programs.builder(command)
+                                .redirectErrorStream(true)
+                                .redirectOutput(
+                                        ProcessBuilder.Redirect.appendTo(
+                                                home.resolve("log").toFile()))
+                                .start());
     }
 
     private List<String> program() {
@@ -122,11 +121,7 @@ public final class ServerProcess implements AutoCloseable {
 
     /// {@return the command that starts a Dunlin from the compiled classes}
     static List<String> dunlin(List<String> jvmOptions) {
-        try {
-            return NodeProgram.command(jvmOptions);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Io.get(() -> NodeProgram.command(jvmOptions));
     }
 
     /// {@return resident memory in bytes, as the kernel counts it}
@@ -282,11 +277,7 @@ public final class ServerProcess implements AutoCloseable {
 
     /// {@return its log, to be shown when a test fails}
     String log() {
-        try {
-            return Files.readString(home.resolve("log"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Io.get(() -> Files.readString(home.resolve("log")));
     }
 
     @Override

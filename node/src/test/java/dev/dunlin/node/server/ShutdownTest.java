@@ -88,8 +88,7 @@ class ShutdownTest {
                         TestNodes.start(
                                 dir.resolve("p"),
                                 () -> System.currentTimeMillis() - 3_600_000,
-                                "repl-diskless-sync-delay",
-                                "0");
+                                "repl-diskless-sync-delay 0");
                 Node replica = TestNodes.start(dir.resolve("r"))) {
             follow(replica, primary.port());
             try (var asking = new RawConnection(primary.port());
@@ -121,7 +120,7 @@ class ShutdownTest {
     void givenReplicaThatHangs_whenTheTimeIsUp_thenTheNodeEndsAllTheSame() throws Exception {
         Node primary =
                 TestNodes.start(
-                        dir.resolve("p"), "repl-diskless-sync-delay", "0", "shutdown-timeout", "1");
+                        dir.resolve("p"), "repl-diskless-sync-delay 0", "shutdown-timeout 1");
         try (Node replica = TestNodes.start(dir.resolve("r"))) {
             follow(replica, primary.port());
             try (var _ = new Freeze(replica);
@@ -152,7 +151,7 @@ class ShutdownTest {
             node.awaitDrained();
         }
         node.close();
-        try (Node again = TestNodes.start(dir, "save", "", "appendonly", "yes")) {
+        try (Node again = TestNodes.start(dir, "save", "", "appendonly yes")) {
             Await.until("it has the key", () -> ask(again, "GET", "k").equals("$v"));
         }
     }

@@ -106,16 +106,12 @@ class SocketsTest {
                         dir,
                         "io-transport",
                         transport,
-                        "port",
-                        "0",
-                        "unixsocket",
-                        "s",
-                        "unixsocketperm",
-                        "660",
+                        "port 0",
+                        "unixsocket s",
+                        "unixsocketperm 660",
                         "unixsocketgroup",
                         group,
-                        "enable-debug-command",
-                        "local")) {
+                        "enable-debug-command local")) {
             node.ready().get(60, TimeUnit.SECONDS);
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                     .isEqualTo("rw-rw----");
@@ -157,10 +153,8 @@ class SocketsTest {
         try (Node node =
                         TestNodes.clustered(
                                 dir,
-                                "bind-source-addr",
-                                "127.0.0.7",
-                                "cluster-announce-ip",
-                                "127.0.0.1");
+                                "bind-source-addr 127.0.0.7",
+                                "cluster-announce-ip 127.0.0.1");
                 var redis = new ServerProcess(Kind.REDIS, dir, 15_000).answering()) {
             ask(node, "CLUSTER", "MEET", "127.0.0.1", "" + redis.port());
             String busPort = "@" + (node.port() + 10_000);

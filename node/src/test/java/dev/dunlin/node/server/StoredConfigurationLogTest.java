@@ -44,7 +44,7 @@ class StoredConfigurationLogTest {
     private Node start(String appendOnly) throws Exception {
         Node node =
                 TestNodes.clustered(
-                        dir, "appendonly", appendOnly, "propagation-error-behavior", "panic");
+                        dir, "appendonly", appendOnly, "propagation-error-behavior panic");
         ask(node, "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
         Await.until("it serves", () -> TestNodes.isOk(node));
         return node;

@@ -12,6 +12,7 @@ import dev.dunlin.testkit.Programs;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -22,7 +23,7 @@ public final class TestNodes {
 
     /// Starts a node on loopback, on a free port.
     ///
-    /// @param directives name, value, name, value..., as [Programs#words] takes them
+    /// @param directives each as `"name value"`, or as a name followed by its value; see [Programs#words]
     public static Node start(Path dir, Object... directives) throws Exception {
         return start(dir, () -> {}, directives);
     }
@@ -46,9 +47,10 @@ public final class TestNodes {
         settings.parse("port", List.of(Integer.toString(Ports.free())));
         settings.parse("bind", List.of("127.0.0.1"));
         settings.parse("dir", List.of(dir.toString()));
-        String[] words = Programs.words(directives);
-        for (int i = 0; i < words.length; i += 2) {
-            settings.parse(words[i], List.of(words[i + 1]));
+        Iterator<String> words = List.of(Programs.words(directives)).iterator();
+        while (words.hasNext()) {
+            String[] line = words.next().split(" ", 2);
+            settings.parse(line[0], List.of(line.length == 2 ? line[1] : words.next()));
         }
         return settings;
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
+import dev.dunlin.testkit.Words;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,14 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 class TlsPeersTest {
     private static final List<String> CLUSTER =
             List.of(
-                    "--cluster-enabled",
-                    "yes",
-                    "--tls-cluster",
-                    "yes",
-                    "--tls-replication",
-                    "yes",
-                    "--cluster-node-timeout",
-                    "5000");
+                    Words.of(
+                            "--cluster-enabled yes --tls-cluster yes --tls-replication yes --cluster-node-timeout 5000"));
 
     @TempDir private Path dir;
     @AutoClose private TlsServers servers;

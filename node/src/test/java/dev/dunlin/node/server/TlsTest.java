@@ -10,6 +10,7 @@ import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
+import dev.dunlin.testkit.Words;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.SslOptions;
 import java.io.IOException;
@@ -216,14 +217,8 @@ class TlsTest {
                     "req -x509 -newkey ed25519 -subj /CN=third -keyout third.key -out third.crt -passout pass:sesame");
             assertThat(
                             old.call(
-                                    "CONFIG",
-                                    "SET",
-                                    "tls-cert-file",
-                                    "../ours/third.crt",
-                                    "tls-key-file",
-                                    "../ours/third.key",
-                                    "tls-key-file-pass",
-                                    "sesame"))
+                                    Words.of(
+                                            "CONFIG SET tls-cert-file ../ours/third.crt tls-key-file ../ours/third.key tls-key-file-pass sesame")))
                     .isEqualTo("+OK");
             assertThat(handshake(node)).containsPattern("subject=CN ?= ?third").contains("+OK");
         }

@@ -11,6 +11,7 @@ import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.SystemTest;
+import dev.dunlin.testkit.Words;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
@@ -170,15 +171,11 @@ class UserFilesTest {
             ask(node, "ACL", "DELUSER", "gone");
             ask(
                     node,
-                    "ACL",
-                    "SETUSER",
-                    "o'hara",
-                    "on",
-                    ">pw",
-                    "~\u00ff\"*",
-                    "db=1",
-                    "(~(a) +get)",
-                    "(%R~* %W~* ~a)");
+                    Words.of(
+                            "ACL SETUSER o'hara on >pw {} db=1 {} {}",
+                            "~\u00ff\"*",
+                            "(~(a) +get)",
+                            "(%R~* %W~* ~a)"));
             before = ask(node, "ACL", "LIST");
 
             assertThat(ask(node, "CONFIG", "REWRITE")).isEqualTo("+OK");

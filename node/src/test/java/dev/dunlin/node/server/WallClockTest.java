@@ -28,10 +28,8 @@ class WallClockTest {
                         TestNodes.start(
                                 dir.resolve("primary"),
                                 () -> System.currentTimeMillis() + primaryAheadMs.get(),
-                                "appendonly",
-                                "yes",
-                                "repl-diskless-sync-delay",
-                                "0");
+                                "appendonly yes",
+                                "repl-diskless-sync-delay 0");
                 var replica =
                         TestNodes.start(
                                 dir.resolve("replica"),

@@ -10,6 +10,7 @@ import dev.dunlin.benchmarks.run.DataSet;
 import dev.dunlin.benchmarks.run.Effort;
 import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.SystemTest;
+import dev.dunlin.testkit.Words;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -78,25 +79,11 @@ class SideBySideTest {
             throws IOException {
         Run run =
                 run(
-                        "--quick",
-                        "--pin",
-                        "none",
-                        "--wait",
-                        "0",
-                        "--rounds",
-                        "1",
-                        "--tolerate",
-                        "1000",
-                        "--test",
-                        "start,start_member",
-                        "--beside",
-                        "redis-server",
-                        "--server",
-                        "other=" + Needs.program("redis-server"),
-                        "--results",
-                        results.toString(),
-                        "--keep",
-                        "kept");
+                        Words.of(
+                                "--quick --pin none --wait 0 --rounds 1 --tolerate 1000 --test start,start_member --beside redis-server"
+                                        + " --server {} --results {} --keep kept",
+                                "other=" + Needs.program("redis-server"),
+                                results));
 
         assertThat(run.exitCode).as(run.output).isZero();
         JsonNode starts =
@@ -149,31 +136,14 @@ class SideBySideTest {
 
         Run run =
                 run(
-                        "--quick",
-                        "--pin",
-                        "none",
-                        "--wait",
-                        "0",
-                        "--rounds",
-                        "1",
-                        "--keys",
-                        "1000",
-                        "--load-keys",
-                        "20000",
-                        "--tolerate",
-                        "1000",
-                        "--test",
-                        "hset,evalsha_jobs,publish_100,memory,stall,eviction",
-                        "--pipeline",
-                        "16",
-                        "--results",
-                        results.toString(),
-                        "--keep",
-                        "a run",
-                        "--server",
-                        "one=" + Needs.program("redis-server"),
-                        "--server",
-                        "two=" + Needs.program("redis-server"));
+                        Words.of(
+                                "--quick --pin none --wait 0 --rounds 1 --keys 1000 --load-keys 20000 --tolerate 1000 --test"
+                                        + " hset,evalsha_jobs,publish_100,memory,stall,eviction --pipeline 16 --results {} --keep {} --server {}"
+                                        + " --server {}",
+                                results,
+                                "a run",
+                                "one=" + Needs.program("redis-server"),
+                                "two=" + Needs.program("redis-server")));
 
         assertThat(run.exitCode).as(run.output).isZero();
         assertThat(run.output)
@@ -202,31 +172,12 @@ class SideBySideTest {
 
         Run run =
                 run(
-                        "--quick",
-                        "--pin",
-                        "none",
-                        "--wait",
-                        "0",
-                        "--rounds",
-                        "1",
-                        "--tolerate",
-                        "1000",
-                        "--keys",
-                        "1000",
-                        "--load-keys",
-                        "20000",
-                        "--test",
-                        "bgsave,rewrite,load,aof",
-                        "--pipeline",
-                        "16",
-                        "--results",
-                        results.toString(),
-                        "--keep",
-                        "kept",
-                        "--server",
-                        "one=" + Needs.program("redis-server"),
-                        "--server",
-                        "two=" + Needs.program("redis-server"));
+                        Words.of(
+                                "--quick --pin none --wait 0 --rounds 1 --tolerate 1000 --keys 1000 --load-keys 20000 --test"
+                                        + " bgsave,rewrite,load,aof --pipeline 16 --results {} --keep kept --server {} --server {}",
+                                results,
+                                "one=" + Needs.program("redis-server"),
+                                "two=" + Needs.program("redis-server")));
 
         assertThat(run.exitCode).as(run.output).isZero();
         JsonNode json =

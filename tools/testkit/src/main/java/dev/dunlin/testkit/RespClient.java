@@ -44,13 +44,18 @@ public final class RespClient implements AutoCloseable {
         return InfoField.value(ask("INFO", InfoField.section(field)), field);
     }
 
-    private void send(Object... words) throws IOException {
+    /// {@return a command as a client sends it, one character for each byte}
+    public static String request(Object... words) {
         var request = new StringBuilder("*" + words.length + "\r\n");
         for (Object word : words) {
             String text = word.toString();
             request.append('$').append(text.length()).append("\r\n").append(text).append("\r\n");
         }
-        socket.getOutputStream().write(request.toString().getBytes(ISO_8859_1));
+        return request.toString();
+    }
+
+    private void send(Object... words) throws IOException {
+        socket.getOutputStream().write(request(words).getBytes(ISO_8859_1));
     }
 
     private String reply(boolean strict) throws IOException {

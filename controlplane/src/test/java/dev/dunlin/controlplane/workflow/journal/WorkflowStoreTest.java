@@ -4,8 +4,6 @@ package dev.dunlin.controlplane.workflow.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.controlplane.workflow.FakeCluster;
-import dev.dunlin.controlplane.workflow.FakeNodeClient;
-import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import dev.dunlin.controlplane.workflow.Harness;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import java.io.IOException;
@@ -94,8 +92,7 @@ class WorkflowStoreTest {
         var cluster = new FakeCluster();
         cluster.addNode(7001);
 
-        try (var harness =
-                new Harness(temp, cluster, new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
+        try (var harness = new Harness(temp, cluster)) {
             var _ = harness.await(harness.runner.start(nothing, Order.own("", "", 0)));
 
             assertThat(harness.runner.list(2 * kept))
@@ -133,8 +130,7 @@ class WorkflowStoreTest {
         var cluster = new FakeCluster();
         cluster.addNode(7001);
 
-        try (var harness =
-                new Harness(temp, cluster, new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
+        try (var harness = new Harness(temp, cluster)) {
             assertThat(harness.runner.find(ID).orElseThrow().status().state())
                     .isEqualTo(Workflow.State.CANCELLED);
         }

@@ -10,6 +10,7 @@ import dev.dunlin.node.command.RespConnection;
 import dev.dunlin.node.command.StreamGenerator;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Seeds;
+import dev.dunlin.testkit.Words;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -159,12 +160,8 @@ class StreamEffectsTest {
         try (var redis =
                         Judge.startOldest(
                                 folder,
-                                "--appendonly",
-                                "yes",
-                                "--aof-use-rdb-preamble",
-                                "no",
-                                "--auto-aof-rewrite-percentage",
-                                "0");
+                                Words.of(
+                                        "--appendonly yes --aof-use-rdb-preamble no --auto-aof-rewrite-percentage 0"));
                 var theirs = new RespConnection(redis.port())) {
             theirs.call("DEBUG", "SET-ACTIVE-EXPIRE", "0");
             var random = new Random(SEED);

@@ -112,12 +112,9 @@ class VectorSetPersistenceTest {
         try (Node node =
                         TestNodes.start(
                                 folder,
-                                "enable-debug-command",
-                                "yes",
-                                "appendonly",
-                                "yes",
-                                "aof-use-rdb-preamble",
-                                "no");
+                                "enable-debug-command yes",
+                                "appendonly yes",
+                                "aof-use-rdb-preamble no");
                 var client = new RespConnection(node.port())) {
             Await.until("the log is open", () -> TestNodes.info(node, "loading").equals("0"));
             create(client);

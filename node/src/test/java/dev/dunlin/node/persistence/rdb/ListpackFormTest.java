@@ -111,10 +111,8 @@ class ListpackFormTest {
         try (var node =
                         TestNodes.start(
                                 dir.resolve("node"),
-                                "rdbcompression",
-                                "no",
-                                "enable-debug-command",
-                                "yes");
+                                "rdbcompression no",
+                                "enable-debug-command yes");
                 var ours = new Jedis("127.0.0.1", node.port(), 60_000);
                 var server = Judge.REDIS_7_0.start(dir, "--rdbcompression", "no");
                 var redis = new Jedis("127.0.0.1", server.port(), 10_000)) {
