@@ -56,8 +56,7 @@ record FileDamage(Path dir, Path file, Kind kind, double place, int bit) {
                 .filter(FileDamage::isIncrement)
                 .max(Comparator.comparingLong(file -> dir.resolve(file).toFile().lastModified()))
                 .map(file ->
-                        new FileDamage(
-                                dir, file, Kind.TRUNCATED, random.nextDouble(0.95, 0.995), 0))
+                        new FileDamage(dir, file, Kind.TRUNCATED, random.nextDouble(0.8, 0.98), 0))
                 .orElseThrow(() -> new NotInjectedException(dir + " has no increment"));
     }
 

@@ -41,7 +41,7 @@ final class FileFaults {
         this.context = context;
         this.node = node;
         cluster = context.cluster;
-        writeSnapshot();
+        writeSnapshot(tail);
         FileDamage chosen =
                 tail
                         ? FileDamage.chooseTail(node.dataDir(), context.random)
@@ -182,9 +182,10 @@ final class FileFaults {
         return SET_CHANGES.stream().allMatch(change -> log.indexOf(change, logged) < 0);
     }
 
-    private void writeSnapshot() {
+    /// After a rewrite, the tail of the new increment would have no acknowledged write.
+    private void writeSnapshot(boolean tail) {
         double choice = context.random.nextDouble();
-        if (choice < 2 * SNAPSHOT_PROBABILITY) {
+        if (choice < 2 * SNAPSHOT_PROBABILITY && !tail) {
             context.admin.invoke(node, choice < SNAPSHOT_PROBABILITY ? "BGREWRITEAOF" : "BGSAVE");
         }
         require(

@@ -71,7 +71,7 @@ class FileDamageTest {
 
         FileDamage.chooseTail(dir, new SplittableRandom(1)).apply();
 
-        assertThat(Files.size(increment)).isBetween(9500L, 9950L);
+        assertThat(Files.size(increment)).isBetween(8000L, 9800L);
     }
 
     @ParameterizedTest
