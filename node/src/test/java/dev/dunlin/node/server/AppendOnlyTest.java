@@ -4,9 +4,11 @@ package dev.dunlin.node.server;
 import static dev.dunlin.node.server.TestNodes.ask;
 import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.formats.aof.AofChecksum;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.ExpectedErrors;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -157,6 +159,7 @@ class AppendOnlyTest {
     }
 
     @Test
+    @ExpectedErrors("not started")
     void givenCutOffTail_whenStarted_thenItIsTakenAwayOrRefused() throws Exception {
         try (Node node = start();
                 var c = new RawConnection(node.port())) {
@@ -169,10 +172,8 @@ class AppendOnlyTest {
         Path increment = dir.resolve("appendonlydir/appendonly.aof.1.incr.aof");
         byte[] all = upToTheLastCommand(increment);
         Files.write(increment, java.util.Arrays.copyOf(all, all.length - 3));
-        Node refused = TestNodes.start(dir, "appendonly yes", "save", "", "aof-load-truncated no");
-        try (refused) {
-            Await.until("it is refused", () -> isLoading(refused));
-        }
+        assertThatThrownBy(() -> start("aof-load-truncated no"))
+                .hasMessageContaining("Unexpected end of file");
         assertThat(Files.size(increment)).isEqualTo(all.length - 3);
         try (Node node = start();
                 var c = new RawConnection(node.port())) {
@@ -210,10 +211,6 @@ class AppendOnlyTest {
     private static byte[] upToTheLastCommand(Path increment) throws Exception {
         byte[] all = Files.readAllBytes(increment);
         return java.util.Arrays.copyOf(all, all.length - AofChecksum.LINE_BYTES);
-    }
-
-    private static boolean isLoading(Node node) {
-        return ask(node, "GET", "a").startsWith("-LOADING");
     }
 
     @Test
