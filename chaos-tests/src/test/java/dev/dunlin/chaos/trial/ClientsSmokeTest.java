@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,17 +36,21 @@ class ClientsSmokeTest {
     @TempDir private Path folder;
     @AutoClose private final Target target = Targets.open("process");
     @AutoClose private Clients clients;
+    private Cluster cluster;
 
-    @Test
-    void
-            givenBothClientsWrite_whenAPrimaryHandsOverAndKeysAreDeleted_thenTheLossAndALongGapFailTheirSteps() {
-        Cluster cluster = Cluster.form(target, Smoke.dunlin(), SETTINGS);
+    @BeforeEach
+    void startClients() {
+        cluster = Cluster.form(target, Smoke.dunlin(), SETTINGS);
         InetSocketAddress node = cluster.node("n2").address();
         ClientPlace here = Clients.here(List.of(), folder, folder);
         here.open();
         clients = new Clients(here, node.getHostString(), node.getPort(), 0, folder);
         clients.all().forEach(ClientWorkload::startProgram);
+    }
 
+    @Test
+    void
+            givenBothClientsWrite_whenAPrimaryHandsOverAndKeysAreDeleted_thenTheLossAndALongGapFailTheirSteps() {
         JsonNode handOver =
                 step(
                         "hand-over",

@@ -182,9 +182,10 @@ class OperatorsDayTest {
         List<String> primaries = cluster.primaries();
         for (String node : primaries.subList(0, 2)) {
             Programs.run(
-                    Words.of(
-                            "redis-cli -p {} CONFIG SET cluster-announce-location /db-1",
-                            node.substring(node.indexOf(':') + 1)));
+                    (Object[])
+                            Words.of(
+                                    "redis-cli -p {} CONFIG SET cluster-announce-location /db-1",
+                                    node.substring(node.indexOf(':') + 1)));
         }
         cluster.ok("drain", "db-1", SETTLE, "--yes");
         assertThat(cluster.primaries())

@@ -49,7 +49,7 @@ class LaterCommandsReplicationTest {
     @EnumSource(names = {"REDIS_8_8", "VALKEY_9_1"})
     void givenANodeAsPrimary_whenItRunsRandomCommands_thenAllHoldTheSame(Judge judge)
             throws Exception {
-        try (Node primary = TestNodes.start(primaryFolder, OURS)) {
+        try (Node primary = TestNodes.start(primaryFolder, (Object[]) OURS)) {
             replicate(judge, primary.port(), true);
         }
     }
@@ -65,7 +65,7 @@ class LaterCommandsReplicationTest {
 
     private void replicate(Judge judge, int primaryPort, boolean primaryIsNode) throws Exception {
         try (RedisServer server = judge.start(theirFolder);
-                Node node = TestNodes.start(ourFolder, OURS);
+                Node node = TestNodes.start(ourFolder, (Object[]) OURS);
                 var primary = new RespConnection(primaryPort);
                 var theirs = new RespConnection(server.port());
                 var ours = new RespConnection(node.port())) {

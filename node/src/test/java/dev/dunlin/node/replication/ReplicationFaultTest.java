@@ -109,7 +109,7 @@ class ReplicationFaultTest {
 
     @Test
     void givenARequestForTheOffset_whenAnswered_thenItIsTheOneBeforeTheRequest() throws Exception {
-        FakeNode node = following();
+        following();
         try (var connection = primary.acceptPsync()) {
             firstRequest(connection);
             connection.send("+FULLRESYNC " + A + " 100\r\n" + rdb(100));
@@ -188,7 +188,7 @@ class ReplicationFaultTest {
     @Test
     void givenAnInlineCommandInTheStream_whenTheReplicaComesBack_thenItTrustsNothing()
             throws Exception {
-        FakeNode node = following();
+        following();
         try (var connection = primary.acceptPsync()) {
             firstRequest(connection);
             connection.send("+FULLRESYNC " + A + " 100\r\n" + rdb(100) + "SET k v\r\n");

@@ -44,7 +44,7 @@ class AofHistoryTest {
                 0,
                 6);
         System.arraycopy(options, 0, all, 6, options.length);
-        return new ServerProcess(Kind.DUNLIN, dir, 0, all).answering();
+        return new ServerProcess(Kind.DUNLIN, dir, 0, (Object[]) all).answering();
     }
 
     private void awaitLink() {

@@ -83,7 +83,7 @@ class AppendOnlyStartTest {
             ask(node, "SET", "old", "1");
         }
         var options = new String[] {"--cluster-enabled", "no", "--dir", dir.toString()};
-        try (var node = new ServerProcess(Kind.DUNLIN, dir, 0, options).answering()) {
+        try (var node = new ServerProcess(Kind.DUNLIN, dir, 0, (Object[]) options).answering()) {
             node.ask("EVAL", "for i = 1, " + KEYS + " do redis.call('SET', i, i) end", "0");
             assertThat(node.ask("SAVE")).isEqualTo("+OK");
             assertThat(node.ask("CONFIG", "SET", "appendonly", "yes")).isEqualTo("+OK");

@@ -210,11 +210,12 @@ class ClusterClientsTest {
         String requests = Integer.toString(BENCHMARK_REQUESTS);
         Process process =
                 Programs.builder(
-                                Words.of(
-                                        "redis-benchmark --cluster -p {} -t set,get -n {} -r {} -c 12 -q",
-                                        port,
-                                        requests,
-                                        requests))
+                                (Object[])
+                                        Words.of(
+                                                "redis-benchmark --cluster -p {} -t set,get -n {} -r {} -c 12 -q",
+                                                port,
+                                                requests,
+                                                requests))
                         .redirectErrorStream(true)
                         .start();
         process.getOutputStream().close();

@@ -75,7 +75,7 @@ class ClusterDatabasesTest {
         }
 
         nodes.get(1).close();
-        nodes.set(1, TestNodes.clustered(dir.resolve("node1"), OPTIONS));
+        nodes.set(1, TestNodes.clustered(dir.resolve("node1"), (Object[]) OPTIONS));
 
         try (var c = new RawConnection(nodes.get(1).port())) {
             Await.until("it serves", () -> c.call("GET", "{b}").equals("$0"));
@@ -92,7 +92,7 @@ class ClusterDatabasesTest {
             c.call("SELECT", "1");
             c.call("SET", "{b}before", "1");
         }
-        Node replica = nodes.keep(TestNodes.clustered(dir.resolve("replica"), OPTIONS));
+        Node replica = nodes.keep(TestNodes.clustered(dir.resolve("replica"), (Object[]) OPTIONS));
         TestNodes.meet(nodes);
         String id = TestNodes.id(primary);
         Await.until(

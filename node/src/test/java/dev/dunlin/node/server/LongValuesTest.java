@@ -65,9 +65,9 @@ class LongValuesTest {
     @Test
     void givenAllTypes_whenTheyMigrateWhileTheTargetSaves_thenItAndItsReplicaHaveThem()
             throws Exception {
-        try (var source = TestNodes.start(dir.resolve("source"), DEBUG);
-                var target = TestNodes.start(dir.resolve("target"), DEBUG);
-                var replica = TestNodes.start(dir.resolve("replica"), DEBUG);
+        try (var source = TestNodes.start(dir.resolve("source"), (Object[]) DEBUG);
+                var target = TestNodes.start(dir.resolve("target"), (Object[]) DEBUG);
+                var replica = TestNodes.start(dir.resolve("replica"), (Object[]) DEBUG);
                 var mover = new RawConnection(source.port())) {
             ask(replica, "REPLICAOF 127.0.0.1 " + target.port());
             Await.until("it follows", () -> ask(replica, "ROLE").contains("$connected"));
@@ -98,7 +98,7 @@ class LongValuesTest {
     @Test
     void givenAllTypes_whenTheyMigrateToRedisAndBack_thenFieldTtlsAreLostOnlyOnRequest()
             throws Exception {
-        try (var node = TestNodes.start(dir, DEBUG);
+        try (var node = TestNodes.start(dir, (Object[]) DEBUG);
                 var redis = ServerProcess.standalone(Kind.REDIS, dir)) {
             TestNodes.ask(node, "EVAL", FILL, "0");
             String digests = digests(node);

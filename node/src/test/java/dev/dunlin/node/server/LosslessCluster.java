@@ -18,8 +18,6 @@ final class LosslessCluster implements AutoCloseable {
     /// A hash tag in slot 5061, which node 0 has at first.
     static final String TAG = "{bar}";
 
-    private static final int SECONDS = 60;
-
     private final Path dir;
     private final String appendfsync;
     private final List<Node> nodes = new ArrayList<>();

@@ -5,6 +5,7 @@ import static dev.dunlin.node.server.LosslessCluster.TAG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Opened;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Words;
@@ -18,7 +19,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,11 +31,10 @@ class LosslessTest {
     private static final long HAND_OVER_NS = TimeUnit.SECONDS.toNanos(10);
 
     @TempDir private Path dir;
-    @AutoClose private @Nullable LosslessCluster started;
+    @AutoClose private final Opened<LosslessCluster> clusters = new Opened<>();
 
     private LosslessCluster start(String appendfsync) throws Exception {
-        var cluster = new LosslessCluster(dir, appendfsync);
-        started = cluster;
+        var cluster = clusters.keep(new LosslessCluster(dir, appendfsync));
         cluster.form();
         return cluster;
     }

@@ -51,7 +51,7 @@ class LostKeysTest {
                     awaitKeys(loser, 0);
                     awaitKeys(replica, 0);
                 }
-                try (Node again = TestNodes.clustered(dir.resolve("node0"), logs)) {
+                try (Node again = TestNodes.clustered(dir.resolve("node0"), (Object[]) logs)) {
                     assertThat(ask(again, "DBSIZE")).isEqualTo(":0");
                 }
             }
@@ -62,7 +62,7 @@ class LostKeysTest {
     void givenAReplica_whenItLeavesItsCluster_thenItsFileIsEmptyToo() throws Exception {
         String[] logs = {"appendonly", "yes"};
         try (Node primary = TestNodes.primaries(dir, new String[0], "0 16383").getFirst()) {
-            try (Node replica = TestNodes.clustered(dir.resolve("replica"), logs)) {
+            try (Node replica = TestNodes.clustered(dir.resolve("replica"), (Object[]) logs)) {
                 TestNodes.meet(List.of(primary, replica));
                 ask(primary, "SET", KEY, "old");
                 replicate(replica, primary);
@@ -72,7 +72,7 @@ class LostKeysTest {
                 assertThat(ask(replica, "CLUSTER", "RESET")).isEqualTo("+OK");
                 awaitKeys(replica, 0);
             }
-            try (Node again = TestNodes.clustered(dir.resolve("replica"), logs)) {
+            try (Node again = TestNodes.clustered(dir.resolve("replica"), (Object[]) logs)) {
                 assertThat(ask(again, "DBSIZE")).isEqualTo(":0");
             }
         }

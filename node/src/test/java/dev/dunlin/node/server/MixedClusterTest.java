@@ -146,12 +146,13 @@ class MixedClusterTest {
             long slots = slots(target);
 
             ProcessCluster.redisCli(
-                    Words.of(
-                            "--cluster reshard {} --cluster-from {} --cluster-to {} --cluster-slots 300 --cluster-pipeline 10"
-                                    + " --cluster-yes",
-                            source.address(),
-                            source.id(),
-                            target.id()));
+                    (Object[])
+                            Words.of(
+                                    "--cluster reshard {} --cluster-from {} --cluster-to {} --cluster-slots 300 --cluster-pipeline 10"
+                                            + " --cluster-yes",
+                                    source.address(),
+                                    source.id(),
+                                    target.id()));
 
             assertThat(slots(target)).isEqualTo(slots + 300);
             cluster.awaitWhole();

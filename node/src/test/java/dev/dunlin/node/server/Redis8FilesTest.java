@@ -55,7 +55,7 @@ class Redis8FilesTest {
     }
 
     private void load(String... directives) throws Exception {
-        try (Node node = TestNodes.start(dir, directives)) {
+        try (Node node = TestNodes.start(dir, (Object[]) directives)) {
             node.ready().get(30, TimeUnit.SECONDS);
         }
     }

@@ -122,12 +122,13 @@ class ReleaseFilesTest {
             nodes.add(
                     TestNodes.start(
                             dir.resolve(Integer.toString(i)),
-                            ("port "
-                                            + ports.get(i)
-                                            + " cluster-enabled yes cluster-voters all"
-                                            + " cluster-node-timeout 4000 repl-diskless-sync-delay 0"
-                                            + " appendonly yes appendfsync always")
-                                    .split(" ", -1)));
+                            (Object[])
+                                    ("port "
+                                                    + ports.get(i)
+                                                    + " cluster-enabled yes cluster-voters all"
+                                                    + " cluster-node-timeout 4000 repl-diskless-sync-delay 0"
+                                                    + " appendonly yes appendfsync always")
+                                            .split(" ", -1)));
         }
         for (Node node : nodes) {
             node.ready().get(SECONDS, TimeUnit.SECONDS);

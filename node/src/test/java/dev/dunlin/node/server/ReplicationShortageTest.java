@@ -49,8 +49,9 @@ class ReplicationShortageTest {
                 List.of("-Xmx128m", "-XX:AOTMode=off", Shortage.option(shortage)),
                 dir,
                 15_000,
-                "--cluster-enabled no --enable-debug-command yes --appendonly yes --proto-max-bulk-len 1mb"
-                        .split(" ", -1));
+                (Object[])
+                        "--cluster-enabled no --enable-debug-command yes --appendonly yes --proto-max-bulk-len 1mb"
+                                .split(" ", -1));
     }
 
     @Test

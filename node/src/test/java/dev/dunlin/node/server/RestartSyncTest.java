@@ -138,7 +138,7 @@ class RestartSyncTest {
         all[0] = "--cluster-enabled";
         all[1] = "no";
         System.arraycopy(options, 0, all, 2, options.length);
-        return new ServerProcess(kind, dir, 0, all).answering();
+        return new ServerProcess(kind, dir, 0, (Object[]) all).answering();
     }
 
     private static void awaitLink(ServerProcess replica) {

@@ -139,7 +139,7 @@ class ScriptTest {
             throws Exception {
         Path home = dir.resolve("primary");
         String[] options = {"appendonly", log, "repl-diskless-sync-delay", "0"};
-        try (Node primary = TestNodes.start(home, options);
+        try (Node primary = TestNodes.start(home, (Object[]) options);
                 Node replica =
                         TestNodes.start(
                                 dir.resolve("replica"),
@@ -163,7 +163,7 @@ class ScriptTest {
                 client.call("SAVE");
             }
         }
-        try (Node again = TestNodes.start(home, options)) {
+        try (Node again = TestNodes.start(home, (Object[]) options)) {
             Await.until("it serves", () -> ask(again, "PING").equals("+PONG"));
             assertThat(ask(again, "FCALL", "hit", "1", "a", "1")).isEqualTo(":6");
         }

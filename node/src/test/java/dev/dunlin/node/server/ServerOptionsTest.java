@@ -41,7 +41,7 @@ class ServerOptionsTest {
         String[] directives = {
             "appendonly", "yes", "aof-timestamp-enabled", "yes", "aof-use-rdb-preamble", "no"
         };
-        try (Node node = TestNodes.start(dir, directives)) {
+        try (Node node = TestNodes.start(dir, (Object[]) directives)) {
             node.ready().get();
             ask(node, "SET", "k", "v");
             ask(node, "BGREWRITEAOF");
@@ -50,7 +50,7 @@ class ServerOptionsTest {
         assertThat(dir.resolve("appendonlydir/appendonly.aof.2.base.aof"))
                 .content(UTF_8)
                 .containsPattern("^#TS:\\d{10}\r\n");
-        try (Node node = TestNodes.start(dir, directives)) {
+        try (Node node = TestNodes.start(dir, (Object[]) directives)) {
             node.ready().get();
             assertThat(ask(node, "GET", "k")).isEqualTo("$v");
         }

@@ -282,7 +282,7 @@ class SlotMigrationTest {
         Node back =
                 TestNodes.clustered(
                         dir.resolve("node1"),
-                        options("appendonly", "yes", "appendfsync", "always"));
+                        (Object[]) options("appendonly", "yes", "appendfsync", "always"));
         nodes.set(1, back);
         Await.until("copies are deleted", () -> size(back) == 0);
         assertThat(ask(back, "CLUSTER", "NODES")).doesNotContain("-<-");
@@ -295,7 +295,7 @@ class SlotMigrationTest {
         Node source = nodes.get(0);
         Node target = nodes.get(1);
         int keys = size(source);
-        Node heir = nodes.keep(TestNodes.clustered(dir.resolve("replica"), options()));
+        Node heir = nodes.keep(TestNodes.clustered(dir.resolve("replica"), (Object[]) options()));
         try (var replica = new ServerProcess(Kind.REDIS, dir, 2000).answering()) {
             String port = Integer.toString(source.port());
             replica.ask("CLUSTER", "MEET", "127.0.0.1", port);
@@ -346,7 +346,7 @@ class SlotMigrationTest {
         Node source = nodes.get(0);
         Node target = nodes.get(1);
         int keys = size(source);
-        Node heir = nodes.keep(TestNodes.clustered(dir.resolve("replica"), options()));
+        Node heir = nodes.keep(TestNodes.clustered(dir.resolve("replica"), (Object[]) options()));
         ask(heir, "CLUSTER", "MEET", "127.0.0.1", Integer.toString(source.port()));
         Await.until(
                 "it knows the source",

@@ -35,7 +35,8 @@ class StoredConfigurationNodeTest {
 
     private Node start(String name, String... directives) throws Exception {
         return nodes.keep(
-                TestNodes.clustered(Files.createDirectories(dir.resolve(name)), directives));
+                TestNodes.clustered(
+                        Files.createDirectories(dir.resolve(name)), (Object[]) directives));
     }
 
     private Node startPrimary(String... directives) throws Exception {

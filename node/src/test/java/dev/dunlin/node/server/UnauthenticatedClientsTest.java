@@ -70,7 +70,7 @@ class UnauthenticatedClientsTest {
                                 List.of("-Xmx128m", "-XX:MaxDirectMemorySize=64m"),
                                 dir,
                                 15_000,
-                                options)
+                                (Object[]) options)
                         .answering()) {
             try (var authenticated = new RawConnection(tlsPort, tls)) {
                 authenticated.call("CONFIG", "SET", "requirepass", "sesame");
