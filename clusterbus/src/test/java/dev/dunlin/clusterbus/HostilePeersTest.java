@@ -322,7 +322,9 @@ class HostilePeersTest {
 
     /// Members are as they were, answer commands, and keep no connection to strangers.
     private void assertAsBefore(String before) throws Exception {
-        Await.until("strangers are gone", () -> nodes.stream().allMatch(node -> links(node) == 4));
+        Await.until(
+                "unknown nodes are disconnected",
+                () -> nodes.stream().allMatch(node -> links(node) == 4));
         assertUnchanged(before);
     }
 

@@ -86,18 +86,18 @@ class ClusterTest {
 
         nodes.get(0).close();
 
-        Node heir = nodes.get(3);
+        Node candidate = nodes.get(3);
         Await.until(
                 "replica serves the slots",
-                () -> ask(heir, "SET", FIRST_SHARD_KEY, "new").equals("+OK"));
+                () -> ask(candidate, "SET", FIRST_SHARD_KEY, "new").equals("+OK"));
         for (int i = 0; i < 200; i++) {
-            assertThat(ask(heir, "GET", "{bar}" + i)).isEqualTo("$v" + i);
+            assertThat(ask(candidate, "GET", "{bar}" + i)).isEqualTo("$v" + i);
         }
         Await.until(
                 "others follow",
                 () ->
                         ask(nodes.get(1), "GET", FIRST_SHARD_KEY)
-                                .equals("-MOVED 5061 127.0.0.1:" + heir.port()));
+                                .equals("-MOVED 5061 127.0.0.1:" + candidate.port()));
     }
 
     @Test
@@ -219,15 +219,17 @@ class ClusterTest {
             ask(node, "CONFIG", "SET", "cluster-node-timeout", "1000");
         }
         nodes.get(0).close();
-        Node heir = nodes.get(3);
+        Node candidate = nodes.get(3);
         Await.until(
                 "failure is noticed",
-                () -> ask(heir, "CLUSTER", "NODES").matches("(?s).* master[a-z,]*,fail[ ,].*"));
-        assertThat(ask(heir, "ROLE")).startsWith("[$slave");
+                () ->
+                        ask(candidate, "CLUSTER", "NODES")
+                                .matches("(?s).* master[a-z,]*,fail[ ,].*"));
+        assertThat(ask(candidate, "ROLE")).startsWith("[$slave");
 
-        ask(heir, "CONFIG", "SET", "cluster-replica-no-failover", "no");
+        ask(candidate, "CONFIG", "SET", "cluster-replica-no-failover", "no");
         Await.until(
                 "replica serves the slots",
-                () -> ask(heir, "SET", FIRST_SHARD_KEY, "new").equals("+OK"));
+                () -> ask(candidate, "SET", FIRST_SHARD_KEY, "new").equals("+OK"));
     }
 }

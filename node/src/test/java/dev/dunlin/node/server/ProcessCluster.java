@@ -99,7 +99,7 @@ final class ProcessCluster implements AutoCloseable {
         return primaries().stream().map(primary -> new Shard(primary, replicaOf(primary))).toList();
     }
 
-    /// {@return a shard whose primary is of this kind; if there is none, a shard changes its roles first}
+    /// {@return a shard whose primary runs the given server; if there is none, a shard changes its roles first}
     Shard shardUnder(Kind kind) {
         ServerProcess primary =
                 primaries().stream()

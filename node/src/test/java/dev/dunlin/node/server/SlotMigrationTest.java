@@ -295,11 +295,12 @@ class SlotMigrationTest {
         Node source = nodes.get(0);
         Node target = nodes.get(1);
         int keys = size(source);
-        Node heir = nodes.keep(TestNodes.clustered(dir.resolve("replica"), (Object[]) options()));
+        Node candidate =
+                nodes.keep(TestNodes.clustered(dir.resolve("replica"), (Object[]) options()));
         try (var replica = new ServerProcess(Kind.REDIS, dir, 2000).answering()) {
             String port = Integer.toString(source.port());
             replica.ask("CLUSTER", "MEET", "127.0.0.1", port);
-            ask(heir, "CLUSTER", "MEET", "127.0.0.1", port);
+            ask(candidate, "CLUSTER", "MEET", "127.0.0.1", port);
             String sourceId = id(source);
             String targetId = id(target);
             // Each REPLICATE that a redis-server accepts begins its sync anew.
@@ -311,31 +312,31 @@ class SlotMigrationTest {
                     () -> replica.ask("DBSIZE").equals(":" + keys));
             Await.until(
                     "the other one knows the target",
-                    () -> ask(heir, "CLUSTER", "REPLICATE", targetId).equals("+OK"));
+                    () -> ask(candidate, "CLUSTER", "REPLICATE", targetId).equals("+OK"));
             Await.until(
                     "the other one follows the target",
-                    () -> ask(heir, "ROLE").contains("$connected"));
+                    () -> ask(candidate, "ROLE").contains("$connected"));
 
-            takeOverHalfway(source, target, heir);
-            move(source, heir, "0", "8000");
+            takeOverHalfway(source, target, candidate);
+            move(source, candidate, "0", "8000");
 
             Await.until("moved", () -> state(source).equals("success"));
-            Await.until("deleted", () -> size(source) + size(heir) == keys);
+            Await.until("deleted", () -> size(source) + size(candidate) == keys);
             Await.until("there too", () -> replica.ask("DBSIZE").equals(":" + size(source)));
             assertThat(replica.log()).doesNotContain("CRITICAL");
         }
     }
 
     /// A replica of the target is promoted in the middle of a move, and has to delete what has come.
-    private void takeOverHalfway(Node source, Node target, Node heir) {
+    private void takeOverHalfway(Node source, Node target, Node candidate) {
         moveHalfway(source, target);
-        Await.until("it has copies", () -> size(heir) > 0);
-        assertThat(ask(heir, "CLUSTER", "FAILOVER", "TAKEOVER")).isEqualTo("+OK");
+        Await.until("it has copies", () -> size(candidate) > 0);
+        assertThat(ask(candidate, "CLUSTER", "FAILOVER", "TAKEOVER")).isEqualTo("+OK");
         // Before that, the move could still succeed.
         Await.until("the target knows", () -> ask(target, "ROLE").startsWith("[$slave"));
         haltAt(source, "off");
         Await.until("the move fails", () -> state(source).equals("failed"));
-        Await.until("copies are deleted", () -> size(heir) == 0);
+        Await.until("copies are deleted", () -> size(candidate) == 0);
         Await.until("everywhere", () -> size(target) == 0);
     }
 
@@ -346,12 +347,13 @@ class SlotMigrationTest {
         Node source = nodes.get(0);
         Node target = nodes.get(1);
         int keys = size(source);
-        Node heir = nodes.keep(TestNodes.clustered(dir.resolve("replica"), (Object[]) options()));
-        ask(heir, "CLUSTER", "MEET", "127.0.0.1", Integer.toString(source.port()));
+        Node candidate =
+                nodes.keep(TestNodes.clustered(dir.resolve("replica"), (Object[]) options()));
+        ask(candidate, "CLUSTER", "MEET", "127.0.0.1", Integer.toString(source.port()));
         Await.until(
                 "it knows the source",
-                () -> ask(heir, "CLUSTER", "REPLICATE", id(source)).equals("+OK"));
-        Await.until("it follows", () -> ask(heir, "ROLE").contains("$connected"));
+                () -> ask(candidate, "CLUSTER", "REPLICATE", id(source)).equals("+OK"));
+        Await.until("it follows", () -> ask(candidate, "ROLE").contains("$connected"));
         Await.until(
                 "all know that",
                 () ->
@@ -367,9 +369,9 @@ class SlotMigrationTest {
         Await.until("copies are deleted", () -> size(target) == 0);
 
         moveHalfway(source, target);
-        assertThat(ask(heir, "CLUSTER", "FAILOVER")).isEqualTo("+OK");
-        Await.until("it takes over", () -> ask(heir, "ROLE").startsWith("[$master"));
-        assertThat(ask(heir, "CLUSTER", "INFO")).containsPattern("cluster_my_epoch:[0-9]{4}");
-        assertThat(size(heir)).isEqualTo(keys);
+        assertThat(ask(candidate, "CLUSTER", "FAILOVER")).isEqualTo("+OK");
+        Await.until("it takes over", () -> ask(candidate, "ROLE").startsWith("[$master"));
+        assertThat(ask(candidate, "CLUSTER", "INFO")).containsPattern("cluster_my_epoch:[0-9]{4}");
+        assertThat(size(candidate)).isEqualTo(keys);
     }
 }
