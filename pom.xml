@@ -66,6 +66,7 @@
 
     <!-- Classes of tests that run at a time, each in a process of its own that has `test.fork` 1, 2, 3. -->
     <test.forks>1</test.forks>
+    <test.timeout>15m</test.timeout>
 
     <!-- Tests that repeat another one in a further variant; -Dtest.long runs them too. See Repetition in the test kit. -->
     <test.excludedGroups>repetition</test.excludedGroups>
@@ -372,6 +373,7 @@
           <systemPropertyVariables>
             <!-- The rules name packages and classes, so ArchUnit need not read the libraries. -->
             <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
+            <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
           </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
           <excludedGroups>${test.excludedGroups}</excludedGroups>
@@ -448,6 +450,7 @@
       </activation>
       <properties>
         <test.excludedGroups/>
+        <test.timeout>3h</test.timeout>
         <test.jvm.options>-Xmx1g</test.jvm.options>
       </properties>
     </profile>

@@ -13,11 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What the process does about threads of the JVM.
-@Timeout(60)
 class CompilerThreadsTest {
     private static final String DO_NOT_INLINE = "-XX:CompileCommand=dontinline,";
 

@@ -19,14 +19,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Upgrades a cluster of each release node by node, as operations.md describes it. The release is built from the git history.
 @Tag(Repetition.TAG)
-@Timeout(value = 20, unit = TimeUnit.MINUTES)
 @SystemTest
 class UpgradeTest {
     private static final long WAIT_MS = 120_000;

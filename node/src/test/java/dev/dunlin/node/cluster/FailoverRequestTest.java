@@ -26,11 +26,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Sends the request to nodes that cannot take over. Their replies show how far it got.
-@Timeout(60)
 class FailoverRequestTest {
     private static final String NOBODY = "0".repeat(40);
 

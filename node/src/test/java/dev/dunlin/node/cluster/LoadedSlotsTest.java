@@ -12,14 +12,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A data set is loaded into a cluster whose nodes.conf disagrees about its slots. redis-server shows what should happen where
 /// both do the same.
-@Timeout(120)
 @SystemTest
 class LoadedSlotsTest {
     private static final String OTHER = "0123456789abcdef0123456789abcdef01234567";

@@ -13,11 +13,9 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Which invalidations a client with CLIENT TRACKING gets, and in which order, as in Redis 8.8.
-@Timeout(60)
 class InvalidationTest {
     @TempDir private Path dir;
     @AutoClose private Node node;

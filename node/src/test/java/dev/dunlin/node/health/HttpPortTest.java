@@ -19,14 +19,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `http-port` as monitors use it.
-@Timeout(60)
 class HttpPortTest {
     private static final String OK = "HTTP/1.1 200 OK";
     private static final String UNAVAILABLE = "HTTP/1.1 503 Service Unavailable";

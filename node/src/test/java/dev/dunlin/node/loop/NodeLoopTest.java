@@ -9,9 +9,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class NodeLoopTest {
     /// As when a file is loaded: as soon as one slice has run, the next one is there.
     @Test

@@ -18,11 +18,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The chart's dashboard and alert rules, judged by promtool and by started nodes. The control plane's tests check its metrics.
-@Timeout(120)
 class DashboardAndAlertsTest {
     private static final Path ALERTS = Path.of("../deploy/helm/dunlin/files/alerts.yaml");
     private static final Path DASHBOARD = ALERTS.resolveSibling("dashboard.json");

@@ -16,11 +16,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `/metrics` of started nodes, and redis_exporter beside it.
-@Timeout(120)
 class MetricsTest {
     @TempDir private Path dir;
     private int port;

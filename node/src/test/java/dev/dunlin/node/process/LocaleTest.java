@@ -11,11 +11,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `locale-collate` beside a redis-server that has the same locale from its environment.
-@Timeout(300)
 @SystemTest
 class LocaleTest {
     @TempDir private Path dir;

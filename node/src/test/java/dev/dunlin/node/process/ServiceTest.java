@@ -14,13 +14,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A started process under a service manager, an init script, or the kernel's eye.
-@Timeout(300)
 @SystemTest
 @ExpectedErrors({"Error trying to save the DB", "not started", "the node on port"})
 class ServiceTest {

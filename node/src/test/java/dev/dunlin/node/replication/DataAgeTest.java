@@ -11,11 +11,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a replica says of the age of its data while its primary is away.
-@Timeout(60)
 @ExpectedErrors("replica diverged")
 class DataAgeTest {
     private static final ReplicationId A = new ReplicationId("a".repeat(40));

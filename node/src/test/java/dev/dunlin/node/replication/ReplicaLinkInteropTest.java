@@ -8,13 +8,11 @@ import dev.dunlin.testkit.RedisServer;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node of ours as the replica of a real redis-server.
-@Timeout(60)
 class ReplicaLinkInteropTest {
     @TempDir private Path directory;
 

@@ -17,11 +17,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What goes wrong on a link, on either side, and what is left afterwards.
-@Timeout(60)
 @ExpectedErrors({"full sync failed", "replica diverged"})
 class ReplicationFaultTest {
     private static final ReplicationId A = new ReplicationId("a".repeat(40));

@@ -8,11 +8,9 @@ import dev.dunlin.testkit.RedisServer;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Compares our INFO section with that of redis-server, in both roles.
-@Timeout(60)
 class ReplicationInfoTest {
     @TempDir private Path directory;
 

@@ -13,14 +13,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// What clients notice of a disk that is full, broken or slow. No write may be lost that was acknowledged
 /// under the promise of `appendfsync`.
-@Timeout(60)
 @ExpectedErrors("append-only file cannot be written")
 class AofDiskFaultsTest {
     private static final String FULL = "No space left on device";

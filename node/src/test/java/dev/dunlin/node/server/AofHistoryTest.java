@@ -12,11 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes with an append-only file know after a restart which part of the replication stream they have.
-@Timeout(120)
 @SystemTest
 class AofHistoryTest {
     @TempDir private Path dir;

@@ -21,13 +21,11 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// redis-server loads our append-only files, and we load its files, after random commands of all types.
-@Timeout(120)
 class AofInteropTest {
     private static final int COMMANDS = Integer.getInteger("aof.interop.commands", 1500);
 

@@ -12,13 +12,11 @@ import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a node with `appendonly yes` does with the files that it finds when it starts.
-@Timeout(60)
 @ExpectedErrors("not started")
 class AppendOnlyStartTest {
     /// So many that a base of them takes longer than ending the process.

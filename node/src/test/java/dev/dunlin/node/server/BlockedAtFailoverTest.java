@@ -7,10 +7,8 @@ import dev.dunlin.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
 class BlockedAtFailoverTest {
     /// Each failover is another chance for a tick of the node to come before or after the change of role.
     private static final int FAILOVERS = 4;

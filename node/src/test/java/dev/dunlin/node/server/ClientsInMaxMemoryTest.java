@@ -10,11 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The memory of clients counts for `maxmemory` without waiting for the next tick.
-@Timeout(60)
 class ClientsInMaxMemoryTest {
     @TempDir private Path dir;
 

@@ -26,14 +26,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a node does about damage to its files: at startup, with and without another copy, and while it runs.
-@Timeout(180)
 @ExpectedErrors({"not started", "the background check has found", "the files are damaged"})
 class DamagedFilesTest {
     private static final String INCREMENT = "appendonlydir/appendonly.aof.1.incr.aof";

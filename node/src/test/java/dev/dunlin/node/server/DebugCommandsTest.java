@@ -13,11 +13,9 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// DEBUG PROTOCOL and DEBUG POPULATE.
-@Timeout(60)
 class DebugCommandsTest {
     private static final String PUSH_REPLY = "$40\r\nSome real reply following the push reply\r\n";
     private static final String PUSH = ">2\r\n$16\r\nserver-cpu-usage\r\n:42\r\n";

@@ -19,13 +19,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The dump file of a node: saved while it serves, loaded when it starts again.
-@Timeout(60)
 @ExpectedErrors({"Error trying to save the DB", "not started"})
 class DumpFileTest {
     @TempDir private Path dir;

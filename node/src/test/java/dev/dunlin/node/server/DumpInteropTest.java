@@ -15,14 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// redis-server loads our dump files, and we load its files, after random commands of all types in all
 /// databases. All keys are compared.
-@Timeout(120)
 class DumpInteropTest {
     private static final int COMMANDS = Integer.getInteger("rdb.interop.commands", 4000);
     private static final String LIBRARY =

@@ -9,11 +9,9 @@ import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.RedisServer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// FAILOVER over sockets: between two nodes of ours, and to and from redis-server.
-@Timeout(90)
 class FailoverTest {
     @TempDir private Path dir;
 

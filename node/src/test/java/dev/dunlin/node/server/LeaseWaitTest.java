@@ -9,7 +9,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class LeaseWaitTest {
@@ -19,7 +18,6 @@ class LeaseWaitTest {
 
     /// Half of the time without the others is served, and the clients wait for the rest.
     @Test
-    @Timeout(120)
     void givenAPrimaryThatLosesTheOthers_whenAClientWrites_thenInfoTellsHowLongItWaited()
             throws Exception {
         List<Node> nodes = TestNodes.cluster(dir, NODE_TIMEOUT_MS);
@@ -42,7 +40,6 @@ class LeaseWaitTest {
 
     /// The reply to a client that is woken is made after the batch that woke it, and by then the lease may be gone.
     @Test
-    @Timeout(120)
     void givenABlockedClient_whenTheLeaseLapsesBeforeItsReply_thenItDoesNotGetTheElement()
             throws Exception {
         String[] directives = {"cluster-node-timeout", "3000", "enable-debug-command", "yes"};

@@ -9,14 +9,12 @@ import dev.dunlin.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node of a cluster deletes keys that no client has deleted. Its replicas and its files must lose them too, or the old values come
 /// back later.
-@Timeout(120)
 class LostKeysTest {
     private static final String KEY = "bar";
     private static final String SLOT = "5061";

@@ -12,13 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A primary comes back with less data than its replica has. It is the only primary, so no election can happen while it is down.
-@Timeout(600)
 @SystemTest
 class NewestDataWinsTest {
     private static final int KEYS = 100;

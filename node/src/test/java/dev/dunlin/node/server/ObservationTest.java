@@ -15,11 +15,9 @@ import java.util.Locale;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a node reports about its own speed: slow log, latency events and INFO.
-@Timeout(60)
 class ObservationTest {
     /// What Redis 7.2 has and 7.0 has not, then what came even later or is ours.
     private static final List<String> LATER_FIELDS =

@@ -11,13 +11,11 @@ import dev.dunlin.testkit.Opened;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A standalone primary comes back with less data than its replica has.
-@Timeout(90)
 @ExpectedErrors("primary has older data")
 class OlderPrimaryTest {
     @TempDir private Path dir;

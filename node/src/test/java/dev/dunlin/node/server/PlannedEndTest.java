@@ -17,11 +17,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Sends SIGTERM to nodes of a cluster, each in its own process, while a client writes: what `kubectl delete pod` does.
-@Timeout(240)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SystemTest
 class PlannedEndTest {

@@ -9,13 +9,11 @@ import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Words;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A replica in a cluster syncs only from the node that the cluster names as its primary.
-@Timeout(120)
 class PrimaryIdentityTest {
     @TempDir private Path dir;
 

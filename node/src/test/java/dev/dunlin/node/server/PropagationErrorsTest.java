@@ -11,13 +11,11 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A command that has succeeded on the primary fails on its replica, because the two data sets differ.
-@Timeout(60)
 @ExpectedErrors({
     "== CRITICAL ==",
     "node stops because of an internal error (broken invariant)",

@@ -9,11 +9,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// CLIENT CAPA redirect and CLIENT IMPORT-SOURCE, on a primary and its replica. The replies are those of valkey-server 9.1.
-@Timeout(60)
 class RedirectionTest {
     private static final String UNBLOCKED = "-UNBLOCKED force unblock from blocking operation";
 

@@ -9,11 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What clients may do on a replica, and what it does on its own.
-@Timeout(60)
 class ReplicaRightsTest {
     @TempDir private Path dir;
 

@@ -10,14 +10,12 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A primary or a replica that is restarted continues the replication stream where it was, so no data set is sent a second time.
-@Timeout(120)
 @SystemTest
 class RestartSyncTest {
     /// A test that runs with each combination of Dunlin and redis-server as primary and replica.

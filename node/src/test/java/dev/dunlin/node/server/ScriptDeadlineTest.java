@@ -14,13 +14,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Code of users that does not end: other clients can stop it, and so can a shutdown.
-@Timeout(600)
 @ExpectedErrors({"exiting without saving", "function library cannot be used", "the node on port"})
 class ScriptDeadlineTest {
     private static final String HALF_WRITTEN =

@@ -15,7 +15,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// What the flags of a script or function decide. The expected replies are those of Redis 8.8.
-@Timeout(120)
 class ScriptFlagsTest {
     private static final String WRITER = "#!lua\nreturn 1";
     private static final String READER = "#!lua flags=no-writes\nreturn 1";

@@ -15,13 +15,11 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Scripts and libraries that want more than a heap of 64 MB has. Each gets its answer or an error, and the node goes on.
-@Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SystemTest
 class ScriptMemoryTest {

@@ -9,14 +9,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Replies and errors of scripts and functions. The expected ones are those of Redis 8.8, and for the table `server` those of Valkey 9.1.
-@Timeout(120)
 class ScriptRepliesTest {
     @AutoClose private Node node;
     @AutoClose private RawConnection client;

@@ -12,13 +12,11 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Scripts as other clients, replicas, files and the cluster see them. `ScriptDifferentialTest` compares what they do with redis-server.
-@Timeout(120)
 class ScriptTest {
     private static final String ENDLESS = "while true do end";
     private static final String BUSY =

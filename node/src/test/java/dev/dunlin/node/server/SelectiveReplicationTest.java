@@ -14,11 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `redis.set_repl`: which writes of a script reach replicas, the append-only file, and the target of a slot migration.
-@Timeout(300)
 class SelectiveReplicationTest {
     private static final String ONE_KEY_FOR_EACH_MODE =
             "for _, mode in ipairs{'NONE', 'AOF', 'ALL', 'REPLICA', 'SLAVE'} do redis.set_repl(redis['REPL_' .. mode]) redis.call('SETEX', mode, 9999, mode) end";

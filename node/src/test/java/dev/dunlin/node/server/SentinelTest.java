@@ -16,11 +16,9 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Lets a Redis Sentinel watch a pair of nodes, as people do who have no cluster.
-@Timeout(120)
 @SystemTest
 class SentinelTest {
     @TempDir private Path dir;

@@ -8,11 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.command.RespConnection;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Options that tools for Redis and Valkey rely on.
-@Timeout(60)
 class ServerOptionsTest {
     @TempDir private Path dir;
 

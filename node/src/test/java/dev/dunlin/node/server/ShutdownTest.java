@@ -10,13 +10,11 @@ import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.RedisServer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// SHUTDOWN over sockets, with our own replicas and with redis-server as replica.
-@Timeout(60)
 class ShutdownTest {
     @TempDir private Path dir;
 

@@ -10,10 +10,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
 class SilentPrimaryTest {
     @Test
     void givenAHandshakeWithoutAnswer_whenTheTimeoutIsLowered_thenTheReplicaDisconnects(

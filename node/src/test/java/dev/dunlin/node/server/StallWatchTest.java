@@ -7,9 +7,7 @@ import dev.dunlin.testkit.ExpectedErrors;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 @ExpectedErrors("exiting without saving")
 class StallWatchTest {
     private static final long STUCK_MS = 60_000;

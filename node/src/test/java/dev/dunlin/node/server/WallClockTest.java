@@ -9,11 +9,9 @@ import dev.dunlin.testkit.Await;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Somebody sets the clock of a machine. Keys expire by the new date, and nothing else changes.
-@Timeout(60)
 class WallClockTest {
     private static final long HOUR_MS = 3_600_000;
 

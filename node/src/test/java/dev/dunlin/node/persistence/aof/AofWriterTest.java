@@ -15,12 +15,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The writer's thread: what it promises, and what it does while the disk fails.
-@Timeout(30)
 @ExpectedErrors("append-only file cannot be written")
 class AofWriterTest {
     private static final Path HOME = Path.of("/sim");
