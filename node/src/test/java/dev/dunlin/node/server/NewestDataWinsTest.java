@@ -147,7 +147,9 @@ class NewestDataWinsTest {
         ServerProcess replica = start(Kind.DUNLIN);
         ServerProcess source = start(Kind.DUNLIN);
         form(target, replica);
-        Await.until("the source answers", source::answers);
+        source.answering();
+        // A migration fails if its two nodes are still resolving a collision of their epochs.
+        assertThat(source.ask("CLUSTER", "SET-CONFIG-EPOCH", "10")).isEqualTo("+OK");
         source.ask("CLUSTER", "MEET", "127.0.0.1", Integer.toString(target.port()));
         Await.until(
                 "they know each other",
