@@ -3,6 +3,7 @@ package dev.dunlin.cli;
 
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,13 @@ public final class Cli {
     public Cli with(String variable, String value) {
         variables.put(variable, value);
         return this;
+    }
+
+    /// {@return a terminal without colors and without anybody at it, which prints everything to `output`}
+    public static Terminal unattended(OutputStream output) {
+        var sink = new PrintStream(output, true, StandardCharsets.UTF_8);
+        var nobody = new BufferedReader(new StringReader(""));
+        return new Terminal(nobody, sink, sink, false, false, false, false, 0);
     }
 
     /// What a run printed.

@@ -11,11 +11,9 @@ import dev.dunlin.controlplane.v1.NodeServiceGrpc;
 import dev.dunlin.testkit.Programs;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,19 +97,14 @@ class CompletionTest {
         Files.writeString(script, new Cli(temp).run("completion", "bash").out());
         var shell =
                 Programs.builder(
-                                "bash",
-                                "-c",
-                                ". \"$0\"; COMP_LINE=$1; COMP_POINT=${#1}; _clusterctl;"
-                                        + " echo \"${COMPREPLY[*]}\"",
-                                script.toString(),
-                                typed)
-                        .redirectErrorStream(true);
+                        "bash",
+                        "-c",
+                        ". \"$0\"; COMP_LINE=$1; COMP_POINT=${#1}; _clusterctl;"
+                                + " echo \"${COMPREPLY[*]}\"",
+                        script.toString(),
+                        typed);
         shell.environment().merge("PATH", temp.toString(), (path, ours) -> ours + ":" + path);
 
-        Process process = shell.start();
-
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
-        assertThat(output.strip()).isEqualTo(offered);
+        assertThat(Programs.succeed(shell, "")).isEqualTo(offered);
     }
 }

@@ -14,6 +14,8 @@ import dev.dunlin.controlplane.v1.StartWorkflowRequest;
 import dev.dunlin.controlplane.v1.Workflow;
 import dev.dunlin.controlplane.v1.WorkflowServiceGrpc;
 import dev.dunlin.controlplane.v1.WorkflowState;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.Words;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -22,7 +24,6 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,18 +62,8 @@ class UserInputTest {
 
     private Cli.Result setUser(String... options) throws IOException {
         try (var controlPlane = new OneService(new Planning(), new Starting())) {
-            return new Cli(folder)
-                    .run(
-                            Stream.concat(
-                                            Stream.of(
-                                                    "user",
-                                                    "set",
-                                                    "app",
-                                                    "--yes",
-                                                    "--server",
-                                                    controlPlane.address()),
-                                            Stream.of(options))
-                                    .toArray(String[]::new));
+            String[] command = Words.of("user set app --yes --server {}", controlPlane.address());
+            return new Cli(folder).run(Programs.words(command, options));
         }
     }
 

@@ -9,7 +9,9 @@ import dev.dunlin.testkit.Authority;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.RespClient;
 import dev.dunlin.testkit.SystemTest;
+import dev.dunlin.testkit.Words;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +20,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,11 +57,7 @@ class ImportTest {
     private Path log(String... commands) throws IOException {
         var text = new StringBuilder();
         for (String command : commands) {
-            String[] words = command.split(" ", -1);
-            text.append("*" + words.length + "\r\n");
-            for (String word : words) {
-                text.append("$" + word.length() + "\r\n" + word + "\r\n");
-            }
+            text.append(RespClient.request((Object[]) Words.of(command)));
         }
         return Files.writeString(temp.resolve("appendonly.aof"), text);
     }
@@ -225,14 +222,12 @@ class ImportTest {
         int port = Ports.free();
         TestServers source =
                 redis(
-                        Stream.concat(
-                                        Stream.of(
-                                                "--tls-port",
-                                                "" + port,
-                                                "--repl-diskless-sync",
-                                                "no"),
-                                        tls.serverOptions().stream())
-                                .toArray(String[]::new));
+                        Programs.words(
+                                "--tls-port",
+                                port,
+                                "--repl-diskless-sync",
+                                "no",
+                                tls.serverOptions()));
         source.fill();
         source.run(
                 "ACL SETUSER reader on >secret +ping +info +cluster|nodes +cluster|info +replconf +psync");

@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /// Real servers for a test: one alone, or a cluster of primaries.
 final class TestServers implements Closeable {
@@ -234,11 +233,7 @@ final class TestServers implements Closeable {
 
     /// Runs clusterctl on these servers, and expects an exit status. {@return all that it printed}
     String clusterctl(int status, Object... arguments) {
-        var result =
-                cli().run(
-                                Stream.concat(Stream.of(arguments), Stream.of("--seed", address()))
-                                        .map(Object::toString)
-                                        .toArray(String[]::new));
+        var result = cli().run(Programs.words(arguments, "--seed", address()));
         assertThat(result.status()).as(result.err()).isEqualTo(status);
         return result.out() + result.err();
     }

@@ -16,8 +16,7 @@ class InProcessClusterTest {
     @Test
     void givenOneProcess_whenItGrowsFailsOverShrinksAndRestarts_thenItIsAClusterLikeAnyOther()
             throws Exception {
-        var cluster = new TestCluster(temp, DunlinNode.program(temp), "--in-process");
-        try {
+        try (var cluster = new TestCluster(temp, DunlinNode.program(temp), "--in-process")) {
             cluster.up();
             assertThat(cluster.state().nodeProcesses()).hasSize(1);
             String primary = cluster.primaries().getFirst();
@@ -41,8 +40,6 @@ class InProcessClusterTest {
 
             assertThat(cluster.status().get("nodes").findValuesAsText("id").toString())
                     .isEqualTo(before);
-        } finally {
-            cluster.wipe();
         }
     }
 }

@@ -63,7 +63,7 @@ abstract class LocalClusterContract {
     @AfterAll
     void stopEverything() {
         if (cluster != null) {
-            cluster.wipe();
+            cluster.close();
         }
     }
 

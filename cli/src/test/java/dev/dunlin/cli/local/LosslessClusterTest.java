@@ -16,8 +16,8 @@ class LosslessClusterTest {
     void
             givenALosslessCluster_whenItFailsOverGrowsShrinksIsRestoredAndTurnsAsync_thenEveryWriteIsThere(
                     @TempDir Path temp) throws Exception {
-        var cluster = new TestCluster(temp, DunlinNode.program(temp), "--durability", "lossless");
-        try {
+        try (var cluster =
+                new TestCluster(temp, DunlinNode.program(temp), "--durability", "lossless")) {
             cluster.up();
             assertComplete(cluster, 3);
             assertThat(cluster.state().appendfsync()).isEqualTo("always");
@@ -56,8 +56,6 @@ class LosslessClusterTest {
                 load.stop();
                 assertThat(load.lostOrWrong()).isEmpty();
             }
-        } finally {
-            cluster.wipe();
         }
     }
 

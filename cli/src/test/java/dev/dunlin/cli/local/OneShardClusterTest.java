@@ -22,17 +22,17 @@ class OneShardClusterTest {
             throws Exception {
         int primaryPort = TestCluster.freePortBase();
         int sentinelPort = TestCluster.freePortBase();
-        var cluster =
-                new TestCluster(
-                        temp,
-                        DunlinNode.program(temp),
-                        "--shards",
-                        "1",
-                        "--set",
-                        "primary-port=" + primaryPort,
-                        "--set",
-                        "sentinel-port=" + sentinelPort);
-        try (var client = RedisClient.create()) {
+        try (var cluster =
+                        new TestCluster(
+                                temp,
+                                DunlinNode.program(temp),
+                                "--shards",
+                                "1",
+                                "--set",
+                                "primary-port=" + primaryPort,
+                                "--set",
+                                "sentinel-port=" + sentinelPort);
+                var client = RedisClient.create()) {
             cluster.up();
             JsonNode status = cluster.status();
             assertThat(status.get("findings")).isEmpty();
@@ -89,15 +89,13 @@ class OneShardClusterTest {
                 }
             }
             assertThat(found).containsExactlyInAnyOrder("a=1", "b=2");
-        } finally {
-            cluster.wipe();
         }
     }
 
     @Test
     void givenTwoNodes_whenStarted_thenTheLackOfFailoverMustBeAccepted(@TempDir Path temp)
             throws Exception {
-        var cluster =
+        try (var cluster =
                 new TestCluster(
                         temp,
                         DunlinNode.program(temp),
@@ -110,8 +108,7 @@ class OneShardClusterTest {
                         "--set",
                         "primary-port=" + TestCluster.freePortBase(),
                         "--set",
-                        "sentinel-port=0");
-        try {
+                        "sentinel-port=0")) {
             assertThat(
                             cluster.cli()
                                     .run(
@@ -132,8 +129,6 @@ class OneShardClusterTest {
             assertThat(cluster.ok("status").out()).contains("VOTERS_DIFFER", "both nodes vote");
             assertThat(cluster.cli().run("restart", "--exec", "true", "--dry-run").err())
                     .contains("no majority");
-        } finally {
-            cluster.wipe();
         }
     }
 }

@@ -44,15 +44,14 @@ class OperatorsDayTest {
     void givenAnApplicationThatWrites_whenAnOperatorDoesADaysWork_thenItSeesNoErrorAndLosesNoWrite(
             String durability) throws Exception {
         // No node fails here, and ten of them on a busy machine must not seem to.
-        var cluster =
+        try (var cluster =
                 new TestCluster(
                         temp,
                         DunlinNode.program(temp),
                         "--durability",
                         durability,
                         "--node-timeout",
-                        "15000");
-        try {
+                        "15000")) {
             cluster.up();
             // Both files are as an editor on Windows saves them.
             Files.writeString(temp.resolve("app.password"), "\uFEFF" + PASSWORD + "\r\n");
@@ -102,17 +101,11 @@ class OperatorsDayTest {
             assertThat(cluster.status().at("/durability/mode").asText("async"))
                     .isEqualTo(durability);
             assertHistory(cluster);
-        } finally {
-            cluster.wipe();
         }
     }
 
     private static JsonNode json(TestCluster cluster, String... args) {
-        return TestCluster.json(
-                cluster.ok(
-                                Stream.concat(Stream.of(args), Stream.of("-o", "json"))
-                                        .toArray(String[]::new))
-                        .out());
+        return TestCluster.json(cluster.ok(Programs.words(args, "-o", "json")).out());
     }
 
     private static void changeConfiguration(TestCluster cluster) {

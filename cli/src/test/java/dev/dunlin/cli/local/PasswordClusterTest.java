@@ -23,7 +23,8 @@ class PasswordClusterTest {
     void givenAPassword_whenAClusterIsMadeAndGrows_thenAllOfItIsLockedAndNoSecretShows()
             throws Exception {
         Files.writeString(temp.resolve("password"), PASSWORD + "\r\n");
-        var cluster =
+        var directory = new ClusterDirectory(temp.resolve("cluster"));
+        try (var cluster =
                 new TestCluster(
                         temp,
                         DunlinNode.program(temp),
@@ -31,9 +32,7 @@ class PasswordClusterTest {
                         "--replicas",
                         "0",
                         "--password-file",
-                        "password");
-        var directory = new ClusterDirectory(temp.resolve("cluster"));
-        try {
+                        "password")) {
             cluster.up();
             String token = new ClusterSecrets(directory).credentials().token();
             cluster.ok(
@@ -72,8 +71,6 @@ class PasswordClusterTest {
                                                         Files.getPosixFilePermissions(file)))
                                         .isEqualTo("rw-------"));
             }
-        } finally {
-            cluster.wipe();
         }
     }
 }

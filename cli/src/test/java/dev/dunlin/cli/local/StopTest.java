@@ -7,22 +7,17 @@ import dev.dunlin.cli.Cli;
 import dev.dunlin.cli.ClusterCtl;
 import dev.dunlin.cli.Environment;
 import dev.dunlin.cli.ExitCode;
-import dev.dunlin.cli.Terminal;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
-import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -72,8 +67,7 @@ class StopTest {
 
     private Cli.Result down(String... options) {
         var cli = new Cli(temp).with("DUNLIN_DIR", temp.toString());
-        return cli.run(
-                Stream.concat(Stream.of("down"), Arrays.stream(options)).toArray(String[]::new));
+        return cli.run(Programs.words("down", options));
     }
 
     @Test
@@ -120,9 +114,7 @@ class StopTest {
         new ClusterDirectory(found).save(state.madeBy(Path.of("/opt/other")));
         Path copy = Files.createDirectories(temp.resolve("copy"));
         var err = new ByteArrayOutputStream();
-        var sink = new PrintStream(err, true, StandardCharsets.UTF_8);
-        var nobody = new BufferedReader(new StringReader(""));
-        var terminal = new Terminal(nobody, sink, sink, false, false, false, false, 0);
+        var terminal = Cli.unattended(err);
 
         int status = ClusterCtl.run(terminal, new Environment(temp, copy, Map.of()), "down");
 

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.cli.Cli;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,7 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /// A local cluster on free ports, driven by clusterctl alone, and looked at through `status -o json`.
-final class TestCluster {
+final class TestCluster implements AutoCloseable {
     private static final int NODES = 6;
     private static final int SPARE = 5;
 
@@ -39,23 +40,17 @@ final class TestCluster {
 
     /// Starts what is down.
     void up() {
-        var args = new ArrayList<String>();
-        args.add("up");
-        args.addAll(
-                List.of(
-                        "--port-base",
-                        Integer.toString(portBase),
-                        "--control-port",
-                        Integer.toString(portBase - 1)));
-        args.addAll(upOptions);
-        if (!upOptions.contains("--node-timeout")) {
-            args.addAll(List.of("--node-timeout", "3000"));
-        }
-        ok(args.toArray(String[]::new));
+        List<Object> ports = List.of("--port-base", portBase, "--control-port", portBase - 1);
+        List<String> timeout =
+                upOptions.contains("--node-timeout")
+                        ? List.of()
+                        : List.of("--node-timeout", "3000");
+        ok(Programs.words("up", ports, upOptions, timeout));
     }
 
     /// Stops and deletes everything.
-    void wipe() {
+    @Override
+    public void close() {
         if (Files.exists(directory.resolve("cluster.json"))) {
             ok("down", "--wipe", "--yes");
         }

@@ -37,8 +37,7 @@ class UpgradeTest {
     void givenAReleaseUnderLoad_whenUpgradedSwitchedToLosslessAndRestarted_thenEveryWriteIsThere(
             String release) throws Exception {
         Path program = program(release);
-        var cluster = new TestCluster(temp, program);
-        try {
+        try (var cluster = new TestCluster(temp, program)) {
             cluster.up();
             try (var load = new WriteLoad(cluster.port(0))) {
                 DunlinNode.program(temp);
@@ -59,8 +58,6 @@ class UpgradeTest {
                 load.stop();
                 assertThat(load.lostOrWrong()).isEmpty();
             }
-        } finally {
-            cluster.wipe();
         }
     }
 
@@ -68,10 +65,9 @@ class UpgradeTest {
     @Test
     void givenALosslessClusterUnderLoad_whenUpgradedNodeByNode_thenNoAcknowledgedWriteIsLost()
             throws Exception {
-        var cluster =
-                new TestCluster(temp, program(FIRST_WITH_LOSSLESS), "--durability", "lossless");
         Set<String> acknowledged = ConcurrentHashMap.newKeySet();
-        try {
+        try (var cluster =
+                new TestCluster(temp, program(FIRST_WITH_LOSSLESS), "--durability", "lossless")) {
             cluster.up();
             var address = RedisURI.builder().withHost("127.0.0.1").withPort(cluster.port(0));
             // No write replaces an earlier one, so none can hide a loss.
@@ -97,8 +93,6 @@ class UpgradeTest {
 
             assertLossless(cluster);
             assertThat(missing(cluster, acknowledged)).isEmpty();
-        } finally {
-            cluster.wipe();
         }
     }
 

@@ -4,10 +4,10 @@ package dev.dunlin.cli.command.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.cli.Cli;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Environment;
 import dev.dunlin.cli.ExitCode;
-import dev.dunlin.cli.Terminal;
 import dev.dunlin.cli.command.OneService;
 import dev.dunlin.cli.command.options.ChangeOptions;
 import dev.dunlin.cli.output.OutputFormat;
@@ -17,10 +17,7 @@ import dev.dunlin.controlplane.v1.Workflow;
 import dev.dunlin.controlplane.v1.WorkflowServiceGrpc;
 import dev.dunlin.controlplane.v1.WorkflowState;
 import io.grpc.stub.StreamObserver;
-import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
@@ -47,12 +44,7 @@ class ChangeFlowTest {
     void givenAWorkflowThatFails_whenItHasEnded_thenEveryFormatSaysSoWithTheExitCode(
             OutputFormat format, @TempDir Path folder) throws Exception {
         var out = new ByteArrayOutputStream();
-        var sink = new PrintStream(out, true, StandardCharsets.UTF_8);
-        var nobody = new BufferedReader(new StringReader(""));
-        var session =
-                new Session(
-                        new Terminal(nobody, sink, sink, false, false, false, false, 0),
-                        new Environment(folder, folder, Map.of()));
+        var session = new Session(Cli.unattended(out), new Environment(folder, folder, Map.of()));
         var options = new ChangeOptions();
         options.yes = true;
         Plan plan = Plan.newBuilder().addSteps("fail over").build();

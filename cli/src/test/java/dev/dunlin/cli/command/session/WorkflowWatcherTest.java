@@ -3,7 +3,7 @@ package dev.dunlin.cli.command.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.cli.Terminal;
+import dev.dunlin.cli.Cli;
 import dev.dunlin.cli.command.OneService;
 import dev.dunlin.controlplane.v1.GetWorkflowRequest;
 import dev.dunlin.controlplane.v1.Progress;
@@ -13,11 +13,7 @@ import dev.dunlin.controlplane.v1.WorkflowServiceGrpc;
 import dev.dunlin.controlplane.v1.WorkflowState;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -46,9 +42,7 @@ class WorkflowWatcherTest {
     @Test
     void givenAMove_whenTheControlPlaneIsRestarted_thenTheWatchGoesOnAndCountsEverything()
             throws Exception {
-        var sink = new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8);
-        var nobody = new BufferedReader(new StringReader(""));
-        var terminal = new Terminal(nobody, sink, sink, false, false, false, false, 0);
+        var terminal = Cli.unattended(new ByteArrayOutputStream());
         try (var controlPlane = new OneService(new Restarted());
                 var connection = controlPlane.connect()) {
             var ended = new WorkflowWatcher(terminal, connection).watch(at(0, 0), 0);
@@ -83,9 +77,7 @@ class WorkflowWatcherTest {
                         answer.onCompleted();
                     }
                 };
-        var sink = new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8);
-        var nobody = new BufferedReader(new StringReader(""));
-        var terminal = new Terminal(nobody, sink, sink, false, false, false, false, 0);
+        var terminal = Cli.unattended(new ByteArrayOutputStream());
         var restarted = new ArrayList<Workflow>();
         try (var controlPlane = new OneService(withdrawn);
                 var connection = controlPlane.connect()) {
