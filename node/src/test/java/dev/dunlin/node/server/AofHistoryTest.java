@@ -10,6 +10,7 @@ import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,14 +20,14 @@ import org.junit.jupiter.api.io.TempDir;
 class AofHistoryTest {
     @TempDir private Path dir;
 
-    private ServerProcess primary;
-    private ServerProcess replica;
+    @AutoClose private ServerProcess primary;
+    @AutoClose private ServerProcess replica;
 
     @BeforeEach
     void start() throws Exception {
         primary = alone();
         replica = alone("--replicaof", "127.0.0.1 " + primary.port());
-        awaitLink();
+        replica.awaitLink();
         for (int i = 0; i < 20; i++) {
             // Each WAIT adds a record to the stream that the file does not have.
             primary.writeAndWait("SET", "before" + i, "1");
@@ -34,83 +35,52 @@ class AofHistoryTest {
     }
 
     private ServerProcess alone(String... options) throws Exception {
-        String[] all = new String[options.length + 6];
-        System.arraycopy(
-                new String[] {"--cluster-enabled", "no", "--appendonly", "yes", "--save", ""},
-                0,
-                all,
-                0,
-                6);
-        System.arraycopy(options, 0, all, 6, options.length);
-        return new ServerProcess(Kind.DUNLIN, dir, 0, (Object[]) all).answering();
-    }
-
-    private void awaitLink() {
-        Await.until(
-                "the replica's link is up", () -> replica.info("master_link_status").equals("up"));
-    }
-
-    private void stopAll() {
-        replica.close();
-        primary.close();
-    }
-
-    private static void startAgain(ServerProcess server) throws Exception {
-        server.start();
-        Await.until("it serves", server::answers);
+        return ServerProcess.standalone(Kind.DUNLIN, dir, "--appendonly yes", options);
     }
 
     @Test
     void givenAPair_whenEitherStartsAgain_thenOnlyWhatWasMissedIsSent() throws Exception {
-        try {
-            // After a full sync the replica's file is valid only once its first base is written.
-            try (var c = new RawConnection(primary.port())) {
-                c.call("SET", "before0", "1");
-                Await.until(
-                        "the replica's file has all",
-                        () -> c.call("WAITAOF", "0", "1", "1000").endsWith(" :1]"));
-            }
-            replica.kill();
-            primary.ask("SET", "missed", "2");
-            startAgain(replica);
-            awaitLink();
-            assertThat(primary.info("sync_full")).isEqualTo("1");
-            assertThat(primary.info("sync_partial_ok")).isEqualTo("1");
-            Await.until("it has caught up", () -> replica.ask("EXISTS", "missed").equals(":1"));
-            assertThat(replica.ask("MGET", "before19", "missed")).isEqualTo("[$1 $2]");
-
-            primary.terminate();
-            Await.until("it has ended", primary::hasEnded);
-            startAgain(primary);
-            awaitLink();
-            assertThat(primary.info("sync_full")).isEqualTo("0");
-            assertThat(primary.info("sync_partial_ok")).isEqualTo("1");
-
-            primary.writeAndWait("SET", "after", "3");
-            assertThat(replica.ask("DBSIZE")).isEqualTo(":22");
-        } finally {
-            stopAll();
+        // After a full sync the replica's file is valid only once its first base is written.
+        try (var c = new RawConnection(primary.port())) {
+            c.call("SET", "before0", "1");
+            Await.until(
+                    "the replica's file has all",
+                    () -> c.call("WAITAOF", "0", "1", "1000").endsWith(" :1]"));
         }
+        replica.kill();
+        primary.ask("SET", "missed", "2");
+        replica.startAgain();
+        replica.awaitLink();
+        assertThat(primary.info("sync_full")).isEqualTo("1");
+        assertThat(primary.info("sync_partial_ok")).isEqualTo("1");
+        Await.until("it has caught up", () -> replica.ask("EXISTS", "missed").equals(":1"));
+        assertThat(replica.ask("MGET", "before19", "missed")).isEqualTo("[$1 $2]");
+
+        primary.terminate();
+        Await.until("it has ended", primary::hasEnded);
+        primary.startAgain();
+        replica.awaitLink();
+        assertThat(primary.info("sync_full")).isEqualTo("0");
+        assertThat(primary.info("sync_partial_ok")).isEqualTo("1");
+
+        primary.writeAndWait("SET", "after", "3");
+        assertThat(replica.ask("DBSIZE")).isEqualTo(":22");
     }
 
     /// As people do to take back a FLUSHALL.
     @Test
     void givenACommandThatWasTakenOutOfTheFile_whenThePrimaryStarts_thenItsReplicaGetsAllData()
             throws Exception {
-        try {
-            primary.writeAndWait("FLUSHALL");
-            primary.terminate();
-            Await.until("it has ended", primary::hasEnded);
-            takeOut("*1\r\n$8\r\nFLUSHALL\r\n");
+        primary.writeAndWait("FLUSHALL");
+        primary.terminate();
+        Await.until("it has ended", primary::hasEnded);
+        takeOut("*1\r\n$8\r\nFLUSHALL\r\n");
 
-            startAgain(primary);
-            awaitLink();
+        primary.startAgain();
+        replica.awaitLink();
 
-            assertThat(primary.info("sync_full")).isEqualTo("1");
-            assertThat(replica.ask("DBSIZE")).isEqualTo(":20");
-        } finally {
-            stopAll();
-        }
+        assertThat(primary.info("sync_full")).isEqualTo("1");
+        assertThat(replica.ask("DBSIZE")).isEqualTo(":20");
     }
 
     private void takeOut(String command) throws IOException {

@@ -68,10 +68,6 @@ class AofInteropTest {
                 more);
     }
 
-    private static void write(int port, long seed, int commands) throws Exception {
-        RandomCommands.write(port, seed, commands);
-    }
-
     private static void rewrite(int port) {
         try (var c = new RawConnection(port)) {
             assertThat(c.call("BGREWRITEAOF")).startsWith("+Background append only file");
@@ -93,10 +89,10 @@ class AofInteropTest {
         Map<String, String> ours;
         String[] options = {"aof-use-rdb-preamble", preamble, "aof-timestamp-enabled", timestamps};
         try (Node node = dunlin(dir, options)) {
-            write(node.port(), seed, COMMANDS);
+            RandomCommands.write(node.port(), seed, COMMANDS);
             if (rewritten) {
                 rewrite(node.port());
-                write(node.port(), seed + 100, COMMANDS / 2);
+                RandomCommands.write(node.port(), seed + 100, COMMANDS / 2);
             }
             ours = RandomCommands.contents(node.port());
         }
@@ -113,23 +109,18 @@ class AofInteropTest {
         try (Node node = dunlin(dir);
                 Node replica = TestNodes.start(dir.resolve("replica"))) {
             ask(replica, "REPLICAOF", "127.0.0.1", "" + node.port());
-            Await.until(
-                    "link is up", () -> TestNodes.info(replica, "master_link_status").equals("up"));
-            write(node.port(), 31, 500);
+            TestNodes.awaitLink(replica);
+            RandomCommands.write(node.port(), 31, 500);
             // Replicas get this, but the file does not.
             ask(node, "PUBLISH", "channel", "message");
-            write(node.port(), 32, 500);
+            RandomCommands.write(node.port(), 32, 500);
             ours = RandomCommands.contents(node.port());
         }
         assertThat(dir.resolve("appendonlydir/appendonly.aof.1.incr.aof"))
                 .content(ISO_8859_1)
                 .contains("#REPL:", "#SKIP:");
-        Process check =
-                Programs.builder("redis-check-aof", "appendonlydir/appendonly.aof.manifest")
-                        .directory(dir.toFile())
-                        .redirectErrorStream(true)
-                        .start();
-        assertThat(new String(check.getInputStream().readAllBytes(), ISO_8859_1))
+        var check = Programs.builder("redis-check-aof", "appendonlydir/appendonly.aof.manifest");
+        assertThat(Programs.succeed(check.directory(dir.toFile()), ""))
                 .contains("All AOF files and manifest are valid");
         try (var redis = new Redis(dir)) {
             assertThat(RandomCommands.contents(redis.port())).isEqualTo(ours);
@@ -148,10 +139,10 @@ class AofInteropTest {
                         preamble,
                         "--aof-timestamp-enabled",
                         timestamps)) {
-            write(redis.port(), seed, COMMANDS);
+            RandomCommands.write(redis.port(), seed, COMMANDS);
             if (rewritten) {
                 rewrite(redis.port());
-                write(redis.port(), seed + 100, COMMANDS / 2);
+                RandomCommands.write(redis.port(), seed + 100, COMMANDS / 2);
             }
             its = RandomCommands.contents(redis.port());
         }
@@ -160,7 +151,7 @@ class AofInteropTest {
             assertThat(RandomCommands.contents(node.port())).isEqualTo(its);
             assertThat(ask(node, "DEBUG", "LOADAOF")).isEqualTo("+OK");
             assertThat(RandomCommands.contents(node.port())).isEqualTo(its);
-            write(node.port(), seed + 200, COMMANDS / 2);
+            RandomCommands.write(node.port(), seed + 200, COMMANDS / 2);
             ours = RandomCommands.contents(node.port());
         }
         try (var redis = new Redis(dir)) {
@@ -172,7 +163,7 @@ class AofInteropTest {
     void givenSingleFileOfOldRedis_whenLoaded_thenItIsTheBaseOfADirectory() throws Exception {
         Path other = Files.createDirectory(dir.resolve("other"));
         try (var redis = new Redis(other)) {
-            write(redis.port(), 21, 500);
+            RandomCommands.write(redis.port(), 21, 500);
         }
         Path increment = other.resolve("appendonlydir/appendonly.aof.1.incr.aof");
         Files.move(increment, dir.resolve("appendonly.aof"), StandardCopyOption.REPLACE_EXISTING);

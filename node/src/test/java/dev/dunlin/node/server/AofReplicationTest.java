@@ -3,12 +3,10 @@ package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.TestNodes.ask;
 import static dev.dunlin.node.server.TestNodes.follow;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.RedisServer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
@@ -97,16 +95,11 @@ class AofReplicationTest {
             }
             redis.ask("EVAL", "redis.call('incr','n') redis.call('incr','n')", "0");
             long offset = Long.parseLong(redis.info("master_repl_offset"));
-            Await.until("a ping has come", () -> Long.parseLong(offsetOf(replica)) > offset);
+            Await.until(
+                    "a ping has come",
+                    () -> Long.parseLong(TestNodes.info(replica, "slave_repl_offset")) > offset);
         }
-        Path increment = dir.resolve("r/appendonlydir");
-        String text = "";
-        try (var files = Files.list(increment)) {
-            for (Path file : files.filter(f -> f.toString().endsWith(".incr.aof")).toList()) {
-                text += Files.readString(file, ISO_8859_1);
-            }
-        }
-        assertThat(text.toLowerCase(Locale.ROOT))
+        assertThat(AppendOnlyTest.increments(dir.resolve("r")).toLowerCase(Locale.ROOT))
                 .contains("$3\r\nk19\r\n")
                 .doesNotContain("ping")
                 .doesNotContain("getack");
@@ -117,14 +110,5 @@ class AofReplicationTest {
                 assertThat(c.call("MGET", "k0", "k19", "n")).isEqualTo("[$1 $1 $2]");
             }
         }
-    }
-
-    private static String offsetOf(Node node) {
-        return ask(node, "INFO", "replication")
-                .lines()
-                .filter(line -> line.startsWith("slave_repl_offset:"))
-                .map(line -> line.substring("slave_repl_offset:".length()).strip())
-                .findFirst()
-                .orElseThrow();
     }
 }

@@ -3,15 +3,20 @@ package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.TestNodes.ask;
 import static dev.dunlin.node.server.TestNodes.info;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.formats.aof.AofChecksum;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +38,18 @@ class AppendOnlyTest {
 
     private String manifest() throws Exception {
         return manifestWithoutChecksums(dir);
+    }
+
+    /// {@return the text of all incremental files of a node}
+    static String increments(Path home) throws IOException {
+        // Only this folder: a rewrite removes its own files beside it while it ends.
+        try (var files = Files.list(home.resolve("appendonlydir"))) {
+            var all = new StringBuilder();
+            for (Path file : files.filter(path -> path.toString().endsWith(".incr.aof")).toList()) {
+                all.append(Files.readString(file, ISO_8859_1));
+            }
+            return all.toString();
+        }
     }
 
     static String manifestWithoutChecksums(Path home) throws Exception {
@@ -214,41 +231,31 @@ class AppendOnlyTest {
     @Test
     void givenAlways_whenManyClientsWriteInPipelines_thenRepliesKeepTheirOrder() throws Exception {
         try (Node node = start("appendfsync", "always")) {
-            var threads = new java.util.ArrayList<Thread>();
-            var wrong = new java.util.concurrent.ConcurrentLinkedQueue<String>();
-            for (int t = 0; t < 6; t++) {
-                String key = "n" + t;
-                threads.add(
-                        Thread.ofVirtual()
-                                .start(() -> {
-                                    try (var c = new RawConnection(node.port())) {
-                                        for (int round = 0; round < 40; round++) {
-                                            var text = new StringBuilder();
-                                            for (int i = 0; i < 8; i++) {
-                                                text.append(
-                                                        "INCR " + key + "\r\nGET " + key + "\r\n");
-                                            }
-                                            c.send(text.toString());
-                                            for (int i = 1; i <= 8; i++) {
-                                                int n = round * 8 + i;
-                                                String one = c.reply() + c.reply();
-                                                if (!one.equals(":" + n + "$" + n)) {
-                                                    wrong.add(one + " for " + n);
-                                                }
-                                            }
-                                        }
-                                    } catch (RuntimeException e) {
-                                        wrong.add(e.toString());
-                                    }
-                                }));
+            try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+                List<Future<?>> clients = new ArrayList<>();
+                for (int t = 0; t < 6; t++) {
+                    String key = "n" + t;
+                    clients.add(threads.submit(() -> countInPipelines(node, key)));
+                }
+                for (Future<?> client : clients) {
+                    client.get();
+                }
             }
-            for (Thread thread : threads) {
-                thread.join();
-            }
-            assertThat(wrong).isEmpty();
             try (var c = new RawConnection(node.port())) {
                 assertThat(c.call("SET", "last", "1")).isEqualTo("+OK");
                 assertThat(c.call("WAITAOF", "1", "0", "0")).isEqualTo("[:1 :0]");
+            }
+        }
+    }
+
+    private static void countInPipelines(Node node, String key) {
+        try (var c = new RawConnection(node.port())) {
+            for (int round = 0; round < 40; round++) {
+                c.send(("INCR " + key + "\r\nGET " + key + "\r\n").repeat(8));
+                for (int i = 1; i <= 8; i++) {
+                    int n = round * 8 + i;
+                    assertThat(c.reply() + c.reply()).isEqualTo(":" + n + "$" + n);
+                }
             }
         }
     }

@@ -26,9 +26,7 @@ class BlockedAtFailoverTest {
                 try (var client = new RawConnection(primary.port())) {
                     assertThat(client.call("DEL", "b")).isEqualTo(":0");
                     client.send("BLPOP b 0\r\n");
-                    Await.until(
-                            "the client is blocked",
-                            () -> TestNodes.info(primary, "blocked_clients").equals("1"));
+                    TestNodes.awaitInfo(primary, "blocked_clients", "1");
 
                     assertThat(TestNodes.ask(replica, "CLUSTER", "FAILOVER")).isEqualTo("+OK");
 

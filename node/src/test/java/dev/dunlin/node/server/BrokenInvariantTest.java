@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,12 @@ class BrokenInvariantTest {
     @TempDir Path dir;
 
     private final CountDownLatch ended = new CountDownLatch(1);
+    private final NodeLoop loop = new NodeLoop(new DefaultEventLoop());
+
+    @AfterEach
+    void endLoop() {
+        loop.eventLoop().shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
+    }
 
     private Node start() throws Exception {
         return TestNodes.ready(
@@ -49,12 +56,7 @@ class BrokenInvariantTest {
 
             assertThat(ended.await(10, TimeUnit.SECONDS)).isTrue();
             assertThatThrownBy(() -> other.call("PING")).isInstanceOf(UncheckedIOException.class);
-            assertThatThrownBy(
-                            () -> {
-                                try (var late = new RawConnection(node.port())) {
-                                    late.call("PING");
-                                }
-                            })
+            assertThatThrownBy(() -> TestNodes.ask(node, "PING"))
                     .isInstanceOf(UncheckedIOException.class);
         }
     }
@@ -93,41 +95,30 @@ class BrokenInvariantTest {
 
     @Test
     void givenWorkBetweenCommands_whenItBreaksAnInvariant_thenTheNodeEnds() throws Exception {
-        var loop = new NodeLoop(new DefaultEventLoop());
-        try {
-            loop.onBroken(ended::countDown);
+        loop.onBroken(ended::countDown);
 
-            loop.submit(() -> {
-                throw Invariant.broken("one and one is three");
-            });
+        loop.submit(() -> {
+            throw Invariant.broken("one and one is three");
+        });
 
-            assertThat(ended.await(10, TimeUnit.SECONDS)).isTrue();
-        } finally {
-            loop.eventLoop().shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
-        }
+        assertThat(ended.await(10, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
     void givenTheStepsThatCloseANode_whenOneFails_thenTheOthersStillRun() {
-        var loop = new NodeLoop(new DefaultEventLoop());
-        try {
-            loop.callAll(
-                    () -> {
-                        throw Invariant.broken("one and one is three");
-                    },
-                    ended::countDown);
+        loop.callAll(
+                () -> {
+                    throw Invariant.broken("one and one is three");
+                },
+                ended::countDown);
 
-            assertThat(ended.getCount()).isZero();
-        } finally {
-            loop.eventLoop().shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
-        }
+        assertThat(ended.getCount()).isZero();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"task", "slice", "background"})
     void givenWorkBetweenCommands_whenAnExceptionEscapesIt_thenTheNodeEnds(String kind)
             throws Exception {
-        var loop = new NodeLoop(new DefaultEventLoop());
         Runnable failing =
                 () -> {
                     throw new OutOfMemoryError("as the test wants");
@@ -142,8 +133,6 @@ class BrokenInvariantTest {
             }
 
             assertThat(ended.await(10, TimeUnit.SECONDS)).isTrue();
-        } finally {
-            loop.eventLoop().shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
         }
     }
 }

@@ -4,9 +4,8 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Programs;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
@@ -95,8 +94,7 @@ class ClientControlTest {
         try (Node replica = TestNodes.start(other);
                 var admin = connect();
                 var follower = new RawConnection(replica.port())) {
-            follower.call("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
-            Await.until("synced", () -> follower.call("ROLE").contains("$connected"));
+            TestNodes.follow(replica, node.port());
             admin.call("SET", "k", "v");
             assertThat(admin.call("CLIENT", "PAUSE", LONG_MS, "WRITE")).isEqualTo("+OK");
 
@@ -116,8 +114,7 @@ class ClientControlTest {
         try (Node replica = TestNodes.start(other);
                 var follower = new RawConnection(replica.port())) {
             assertThat(follower.call("CLIENT", "LIST", "TYPE", "master")).isEqualTo("$");
-            follower.call("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
-            Await.until("synced", () -> follower.call("ROLE").contains("$connected"));
+            TestNodes.follow(replica, node.port());
             String primary = follower.call("CLIENT", "LIST", "TYPE", "master");
             assertThat(primary)
                     .contains(" addr=127.0.0.1:" + node.port() + " ", " flags=M ")
@@ -268,10 +265,8 @@ class ClientControlTest {
     }
 
     private static String names(RawConnection asking, String... filters) {
-        var command = new ArrayList<>(List.of("CLIENT", "LIST"));
-        command.addAll(List.of(filters));
         return Pattern.compile(" name=(\\S+)")
-                .matcher(asking.call(command.toArray(new String[0])))
+                .matcher(asking.call(Programs.words("CLIENT", "LIST", filters)))
                 .results()
                 .map(found -> found.group(1))
                 .collect(Collectors.joining(" "));

@@ -202,8 +202,7 @@ class ClientHeapTest {
         String left = node.ask("SORT", "set", "ALPHA");
 
         node.shutDown();
-        node.start();
-        Await.until("it has loaded the file", node::answers);
+        node.startAgain();
 
         assertThat(node.ask("SCARD", "set")).isEqualTo(":10");
         assertThat(node.ask("SORT", "set", "ALPHA")).isEqualTo(left);

@@ -55,8 +55,8 @@ class ClientLibrariesTest {
                         .withPassword(PASSWORD.toCharArray())
                         .withClientName("lettuce-test")
                         .build();
-        RedisClient client = RedisClient.create(uri);
-        try (StatefulRedisConnection<String, String> connection = client.connect()) {
+        try (RedisClient client = RedisClient.create(uri);
+                StatefulRedisConnection<String, String> connection = client.connect()) {
             var redis = connection.sync();
             assertThat(redis.set("k", "v")).isEqualTo("OK");
             assertThat(redis.get("k")).isEqualTo("v");
@@ -69,8 +69,6 @@ class ClientLibrariesTest {
             assertThat(redis.clientGetname()).isEqualTo("lettuce-test");
             assertThat(redis.clientList())
                     .contains(" name=lettuce-test ", " resp=3 lib-name=Lettuce");
-        } finally {
-            client.shutdown();
         }
     }
 
@@ -78,21 +76,18 @@ class ClientLibrariesTest {
     /// the reason, with redis-server too, so the test may try more than once.
     @Test
     void givenLettuceWithAWrongPassword_whenItConnects_thenItSaysWhy() {
-        RedisClient client =
-                RedisClient.create(
-                        RedisURI.builder()
-                                .withHost(HOST)
-                                .withPort(node.port())
-                                .withPassword("wrong".toCharArray())
-                                .build());
-        try {
+        RedisURI uri =
+                RedisURI.builder()
+                        .withHost(HOST)
+                        .withPort(node.port())
+                        .withPassword("wrong".toCharArray())
+                        .build();
+        try (RedisClient client = RedisClient.create(uri)) {
             Throwable refusal = catchThrowable(client::connect);
             for (int retries = 0; retries < 5 && hidesItsReason(refusal); retries++) {
                 refusal = catchThrowable(client::connect);
             }
             assertThat(refusal).hasStackTraceContaining("WRONGPASS");
-        } finally {
-            client.shutdown();
         }
     }
 

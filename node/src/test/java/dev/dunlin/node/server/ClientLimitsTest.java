@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.InfoField;
+import dev.dunlin.testkit.Opened;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,6 +19,7 @@ class ClientLimitsTest {
     private static final int MEGABYTE = 1 << 20;
 
     @TempDir private Path dir;
+    @AutoClose private final Opened<RawConnection> connections = new Opened<>();
     @AutoClose private Node node;
     @AutoClose private RawConnection other;
 
@@ -31,20 +31,15 @@ class ClientLimitsTest {
 
     @Test
     void givenHalfRequestsOfEveryLength_whenTheRestComesLater_thenEachRuns() {
-        List<RawConnection> halves = new ArrayList<>();
-        try {
-            for (int cut = 1; cut < REQUEST.length(); cut++) {
-                halves.add(new RawConnection(node.port()).send(REQUEST.substring(0, cut)));
-            }
-            assertOthersAreServed();
+        for (int cut = 1; cut < REQUEST.length(); cut++) {
+            connections.add(new RawConnection(node.port()).send(REQUEST.substring(0, cut)));
+        }
+        assertOthersAreServed();
 
-            for (int cut = 1; cut < REQUEST.length(); cut++) {
-                assertThat(halves.get(cut - 1).send(REQUEST.substring(cut)).reply())
-                        .describedAs("cut at %d", cut)
-                        .isEqualTo("+OK");
-            }
-        } finally {
-            halves.forEach(RawConnection::close);
+        for (int cut = 1; cut < REQUEST.length(); cut++) {
+            assertThat(connections.get(cut - 1).send(REQUEST.substring(cut)).reply())
+                    .describedAs("cut at %d", cut)
+                    .isEqualTo("+OK");
         }
     }
 
@@ -65,24 +60,18 @@ class ClientLimitsTest {
 
     @Test
     void givenHugeBulksAnnounced_whenNothingFollows_thenNothingIsSetAside() {
-        List<RawConnection> connections = new ArrayList<>();
         long before = usedBytes();
         long heard = info("total_net_input_bytes");
-        try {
-            for (int i = 0; i < 200; i++) {
-                connections.add(
-                        new RawConnection(node.port())
-                                .send("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$536870912\r\nabc"));
-            }
-            Await.until(
-                    "all are read", 10_000, () -> info("total_net_input_bytes") > heard + 200 * 35);
-
-            // 100 GiB were announced.
-            assertThat(usedBytes() - before).isLessThan(8L * MEGABYTE);
-            assertOthersAreServed();
-        } finally {
-            connections.forEach(RawConnection::close);
+        for (int i = 0; i < 200; i++) {
+            connections.add(
+                    new RawConnection(node.port())
+                            .send("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$536870912\r\nabc"));
         }
+        Await.until("all are read", 10_000, () -> info("total_net_input_bytes") > heard + 200 * 35);
+
+        // 100 GiB were announced.
+        assertThat(usedBytes() - before).isLessThan(8L * MEGABYTE);
+        assertOthersAreServed();
     }
 
     @Test
@@ -90,22 +79,16 @@ class ClientLimitsTest {
         int arguments = 200_000;
         String request =
                 "*" + (arguments + 1) + "\r\n$3\r\nDEL\r\n" + "$1\r\nk\r\n".repeat(arguments);
-        List<RawConnection> connections = new ArrayList<>();
-        try {
-            long heapBefore = heapBytes();
-            long directBefore = usedBytes();
-            for (int i = 0; i < 30; i++) {
-                var c = new RawConnection(node.port());
-                connections.add(c);
-                assertThat(c.send(request).reply()).isEqualTo(":0");
-            }
-
-            assertThat(heapBytes() - heapBefore).isLessThan(15L * MEGABYTE);
-            assertThat(usedBytes() - directBefore).isLessThan(8L * MEGABYTE);
-            assertOthersAreServed();
-        } finally {
-            connections.forEach(RawConnection::close);
+        long heapBefore = heapBytes();
+        long directBefore = usedBytes();
+        for (int i = 0; i < 30; i++) {
+            var c = connections.keep(new RawConnection(node.port()));
+            assertThat(c.send(request).reply()).isEqualTo(":0");
         }
+
+        assertThat(heapBytes() - heapBefore).isLessThan(15L * MEGABYTE);
+        assertThat(usedBytes() - directBefore).isLessThan(8L * MEGABYTE);
+        assertOthersAreServed();
     }
 
     @Test

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterClientsTest {
     private static final int NODE_TIMEOUT_MS = 2000;
     private static final int BENCHMARK_REQUESTS = 5000;
-    private static final int BENCHMARK_SECONDS = 60;
     private static final String PYTHON = "/usr/bin/python3";
 
     /// redis-py is several times slower than the others, so it gets every eighth slot.
@@ -48,10 +46,7 @@ class ClusterClientsTest {
     @AutoClose private final ProcessCluster cluster = new ProcessCluster();
     private @Nullable ServerProcess killed;
     private final List<FailoverStory> stories = new ArrayList<>();
-    private final List<Benchmark> benchmarks = new ArrayList<>();
-
-    /// A run of redis-benchmark.
-    private record Benchmark(int exitCode, String output) {}
+    private final List<Programs.Result> benchmarks = new ArrayList<>();
 
     @BeforeAll
     void killOnePrimaryUnderAllClients() throws Exception {
@@ -196,7 +191,7 @@ class ClusterClientsTest {
         assertThat(benchmarks)
                 .hasSize(2)
                 .allSatisfy(run -> {
-                    assertThat(run.exitCode()).describedAs(run.output()).isZero();
+                    assertThat(run.status()).describedAs(run.output()).isZero();
                     assertThat(run.output().replace(noSlots, ""))
                             .contains("Cluster has 3 master nodes")
                             .containsPattern("(?s)SET: .* requests per second.*GET: .* requests")
@@ -206,23 +201,9 @@ class ClusterClientsTest {
                 });
     }
 
-    private static Benchmark benchmark(int port) throws Exception {
-        String requests = Integer.toString(BENCHMARK_REQUESTS);
-        Process process =
-                Programs.builder(
-                                (Object[])
-                                        Words.of(
-                                                "redis-benchmark --cluster -p {} -t set,get -n {} -r {} -c 12 -q",
-                                                port,
-                                                requests,
-                                                requests))
-                        .redirectErrorStream(true)
-                        .start();
-        process.getOutputStream().close();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        if (!process.waitFor(BENCHMARK_SECONDS, TimeUnit.SECONDS)) {
-            process.destroyForcibly();
-        }
-        return new Benchmark(process.exitValue(), output);
+    private static Programs.Result benchmark(int port) throws Exception {
+        String line = "redis-benchmark --cluster -p {} -t set,get -n {} -r {} -c 12 -q";
+        return Programs.result(
+                "", (Object[]) Words.of(line, port, BENCHMARK_REQUESTS, BENCHMARK_REQUESTS));
     }
 }

@@ -47,10 +47,8 @@ class ClusterDatabasesTest {
     void givenKeysInSeveralDatabases_whenSlotMovesAndNodesRestart_thenNoneIsLost()
             throws Exception {
         nodes.addAll(TestNodes.primaries(dir, OPTIONS, "0 8191", "8192 16383"));
-        String[] ids =
-                nodes.stream().map(node -> ask(node, "CLUSTER", "MYID")).toArray(String[]::new);
-        String source = ids[0].substring(1);
-        String target = ids[1].substring(1);
+        String source = TestNodes.id(nodes.get(0));
+        String target = TestNodes.id(nodes.get(1));
         String port = Integer.toString(nodes.get(1).port());
         try (var from = new RawConnection(nodes.get(0).port());
                 var to = new RawConnection(nodes.get(1).port())) {

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
 
 /// A client that writes all the time, to strings, expiring strings and hashes, and follows all redirections.
 ///
@@ -110,7 +109,7 @@ final class ClusterLoad implements AutoCloseable {
                 if (broken != null) {
                     broken.close();
                 }
-                ownerOfSlot.values().removeIf(gonePort(port));
+                ownerOfSlot.values().removeAll(List.of(port));
                 return false;
             }
             if (!reply.startsWith("-")) {
@@ -127,10 +126,6 @@ final class ClusterLoad implements AutoCloseable {
             }
         }
         return false;
-    }
-
-    private static Predicate<Integer> gonePort(int port) {
-        return owner -> owner == port;
     }
 
     /// Stops writing; after that [#acknowledged] is complete.

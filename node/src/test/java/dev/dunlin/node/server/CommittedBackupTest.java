@@ -63,13 +63,8 @@ class CommittedBackupTest {
             throws Exception {
         try (var cluster = new LosslessCluster(dir, "always")) {
             cluster.form();
-            for (int i = 0; i < 6; i++) {
-                // The replica is not dropped while this test runs.
-                cluster.ask(i, "CONFIG", "SET", "cluster-node-timeout", "300000");
-            }
-            cluster.awaitComplete();
-            int port =
-                    Integer.parseInt(cluster.ask(0, "CONFIG", "GET", "port").replaceAll("\\D", ""));
+            cluster.keepSlowReplicas();
+            int port = cluster.port(0);
             try (var writer = cluster.connect(0);
                     var operator = cluster.connect(3);
                     var follower = new Reader(port, 0)) {

@@ -172,14 +172,10 @@ class DamagedFilesTest {
         for (int i = 0; i < 6; i++) {
             directives.add(
                     new String[] {
-                        "port",
-                        "" + Ports.free(),
-                        "cluster-enabled",
-                        "yes",
-                        "cluster-node-timeout",
-                        "2000",
-                        "repl-diskless-sync-delay",
-                        "0"
+                        "port " + Ports.free(),
+                        "cluster-enabled yes",
+                        "cluster-node-timeout 2000",
+                        "repl-diskless-sync-delay 0"
                     });
             nodes.add(start(dir.resolve("node" + i), () -> {}, directives.get(i)));
         }

@@ -7,6 +7,7 @@ import dev.dunlin.testkit.Await;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Compares the data of two nodes, key by key: type, value and expiry time.
 final class DataSets {
@@ -57,11 +58,7 @@ final class DataSets {
         if (inner.isEmpty()) {
             return new String[0];
         }
-        String[] words = inner.split(" ");
-        for (int i = 0; i < words.length; i++) {
-            words[i] = words[i].substring(1);
-        }
-        return words;
+        return Stream.of(inner.split(" ")).map(word -> word.substring(1)).toArray(String[]::new);
     }
 
     private static String fields(String flat) {

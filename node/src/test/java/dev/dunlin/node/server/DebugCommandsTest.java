@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.Reply;
 import dev.dunlin.node.command.RespConnection;
-import dev.dunlin.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -159,8 +158,7 @@ class DebugCommandsTest {
         ask(node, "CONFIG", "SET", "repl-diskless-sync-delay", "0");
         ask(node, "DEBUG", "POPULATE", "100");
         try (Node replica = TestNodes.start(other, "enable-debug-command", "yes")) {
-            ask(replica, "REPLICAOF", "127.0.0.1", "" + node.port());
-            Await.until("the replica is in sync", () -> TestNodes.isSynced(replica));
+            TestNodes.follow(replica, node.port());
 
             assertThat(ask(node, "DEBUG", "POPULATE", "200")).contains("is not replicated");
             assertThat(ask(replica, "DEBUG", "POPULATE", "200")).contains("is not replicated");

@@ -2,6 +2,8 @@
 package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.node.server.TestNodes.awaitInfo;
+import static dev.dunlin.node.server.TestNodes.awaitLink;
 import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -38,10 +40,6 @@ class DivergedReplicaTest {
                         dir.resolve(name), "repl-diskless-sync-delay 0", "save", "", directives));
     }
 
-    private static void awaitField(Node node, String field, String value) {
-        Await.until(field + " is " + value, () -> info(node, field).equals(value));
-    }
-
     private Node replicaOf(Node primary, String name, String... directives) throws Exception {
         return start(
                 name,
@@ -54,14 +52,14 @@ class DivergedReplicaTest {
 
     /// Makes RPUSH to `k` fail on the replica, and delays the full sync that would repair it.
     private static void prepareFailure(Node primary, Node replica) {
-        awaitField(replica, "master_link_status", "up");
+        awaitLink(replica);
         ask(replica, "SET", "k", "not a list");
         ask(primary, "CONFIG", "SET", "repl-diskless-sync-delay", "1000");
     }
 
     private static void repair(Node primary, Node replica) {
         ask(primary, "CONFIG", "SET", "repl-diskless-sync-delay", "0");
-        awaitField(replica, "master_link_status", "up");
+        awaitLink(replica);
         assertThat(info(replica, "replica_diverged")).isEqualTo("0");
         assertThat(ask(replica, "LRANGE", "k", "0", "-1")).isEqualTo("[$1]");
     }
@@ -71,9 +69,9 @@ class DivergedReplicaTest {
             throws Exception {
         Node primary = start("primary");
         Node replica = replicaOf(primary, "replica");
-        awaitField(replica, "master_link_status", "up");
+        awaitLink(replica);
         Node second = replicaOf(replica, "second");
-        awaitField(second, "master_link_status", "up");
+        awaitLink(second);
         prepareFailure(primary, replica);
 
         try (var c = new RawConnection(primary.port())) {
@@ -84,10 +82,10 @@ class DivergedReplicaTest {
             assertThat(c.call("WAIT", "1", "300")).isEqualTo(":0");
         }
 
-        awaitField(replica, "replica_diverged", "1");
+        awaitInfo(replica, "replica_diverged", "1");
         assertThat(info(replica, "slave_priority")).isEqualTo("0");
         assertThat(info(replica, "total_divergences")).isEqualTo("1");
-        awaitField(second, "master_link_status", "down");
+        awaitInfo(second, "master_link_status", "down");
         ask(primary, "CONFIG", "SET", "min-replicas-to-write", "1");
         Await.until(
                 "writes are refused", () -> ask(primary, "DEL", "none").startsWith("-NOREPLICAS"));
@@ -105,7 +103,7 @@ class DivergedReplicaTest {
         prepareFailure(primary, replica);
         TestNodes.awaitRewritten(replica);
         ask(primary, "RPUSH", "k", "1");
-        awaitField(replica, "replica_diverged", "1");
+        awaitInfo(replica, "replica_diverged", "1");
         assertThat(ask(replica, "SAVE")).isEqualTo("+OK");
         replica.close();
 
@@ -122,7 +120,7 @@ class DivergedReplicaTest {
         Node primary = start("primary");
         ask(primary, "SET", "old", "1");
         Node replica = replicaOf(primary, "replica", "databases", "2");
-        awaitField(replica, "master_link_status", "up");
+        awaitLink(replica);
 
         try (var c = new RawConnection(primary.port())) {
             c.call("SELECT", "5");

@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static dev.dunlin.node.server.TestNodes.ask;
 import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.testkit.Await;
@@ -15,7 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -33,9 +33,7 @@ class DumpFileTest {
         for (int i = 0; i < keys; i++) {
             c.send("SET k" + i + " " + value + "\r\n");
         }
-        for (int i = 0; i < keys; i++) {
-            c.reply();
-        }
+        c.skipReplies(keys);
     }
 
     @Test
@@ -163,15 +161,11 @@ class DumpFileTest {
         byte[] file = Files.readAllBytes(dump);
         file[file.length - 12] ^= 1;
         Files.write(dump, file);
-        try (Node node = TestNodes.start(dir)) {
-            Throwable failure = null;
-            try {
-                node.ready().get(20, TimeUnit.SECONDS);
-            } catch (ExecutionException | CompletionException e) {
-                failure = e.getCause();
-            }
-            assertThat(failure).hasMessageContaining("at byte").hasMessageContaining("checksum");
-        }
+        assertThatThrownBy(() -> TestNodes.ready(dir).close())
+                .isInstanceOf(ExecutionException.class)
+                .cause()
+                .hasMessageContaining("at byte")
+                .hasMessageContaining("checksum");
         assertThat(Files.readAllBytes(dump)).isEqualTo(file);
     }
 

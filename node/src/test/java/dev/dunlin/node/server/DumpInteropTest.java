@@ -33,15 +33,11 @@ class DumpInteropTest {
     }
 
     private static String digest(int port) {
-        try (var c = new RawConnection(port)) {
-            return c.call("DEBUG", "DIGEST");
-        }
+        return RawConnection.once(port, "DEBUG", "DIGEST");
     }
 
     private static void save(int port) {
-        try (var c = new RawConnection(port)) {
-            assertThat(c.call("SAVE")).isEqualTo("+OK");
-        }
+        assertThat(RawConnection.once(port, "SAVE")).isEqualTo("+OK");
     }
 
     @ParameterizedTest
@@ -121,20 +117,7 @@ class DumpInteropTest {
             int status = CheckRdb.run(List.of(dir.resolve("dump.rdb").toString()), log);
             assertThat(status).as("see check.log").isZero();
         }
-        Process theirs =
-                Programs.builder("redis-check-rdb", dir.resolve("dump.rdb").toString())
-                        .redirectErrorStream(true)
-                        .redirectOutput(dir.resolve("redis-check.log").toFile())
-                        .start();
-        assertThat(theirs.waitFor()).as(() -> read(dir.resolve("redis-check.log"))).isZero();
-    }
-
-    private static String read(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (java.io.IOException e) {
-            return e.toString();
-        }
+        Programs.run("redis-check-rdb", dir.resolve("dump.rdb"));
     }
 
     @Test

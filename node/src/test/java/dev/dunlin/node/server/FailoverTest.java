@@ -8,15 +8,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.RedisServer;
 import java.nio.file.Path;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// FAILOVER over sockets: between two nodes of ours, and to and from redis-server.
 class FailoverTest {
     @TempDir private Path dir;
+    @AutoClose private Node one;
+    @AutoClose private Node two;
 
-    private Node node(String name, String... directives) throws Exception {
-        return TestNodes.start(dir.resolve(name), directives, "repl-diskless-sync-delay 0");
+    @BeforeEach
+    void start() throws Exception {
+        one = TestNodes.start(dir.resolve("one"), "repl-diskless-sync-delay 0");
+        two = TestNodes.start(dir.resolve("two"), "repl-diskless-sync-delay 0");
     }
 
     private static void handedOver(Node from, Node to) {
@@ -33,115 +39,99 @@ class FailoverTest {
     @Test
     void givenTwoNodes_whenRolesAreHandedToAndFro_thenNoWriteAndNoFullSyncIsNeeded()
             throws Exception {
-        try (Node one = node("one");
-                Node two = node("two")) {
-            follow(two, one.port());
-            Node primary = one;
-            Node replica = two;
-            int written = 0;
-            for (int turn = 0; turn < 4; turn++) {
-                for (int i = 0; i < 300; i++) {
-                    assertThat(ask(primary, "SET", "k" + written++, "v")).isEqualTo("+OK");
-                }
-                assertThat(ask(primary, "FAILOVER")).isEqualTo("+OK");
-                handedOver(primary, replica);
-                Node before = primary;
-                primary = replica;
-                replica = before;
-                assertThat(ask(primary, "DBSIZE")).isEqualTo(":" + written);
-                assertThat(ask(replica, "SET", "x", "y")).startsWith("-READONLY You can't write");
+        follow(two, one.port());
+        Node primary = one;
+        Node replica = two;
+        int written = 0;
+        for (int turn = 0; turn < 4; turn++) {
+            for (int i = 0; i < 300; i++) {
+                assertThat(ask(primary, "SET", "k" + written++, "v")).isEqualTo("+OK");
             }
-            assertThat(TestNodes.info(one, "sync_full")).isEqualTo("1");
-            assertThat(TestNodes.info(two, "sync_full")).isEqualTo("0");
-            // Between Redis nodes a hand-over is a partial sync too.
-            assertThat(TestNodes.info(two, "sync_partial_ok")).isEqualTo("2");
+            assertThat(ask(primary, "FAILOVER")).isEqualTo("+OK");
+            handedOver(primary, replica);
+            Node before = primary;
+            primary = replica;
+            replica = before;
+            assertThat(ask(primary, "DBSIZE")).isEqualTo(":" + written);
+            assertThat(ask(replica, "SET", "x", "y")).startsWith("-READONLY You can't write");
         }
+        assertThat(TestNodes.info(one, "sync_full")).isEqualTo("1");
+        assertThat(TestNodes.info(two, "sync_full")).isEqualTo("0");
+        // Between Redis nodes a hand-over is a partial sync too.
+        assertThat(TestNodes.info(two, "sync_partial_ok")).isEqualTo("2");
     }
 
     @Test
     void givenClientThatWrites_whenTheRoleIsHandedOver_thenItWaitsAndIsRefused() throws Exception {
-        try (Node one = node("one");
-                Node two = node("two")) {
-            follow(two, one.port());
-            try (var freeze = new Freeze(two);
-                    var writing = new RawConnection(one.port());
-                    var operator = new RawConnection(one.port())) {
-                writing.call("SET", "a", "1");
-                assertThat(operator.call("FAILOVER")).isEqualTo("+OK");
-                assertThat(TestNodes.info(one, "master_failover_state"))
-                        .isEqualTo("waiting-for-sync");
-                assertThat(operator.call("FAILOVER"))
-                        .isEqualTo("-ERR FAILOVER already in progress.");
-                assertThat(operator.call("REPLICAOF", "NO", "ONE"))
-                        .isEqualTo("-ERR REPLICAOF not allowed while failing over.");
-                writing.send("SET a 2\r\n");
-                assertThat(operator.call("GET", "a")).isEqualTo("$1");
-                freeze.end();
+        follow(two, one.port());
+        try (var freeze = new Freeze(two);
+                var writing = new RawConnection(one.port());
+                var operator = new RawConnection(one.port())) {
+            writing.call("SET", "a", "1");
+            assertThat(operator.call("FAILOVER")).isEqualTo("+OK");
+            assertThat(TestNodes.info(one, "master_failover_state")).isEqualTo("waiting-for-sync");
+            assertThat(operator.call("FAILOVER")).isEqualTo("-ERR FAILOVER already in progress.");
+            assertThat(operator.call("REPLICAOF", "NO", "ONE"))
+                    .isEqualTo("-ERR REPLICAOF not allowed while failing over.");
+            writing.send("SET a 2\r\n");
+            assertThat(operator.call("GET", "a")).isEqualTo("$1");
+            freeze.end();
 
-                assertThat(writing.reply())
-                        .isEqualTo("-READONLY You can't write against a read only replica.");
-                handedOver(one, two);
-                assertThat(ask(two, "GET", "a")).isEqualTo("$1");
-            }
+            assertThat(writing.reply())
+                    .isEqualTo("-READONLY You can't write against a read only replica.");
+            handedOver(one, two);
+            assertThat(ask(two, "GET", "a")).isEqualTo("$1");
         }
     }
 
     @Test
     void givenTargetThatHangs_whenAbortedOrTimedOut_thenThePrimaryStaysAndWritesGoOn()
             throws Exception {
-        try (Node one = node("one");
-                Node two = node("two")) {
-            follow(two, one.port());
-            try (var _ = new Freeze(two);
-                    var writing = new RawConnection(one.port());
-                    var operator = new RawConnection(one.port())) {
-                writing.call("SET", "a", "1");
-                assertThat(operator.call("FAILOVER")).isEqualTo("+OK");
-                writing.send("SET a 2\r\n");
-                assertThat(operator.call("FAILOVER", "ABORT")).isEqualTo("+OK");
-                assertThat(writing.reply()).isEqualTo("+OK");
-                assertThat(operator.call("FAILOVER", "TIMEOUT", "200")).isEqualTo("+OK");
-                assertThat(writing.call("SET", "a", "3")).isEqualTo("+OK");
-                assertThat(TestNodes.info(one, "role")).isEqualTo("master");
-                assertThat(TestNodes.info(one, "master_failover_state")).isEqualTo("no-failover");
-            }
+        follow(two, one.port());
+        try (var _ = new Freeze(two);
+                var writing = new RawConnection(one.port());
+                var operator = new RawConnection(one.port())) {
+            writing.call("SET", "a", "1");
+            assertThat(operator.call("FAILOVER")).isEqualTo("+OK");
+            writing.send("SET a 2\r\n");
+            assertThat(operator.call("FAILOVER", "ABORT")).isEqualTo("+OK");
+            assertThat(writing.reply()).isEqualTo("+OK");
+            assertThat(operator.call("FAILOVER", "TIMEOUT", "200")).isEqualTo("+OK");
+            assertThat(writing.call("SET", "a", "3")).isEqualTo("+OK");
+            assertThat(TestNodes.info(one, "role")).isEqualTo("master");
+            assertThat(TestNodes.info(one, "master_failover_state")).isEqualTo("no-failover");
         }
     }
 
     @Test
     void givenTargetThatRefuses_whenForced_thenThePrimaryTakesItsRoleBack() throws Exception {
-        try (Node one = node("one");
-                Node two = node("two")) {
-            follow(two, one.port());
-            String port = Integer.toString(two.port());
-            assertThat(ask(two, "REPLICAOF", "NO", "ONE")).isEqualTo("+OK");
-            ask(one, "SET", "a", "1");
-            // The target may still be on the list of replicas or not; in
-            // either case it does not take over.
-            String answer =
-                    ask(one, "FAILOVER", "TO", "127.0.0.1", port, "FORCE", "TIMEOUT", "100");
-            assertThat(answer).startsWith(answer.startsWith("+") ? "+OK" : "-ERR FAILOVER ");
-            Await.until("primary serves writes", () -> ask(one, "SET", "a", "2").equals("+OK"));
-            assertThat(TestNodes.info(one, "role")).isEqualTo("master");
-        }
+        follow(two, one.port());
+        String port = Integer.toString(two.port());
+        assertThat(ask(two, "REPLICAOF", "NO", "ONE")).isEqualTo("+OK");
+        ask(one, "SET", "a", "1");
+        // The target may still be on the list of replicas or not; in
+        // either case it does not take over.
+        String answer = ask(one, "FAILOVER", "TO", "127.0.0.1", port, "FORCE", "TIMEOUT", "100");
+        assertThat(answer).startsWith(answer.startsWith("+") ? "+OK" : "-ERR FAILOVER ");
+        Await.until("primary serves writes", () -> ask(one, "SET", "a", "2").equals("+OK"));
+        assertThat(TestNodes.info(one, "role")).isEqualTo("master");
     }
 
     @Test
     void givenRedisServer_whenTheRoleGoesThereAndBack_thenBothHaveAllData() throws Exception {
-        try (Node ours = node("ours");
-                var redis = RedisServer.below(dir)) {
-            redis.ask("REPLICAOF", "127.0.0.1", Integer.toString(ours.port()));
+        try (var redis = RedisServer.below(dir)) {
+            redis.ask("REPLICAOF", "127.0.0.1", Integer.toString(one.port()));
             Await.until("link is up", () -> redis.info("master_link_status").equals("up"));
             for (int i = 0; i < 500; i++) {
-                ask(ours, "SET", "k" + i, "v");
+                ask(one, "SET", "k" + i, "v");
             }
-            assertThat(ask(ours, "FAILOVER", "TO", "127.0.0.1", Integer.toString(redis.port())))
+            assertThat(ask(one, "FAILOVER", "TO", "127.0.0.1", Integer.toString(redis.port())))
                     .isEqualTo("+OK");
             Await.until(
                     "redis is the primary",
                     () ->
                             redis.info("role").equals("master")
-                                    && TestNodes.info(ours, "master_link_status").equals("up"));
+                                    && TestNodes.info(one, "master_link_status").equals("up"));
             assertThat(redis.ask("DBSIZE")).isEqualTo("500");
             assertThat(redis.info("sync_full")).isEqualTo("0");
             assertThat(redis.info("sync_partial_ok")).isEqualTo("1");
@@ -151,9 +141,9 @@ class FailoverTest {
             Await.until(
                     "we are the primary again",
                     () ->
-                            TestNodes.info(ours, "role").equals("master")
+                            TestNodes.info(one, "role").equals("master")
                                     && redis.info("master_link_status").equals("up"));
-            assertThat(ask(ours, "DBSIZE")).isEqualTo(":501");
+            assertThat(ask(one, "DBSIZE")).isEqualTo(":501");
             assertThat(redis.info("master_failover_state")).isEqualTo("no-failover");
         }
     }
@@ -174,9 +164,8 @@ class FailoverTest {
             "FAILOVER TO a 1 ABORT",
             "FAILOVER FORCE FORCE"
         };
-        try (Node ours = node("ours");
-                var redis = RedisServer.below(dir);
-                var c = new RawConnection(ours.port())) {
+        try (var redis = RedisServer.below(dir);
+                var c = new RawConnection(one.port())) {
             for (String command : commands) {
                 assertThat(c.call(command.split(" ")))
                         .as(command)
@@ -203,9 +192,7 @@ class FailoverTest {
 
     @Test
     void givenWaitInTransaction_whenExecuted_thenItCountsWithoutWaiting() throws Exception {
-        try (Node one = node("one");
-                Node two = node("two");
-                var c = new RawConnection(one.port())) {
+        try (var c = new RawConnection(one.port())) {
             assertThat(c.call("MULTI")).isEqualTo("+OK");
             assertThat(c.call("WAIT", "1", "0")).isEqualTo("+QUEUED");
             assertThat(c.call("EXEC")).isEqualTo("[:0]");

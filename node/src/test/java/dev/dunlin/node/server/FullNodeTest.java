@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.RespClient;
 import dev.dunlin.testkit.SystemTest;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -49,6 +50,10 @@ class FullNodeTest {
         return ServerProcess.standalone(limits, dir, "--enable-debug-command yes", options);
     }
 
+    private ServerProcess replicaOf(ServerProcess primary) throws Exception {
+        return start("--maxmemory", DATA_MAX, "--replicaof", "127.0.0.1 " + primary.port());
+    }
+
     /// A client that sets keys until there is no room left.
     private static final class Writer {
         final AtomicLong writtenBytes = new AtomicLong();
@@ -69,15 +74,7 @@ class FullNodeTest {
             for (int round = 0; ; round++) {
                 var batch = new StringBuilder();
                 for (int i = 0; i < PIPELINE; i++) {
-                    String key = "key:" + round + ":" + i;
-                    batch.append(
-                                    "*3\r\n$3\r\nSET\r\n$"
-                                            + key.length()
-                                            + "\r\n"
-                                            + key
-                                            + "\r\n$1000\r\n")
-                            .append(VALUE)
-                            .append("\r\n");
+                    batch.append(RespClient.request("SET", "key:" + round + ":" + i, VALUE));
                 }
                 c.send(batch.toString().getBytes(ISO_8859_1));
                 for (int i = 0; i < PIPELINE; i++) {
@@ -160,14 +157,8 @@ class FullNodeTest {
     void givenAReplicaThatPauses_whenAClientWritesUntilTheNodeIsFull_thenNobodyIsCutOff()
             throws Exception {
         try (var primary = start("--maxmemory", DATA_MAX);
-                var replica =
-                        start(
-                                "--maxmemory",
-                                DATA_MAX,
-                                "--replicaof",
-                                "127.0.0.1 " + primary.port())) {
-            Await.until(
-                    "the replica follows", () -> replica.info("master_link_status").equals("up"));
+                var replica = replicaOf(primary)) {
+            replica.awaitLink();
             try (var _ = new Pinger(primary.port())) {
                 replica.freeze(true);
                 var writer = new Writer(primary.port());
@@ -205,14 +196,8 @@ class FullNodeTest {
     @Test
     void givenAReplicaThatHangs_whenAClientWrites_thenItIsDroppedAndComesBack() throws Exception {
         try (var primary = start("--maxmemory", DATA_MAX);
-                var replica =
-                        start(
-                                "--maxmemory",
-                                DATA_MAX,
-                                "--replicaof",
-                                "127.0.0.1 " + primary.port())) {
-            Await.until(
-                    "the replica follows", () -> replica.info("master_link_status").equals("up"));
+                var replica = replicaOf(primary)) {
+            replica.awaitLink();
             try (var _ = new Pinger(primary.port())) {
                 replica.freeze(true);
                 var writer = new Writer(primary.port());

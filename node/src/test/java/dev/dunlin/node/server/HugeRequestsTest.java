@@ -12,7 +12,6 @@ import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -103,9 +102,7 @@ class HugeRequestsTest {
             throws Exception {
         try (var primary = start("--appendonly", "yes", "--auto-aof-rewrite-min-size", "1gb");
                 var replica = start("--replicaof", "127.0.0.1", Integer.toString(primary.port()))) {
-            Await.until(
-                    "the replica is in sync",
-                    () -> replica.info("master_link_status").equals("up"));
+            replica.awaitLink();
             step("make values", this::makeValues);
             long deadlineNs = System.nanoTime() + Duration.ofSeconds(SECONDS).toNanos();
             for (int round = 0; System.nanoTime() < deadlineNs; round++) {
@@ -272,12 +269,8 @@ class HugeRequestsTest {
                 STEP_SECONDS_MAX * 1000L,
                 () -> {
                     assertThat(node.hasEnded()).as("%s has ended", node).isFalse();
-                    try {
-                        // A replica that loads a full sync is well.
-                        return !node.ask("PING").startsWith("-BUSY");
-                    } catch (UncheckedIOException busy) {
-                        return false;
-                    }
+                    // A replica that loads a full sync is well.
+                    return !node.ask("PING").startsWith("-BUSY");
                 });
     }
 

@@ -185,20 +185,10 @@ final class JudgedCluster implements AutoCloseable {
     }
 
     private static Map<String, String> facts(int port) {
-        Map<String, String> facts = new TreeMap<>();
         try (var c = new RawConnection(port)) {
             c.call("READONLY");
-            for (String key : SlotLoad.keys()) {
-                String expiry = c.call("PEXPIRETIME", key);
-                if (expiry.startsWith(":") && !expiry.equals(":-2")) {
-                    String pending = key.startsWith("t") ? c.call("XPENDING", key, "g") : "";
-                    facts.put(
-                            key,
-                            expiry + " " + c.call("DEBUG", "DIGEST-VALUE", key) + " " + pending);
-                }
-            }
+            return SlotLoad.facts(c);
         }
-        return facts;
     }
 
     static int size(int port) {

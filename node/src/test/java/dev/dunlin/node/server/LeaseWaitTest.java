@@ -5,9 +5,10 @@ import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Opened;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,27 +16,22 @@ class LeaseWaitTest {
     private static final int NODE_TIMEOUT_MS = 2000;
 
     @TempDir private Path dir;
+    @AutoClose private final Opened<Node> nodes = new Opened<>();
 
     /// Half of the time without the others is served, and the clients wait for the rest.
     @Test
     void givenAPrimaryThatLosesTheOthers_whenAClientWrites_thenInfoTellsHowLongItWaited()
             throws Exception {
-        List<Node> nodes = TestNodes.cluster(dir, NODE_TIMEOUT_MS);
+        nodes.addAll(TestNodes.cluster(dir, NODE_TIMEOUT_MS));
         Node primary = nodes.getFirst();
-        try {
-            assertThat(write(primary)).isEqualTo("+OK");
-            assertThat(info(primary, "cluster_lease_waits")).isEqualTo("0");
-            nodes.stream()
-                    .filter(node -> node != primary && node != nodes.get(3))
-                    .forEach(Node::close);
+        assertThat(write(primary)).isEqualTo("+OK");
+        assertThat(info(primary, "cluster_lease_waits")).isEqualTo("0");
+        nodes.stream().filter(node -> node != primary && node != nodes.get(3)).forEach(Node::close);
 
-            Await.until("the cluster is down", () -> write(primary).startsWith("-CLUSTERDOWN"));
+        Await.until("the cluster is down", () -> write(primary).startsWith("-CLUSTERDOWN"));
 
-            assertThat(info(primary, "cluster_lease_waits")).isEqualTo("1");
-            assertThat(Integer.parseInt(info(primary, "cluster_lease_wait_max_ms"))).isPositive();
-        } finally {
-            nodes.forEach(Node::close);
-        }
+        assertThat(info(primary, "cluster_lease_waits")).isEqualTo("1");
+        assertThat(Integer.parseInt(info(primary, "cluster_lease_wait_max_ms"))).isPositive();
     }
 
     /// The reply to a client that is woken is made after the batch that woke it, and by then the lease may be gone.
@@ -43,8 +39,7 @@ class LeaseWaitTest {
     void givenABlockedClient_whenTheLeaseLapsesBeforeItsReply_thenItDoesNotGetTheElement()
             throws Exception {
         String[] directives = {"cluster-node-timeout", "3000", "enable-debug-command", "yes"};
-        List<Node> nodes =
-                TestNodes.primaries(dir, directives, "0 5460", "5461 10922", "10923 16383");
+        nodes.addAll(TestNodes.primaries(dir, directives, "0 5460", "5461 10922", "10923 16383"));
         Node primary = nodes.getFirst();
         try (var consumer = new RawConnection(primary.port());
                 var producer = new RawConnection(primary.port())) {
@@ -55,8 +50,6 @@ class LeaseWaitTest {
             producer.send("RPUSH b job\r\nDEBUG SLEEP 4\r\n");
 
             assertThat(replyOrNothing(consumer)).doesNotContain("job");
-        } finally {
-            nodes.forEach(Node::close);
         }
     }
 

@@ -8,7 +8,6 @@ import dev.dunlin.testkit.Opened;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,7 +69,7 @@ class LoadCommandsTest {
                     .isEqualTo("[[:" + FOO + " :0 :0 :0 :0 :1 :0]]");
 
             c.send("GET foo\r\n".repeat(40));
-            IntStream.range(0, 40).forEach(_ -> c.reply());
+            c.skipReplies(40);
             List.of("MULTI", "GET foo", "GET foo", "EXEC", "PING").forEach(line -> call(c, line));
             c.call(
                     "EVAL",
@@ -121,7 +120,7 @@ class LoadCommandsTest {
         try (var c = connect()) {
             c.send(
                     "HOTKEYS START METRICS 1 NET DURATION 1 SLOTS 3 12182 5 6\r\nSET foo bar\r\nSET x y\r\n");
-            IntStream.range(0, 3).forEach(_ -> c.reply());
+            c.skipReplies(3);
 
             Await.until(
                     "the session ends",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static dev.dunlin.node.server.TestNodes.line;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.formats.rdb.DumpPayload;
@@ -50,12 +51,8 @@ class LongValuesTest {
 
     @TempDir private Path dir;
 
-    private static String ask(Node node, String line) {
-        return TestNodes.ask(node, line.split(" ", -1));
-    }
-
     static String digests(Node node) {
-        return ask(node, "DEBUG DIGEST-VALUE " + KEYS) + ask(node, FIELD_TIME);
+        return line(node, "DEBUG DIGEST-VALUE " + KEYS) + line(node, FIELD_TIME);
     }
 
     private static String[] migrate(int port) {
@@ -69,8 +66,7 @@ class LongValuesTest {
                 var target = TestNodes.start(dir.resolve("target"), (Object[]) DEBUG);
                 var replica = TestNodes.start(dir.resolve("replica"), (Object[]) DEBUG);
                 var mover = new RawConnection(source.port())) {
-            ask(replica, "REPLICAOF 127.0.0.1 " + target.port());
-            Await.until("it follows", () -> ask(replica, "ROLE").contains("$connected"));
+            TestNodes.follow(replica, target.port());
             assertThat(mover.call("EVAL", FILL, "0")).isEqualTo(":3000003");
             String digests = digests(source);
             var saves = new AtomicInteger();
@@ -82,15 +78,15 @@ class LongValuesTest {
                     120_000,
                     () -> {
                         if (saves.getAndIncrement() < SAVES) {
-                            ask(target, "BGSAVE");
+                            line(target, "BGSAVE");
                         }
-                        return ask(source, "DBSIZE").equals(":0");
+                        return line(source, "DBSIZE").equals(":0");
                     });
 
             assertThat(mover.reply()).isEqualTo("+OK");
-            assertThat(ask(target, "INFO commandstats")).contains("cmdstat_restore:calls=7,");
+            assertThat(line(target, "INFO commandstats")).contains("cmdstat_restore:calls=7,");
             Await.until("the replica has them", () -> digests(replica).equals(digests));
-            Await.until("saved and loaded", () -> ask(target, "DEBUG RELOAD").equals("+OK"));
+            Await.until("saved and loaded", () -> line(target, "DEBUG RELOAD").equals("+OK"));
             assertThat(digests(target)).isEqualTo(digests).endsWith("[:9000000000000 :-1]");
         }
     }
@@ -105,14 +101,14 @@ class LongValuesTest {
 
             assertThat(TestNodes.ask(node, migrate(redis.port())))
                     .startsWith("-ERR The target cannot store the field TTLs of key '{b}timed'");
-            assertThat(ask(node, "KEYS *")).isEqualTo("[${b}timed]");
-            ask(node, "CONFIG SET rdb-format common");
+            assertThat(line(node, "KEYS *")).isEqualTo("[${b}timed]");
+            line(node, "CONFIG SET rdb-format common");
             assertThat(TestNodes.ask(node, migrate(redis.port()))).isEqualTo("+OK");
             try (var there = new RawConnection(redis.port())) {
                 assertThat(there.call(migrate(node.port()))).isEqualTo("+OK");
             }
 
-            assertThat(ask(node, "HPEXPIREAT {b}timed 9000000000000 NX FIELDS 1 7"))
+            assertThat(line(node, "HPEXPIREAT {b}timed 9000000000000 NX FIELDS 1 7"))
                     .isEqualTo("[:1]");
             assertThat(digests(node)).isEqualTo(digests);
         }
@@ -162,6 +158,10 @@ class LongValuesTest {
         }
     }
 
+    private static String restore(RawConnection c, String key, Consumer<ByteBuf> value) {
+        return c.call("RESTORE", key, "0", payload(value));
+    }
+
     /// Appends a compressed string of `1 + 264 * repeats` bytes.
     private static void compressed(ByteBuf out, int repeats) {
         out.writeByte(0xc3)
@@ -179,34 +179,19 @@ class LongValuesTest {
     @Test
     void givenASmallHeap_whenCompressedStringsAreLonger_thenTheyAreStoredUpToTheBulkLimit()
             throws Exception {
-        try (var node = withSmallHeap("256m")) {
-            Await.until("it answers", node::answers);
-            try (var c = new RawConnection(node.port())) {
-                assertThat(
-                                c.call(
-                                        "RESTORE",
-                                        "string",
-                                        "0",
-                                        payload(out -> compressed(out.writeByte(0), 200_000))))
-                        .isEqualTo("+OK");
-                assertThat(
-                                c.call(
-                                        "RESTORE",
-                                        "list",
-                                        "0",
-                                        payload(out ->
-                                                compressed(
-                                                        out.writeByte(1).writeByte(1), 100_000))))
-                        .isEqualTo("+OK");
-                assertThat(
-                                c.call(
-                                        "RESTORE",
-                                        "beyond",
-                                        "0",
-                                        payload(out -> compressed(out.writeByte(0), 2_100_000))))
-                        .isEqualTo("-ERR Bad data format");
-                assertThat(c.call("STRLEN", "string")).isEqualTo(":52800001");
-            }
+        try (var node = withSmallHeap("256m");
+                var c = new RawConnection(node.port())) {
+            assertThat(restore(c, "string", out -> compressed(out.writeByte(0), 200_000)))
+                    .isEqualTo("+OK");
+            assertThat(
+                            restore(
+                                    c,
+                                    "list",
+                                    out -> compressed(out.writeByte(1).writeByte(1), 100_000)))
+                    .isEqualTo("+OK");
+            assertThat(restore(c, "beyond", out -> compressed(out.writeByte(0), 2_100_000)))
+                    .isEqualTo("-ERR Bad data format");
+            assertThat(c.call("STRLEN", "string")).isEqualTo(":52800001");
         }
     }
 
@@ -214,21 +199,18 @@ class LongValuesTest {
     @Test
     void givenASmallHeap_whenAScriptGetsMoreArgumentsThanFit_thenItIsRefusedAndTheClientStays()
             throws Exception {
-        try (var node = withSmallHeap("1g")) {
-            Await.until("it answers", node::answers);
-            try (var c = new RawConnection(node.port())) {
-                c.call(
-                        "FUNCTION",
-                        "LOAD",
-                        "#!lua name=l\nredis.register_function('f', function() return 1 end)");
-                for (String[] call :
-                        new String[][] {{"EVAL", "return 1", "0"}, {"FCALL", "f", "0"}}) {
-                    String[] tooLong = Arrays.copyOf(call, 100);
-                    Arrays.fill(tooLong, call.length, tooLong.length, "x".repeat(500_000));
+        try (var node = withSmallHeap("1g");
+                var c = new RawConnection(node.port())) {
+            c.call(
+                    "FUNCTION",
+                    "LOAD",
+                    "#!lua name=l\nredis.register_function('f', function() return 1 end)");
+            for (String[] call : new String[][] {{"EVAL", "return 1", "0"}, {"FCALL", "f", "0"}}) {
+                String[] tooLong = Arrays.copyOf(call, 100);
+                Arrays.fill(tooLong, call.length, tooLong.length, "x".repeat(500_000));
 
-                    assertThat(c.call(tooLong)).isEqualTo("-ERR not enough memory");
-                    assertThat(c.call(call)).isEqualTo(":1");
-                }
+                assertThat(c.call(tooLong)).isEqualTo("-ERR not enough memory");
+                assertThat(c.call(call)).isEqualTo(":1");
             }
         }
     }

@@ -101,6 +101,10 @@ final class LosslessCluster implements AutoCloseable {
         return ids.get(index);
     }
 
+    int port(int index) {
+        return ports.get(index);
+    }
+
     RawConnection connect(int index) {
         return new RawConnection(ports.get(index));
     }
@@ -112,6 +116,24 @@ final class LosslessCluster implements AutoCloseable {
     /// {@return the field `durability_<name>` of a node's INFO}
     String status(int index, String name) {
         return TestNodes.info(nodes.get(index), "durability_" + name);
+    }
+
+    void awaitStatus(int index, String name, String value) {
+        TestNodes.awaitInfo(nodes.get(index), "durability_" + name, value);
+    }
+
+    /// Makes the first shard commit only what both of its nodes have.
+    void requireTwoCopies() {
+        run(List.of(0), "CLUSTER", "DURABILITY", "LOSSLESS", "MIN-COPIES", "2");
+        awaitStatus(0, "min_copies", "2");
+    }
+
+    /// Sets a node timeout so long that no replica is dropped while a test runs.
+    void keepSlowReplicas() {
+        for (Node node : nodes) {
+            TestNodes.line(node, "CONFIG SET cluster-node-timeout 300000");
+        }
+        awaitComplete();
     }
 
     /// Waits until every node is a member of its shard's in-sync set, and the cluster is up.

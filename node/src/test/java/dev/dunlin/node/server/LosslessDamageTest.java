@@ -170,14 +170,9 @@ class LosslessDamageTest {
             cluster.awaitComplete();
         }
 
-        private boolean manifestHasNoHistory(int node) {
-            try {
-                return !AppendOnlyTest.manifestWithoutChecksums(cluster.home(node))
-                        .contains("type h");
-            } catch (Exception _) {
-                // A full sync is replacing the directory.
-                return false;
-            }
+        /// Throws while a full sync is replacing the directory, which [Await] takes for "not yet".
+        private boolean manifestHasNoHistory(int node) throws Exception {
+            return !AppendOnlyTest.manifestWithoutChecksums(cluster.home(node)).contains("type h");
         }
 
         private long info(int node, String field) {

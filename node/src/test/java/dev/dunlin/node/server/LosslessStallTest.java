@@ -34,8 +34,7 @@ class LosslessStallTest {
     void
             givenTwoRequiredCopies_whenWritesHaveOneCopy_thenOnlyOtherKeysAreShownAndTheReplicaCanLead()
                     throws Exception {
-        cluster.run(List.of(0), "CLUSTER", "DURABILITY", "LOSSLESS", "MIN-COPIES", "2");
-        Await.until("the record has min-copies", () -> cluster.status(0, "min_copies").equals("2"));
+        cluster.requireTwoCopies();
         cluster.run(List.of(0), "DEBUG", "SET-ACTIVE-EXPIRE", "0");
         cluster.run(List.of(0), "SET", TAG + "session", "expired", "PX", "1");
         cluster.run(List.of(0), "XADD", TAG + "stream", "1-1", "field", "value");

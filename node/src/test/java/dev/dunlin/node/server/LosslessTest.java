@@ -44,11 +44,7 @@ class LosslessTest {
             givenAnUncommittedWrite_whenClientsReadPopAndSubscribeAndTheShardFailsOver_thenNobodyHasSeenIt()
                     throws Exception {
         LosslessCluster cluster = start("always");
-        for (int i = 0; i < 6; i++) {
-            // The replica is not dropped while this test runs.
-            cluster.ask(i, "CONFIG", "SET", "cluster-node-timeout", "300000");
-        }
-        cluster.awaitComplete();
+        cluster.keepSlowReplicas();
         cluster.ask(0, "CONFIG", "SET", "notify-keyspace-events", "KA");
         try (var writer = cluster.connect(0);
                 var reader = cluster.connect(0);
@@ -100,9 +96,7 @@ class LosslessTest {
         cluster.stop(0);
 
         cluster.start(3);
-        Await.until(
-                "the replica knows that it was dropped",
-                () -> cluster.status(3, "in_sync").equals("0"));
+        cluster.awaitStatus(3, "in_sync", "0");
         assertThat(cluster.ask(3, "CLUSTER", "FAILOVER", "FORCE"))
                 .contains("not in the in-sync set");
         assertThat(cluster.ask(3, "CLUSTER", "FAILOVER", "TAKEOVER")).contains("ACCEPT-LOSS");
@@ -231,15 +225,12 @@ class LosslessTest {
     void givenTwoRequiredCopies_whenTheReplicaStops_thenWritesAreRefusedUntilTheModeIsOff()
             throws Exception {
         LosslessCluster cluster = start("everysec");
-        cluster.run(List.of(0), "CLUSTER", "DURABILITY", "LOSSLESS", "MIN-COPIES", "2");
-        Await.until("the record has min-copies", () -> cluster.status(0, "min_copies").equals("2"));
+        cluster.requireTwoCopies();
         cluster.stop(3);
 
         try (var writer = cluster.connect(0)) {
             writer.send("SET " + KEY + " waits\r\n");
-            Await.until(
-                    "the replica is late",
-                    () -> cluster.status(0, "state").equals("waiting-for-copies"));
+            cluster.awaitStatus(0, "state", "waiting-for-copies");
             assertThat(cluster.ask(0, "SET", KEY, "refused")).startsWith("-NOREPLICAS");
             assertThat(writer.hasReplyWithin(1)).isFalse();
 
@@ -255,8 +246,7 @@ class LosslessTest {
     void givenNoAppendfsyncOnRewrite_whenTheReplicaRewrites_thenItStillAcknowledges()
             throws Exception {
         LosslessCluster cluster = start("always");
-        cluster.run(List.of(0), "CLUSTER", "DURABILITY", "LOSSLESS", "MIN-COPIES", "2");
-        Await.until("the record has min-copies", () -> cluster.status(0, "min_copies").equals("2"));
+        cluster.requireTwoCopies();
         cluster.ask(3, "CONFIG", "SET", "no-appendfsync-on-rewrite", "yes");
         // The rewrite cannot open a named pipe, and so cannot end, until the pipe has a reader.
         Path pipe = cluster.temporaryBase(3);

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Opened;
-import dev.dunlin.testkit.Words;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,8 +24,8 @@ class MembersAsCopiesTest {
 
     @BeforeEach
     void form() throws Exception {
-        primary = keep(TestNodes.primaries(dir, new String[0], "0 16383").getFirst());
-        replica = keep(TestNodes.clustered(dir.resolve("replica")));
+        primary = nodes.keep(TestNodes.primaries(dir, new String[0], "0 16383").getFirst());
+        replica = nodes.keep(TestNodes.clustered(dir.resolve("replica")));
         TestNodes.meet(nodes);
         ask(replica, "CLUSTER", "REPLICATE", id(primary));
         Await.until(
@@ -34,11 +33,6 @@ class MembersAsCopiesTest {
                 () ->
                         TestNodes.isSynced(replica)
                                 && ask(primary, "CLUSTER", "NODES").contains("slave"));
-    }
-
-    private Node keep(Node node) {
-        nodes.add(node);
-        return node;
     }
 
     private String writeAndWait(String timeoutMs) {
@@ -54,7 +48,7 @@ class MembersAsCopiesTest {
         ask(replica, "CLIENT", "KILL", "TYPE", "master");
         Await.until("the link is down", () -> info(primary, "connected_slaves").equals("0"));
         Node outsider =
-                keep(
+                nodes.keep(
                         TestNodes.start(
                                 dir.resolve("outsider"),
                                 "replicaof",
@@ -87,15 +81,15 @@ class MembersAsCopiesTest {
     @Test
     void givenOnlyAnOutsiderReplicatesTheTarget_whenASlotMigrates_thenItWaitsForTheReplica()
             throws Exception {
-        Node other = keep(TestNodes.clustered(dir.resolve("other")));
+        Node other = nodes.keep(TestNodes.clustered(dir.resolve("other")));
         TestNodes.meet(nodes);
         Await.until("it knows the owner", () -> ask(other, "CLUSTER", "NODES").contains("0-16383"));
-        migrate(primary, other);
+        TestNodes.migrateSlots(primary, other, "5061", "5061");
         Await.until("it has the slot", () -> ask(other, "SET", "{bar}", "kept").equals("+OK"));
         Await.until("the source knows", () -> ask(primary, "GET", "{bar}").startsWith("-MOVED"));
         replaceTheReplicaByAnOutsider();
 
-        migrate(other, primary);
+        TestNodes.migrateSlots(other, primary, "5061", "5061");
 
         Await.until(
                 "the migration has failed",
@@ -110,11 +104,6 @@ class MembersAsCopiesTest {
                 ask(primary, "INFO", "replication").replaceAll("(?s).*,offset=(\\d+),.*", "$1"));
     }
 
-    private static void migrate(Node from, Node to) {
-        assertThat(ask(from, Words.of("CLUSTER MIGRATESLOTS SLOTSRANGE 5061 5061 NODE {}", id(to))))
-                .isEqualTo("+OK");
-    }
-
     @Test
     void givenAForgottenReplica_whenItRunsOnOrRestarts_thenItGetsNoWritesAndIsReported()
             throws Exception {
@@ -123,7 +112,9 @@ class MembersAsCopiesTest {
         assertRefused(replica, replica.port());
         replica.close();
         assertRefused(
-                keep(TestNodes.clustered(dir.resolve("replica"), "replica-announce-port", "1")), 1);
+                nodes.keep(
+                        TestNodes.clustered(dir.resolve("replica"), "replica-announce-port", "1")),
+                1);
     }
 
     private void assertRefused(Node removed, int port) {

@@ -62,23 +62,12 @@ class MigrationMemoryTest {
     }
 
     private void leaveRoom(long bytes) {
-        String info = ask(target(), "INFO", "memory");
-        long used = Long.parseLong(info.replaceFirst("(?s).*used_memory:(\\d+).*", "$1"));
+        long used = Long.parseLong(TestNodes.info(target(), "used_memory"));
         ask(target(), "CONFIG", "SET", "maxmemory", Long.toString(used + bytes));
     }
 
     private void migrateSlot() {
-        assertThat(
-                        ask(
-                                source(),
-                                "CLUSTER",
-                                "MIGRATESLOTS",
-                                "SLOTSRANGE",
-                                SLOT,
-                                SLOT,
-                                "NODE",
-                                id(target())))
-                .isEqualTo("+OK");
+        TestNodes.migrateSlots(source(), target(), SLOT, SLOT);
     }
 
     private static String migrations(Node node) {

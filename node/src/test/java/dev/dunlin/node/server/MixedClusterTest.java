@@ -98,8 +98,7 @@ class MixedClusterTest {
 
             Await.until("takeover", shard.replica()::isPrimary);
             load.awaitWrites(500);
-            shard.primary().start();
-            Await.until("back", shard.primary()::answers);
+            shard.primary().startAgain();
             cluster.awaitWhole();
             assertThat(shard.primary().isPrimary()).isFalse();
             load.awaitWrites(200);

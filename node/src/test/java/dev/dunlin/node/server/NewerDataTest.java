@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,13 +91,10 @@ class NewerDataTest {
     void givenIdempotentAdds_whenTheNodeRestartsFromItsLog_thenARepeatedOneAddsNothing()
             throws Exception {
         String first;
-        try (Node node = TestNodes.start(dir, "appendonly yes", "save", "")) {
-            node.ready().get(30, TimeUnit.SECONDS);
+        try (Node node = TestNodes.ready(dir, "appendonly yes", "save", "")) {
             first = line(node, "XADD stream IDMPAUTO producer MAXLEN 0 * a b");
         }
-        try (Node node = TestNodes.start(dir, "appendonly", "yes")) {
-            node.ready().get(30, TimeUnit.SECONDS);
-
+        try (Node node = TestNodes.ready(dir, "appendonly", "yes")) {
             assertThat(line(node, "XADD stream IDMPAUTO producer * a b")).isEqualTo(first);
             assertThat(line(node, "XLEN stream")).isEqualTo(":0");
         }
@@ -118,8 +114,7 @@ class NewerDataTest {
                     "XREADGROUP GROUP group second BLOCK 0 CLAIM "
                             + minIdleMs
                             + " STREAMS stream >\r\n");
-            Await.until(
-                    "the client waits", () -> TestNodes.info(node, "blocked_clients").equals("1"));
+            TestNodes.awaitInfo(node, "blocked_clients", "1");
 
             clock.addAndGet(300);
             line(node, command);

@@ -33,161 +33,142 @@ class ObservationTest {
 
     @TempDir private Path dir;
     @AutoClose private Node node;
+    @AutoClose private RawConnection c;
 
     @BeforeEach
     void start() throws Exception {
         node = TestNodes.start(dir, "enable-debug-command", "yes");
+        c = new RawConnection(node.port());
     }
 
     @Test
     void givenThresholdZero_whenCommandsArePipelined_thenEachIsLoggedWithItsArguments() {
-        try (var c = new RawConnection(node.port())) {
-            c.call("CONFIG", "SET", "slowlog-log-slower-than", "0");
-            c.call("SLOWLOG", "RESET");
-            c.send("SET a 1\r\nGET a\r\nGET nosuch\r\n");
-            for (int i = 0; i < 3; i++) {
-                c.reply();
-            }
-            assertThat(c.call("SLOWLOG", "GET", "3"))
-                    .matches(
-                            "\\[\\[:\\d+ :\\d+ :\\d+ \\[\\$GET \\$nosuch] \\$127.0.0.1:\\d+ \\$]"
-                                    + " \\[:\\d+ :\\d+ :\\d+ \\[\\$GET \\$a] \\$127.0.0.1:\\d+ \\$]"
-                                    + " \\[:\\d+ :\\d+ :\\d+ \\[\\$SET \\$a \\$1] .*]]");
-        }
+        c.call("CONFIG", "SET", "slowlog-log-slower-than", "0");
+        c.call("SLOWLOG", "RESET");
+        c.send("SET a 1\r\nGET a\r\nGET nosuch\r\n");
+        c.skipReplies(3);
+        assertThat(c.call("SLOWLOG", "GET", "3"))
+                .matches(
+                        "\\[\\[:\\d+ :\\d+ :\\d+ \\[\\$GET \\$nosuch] \\$127.0.0.1:\\d+ \\$]"
+                                + " \\[:\\d+ :\\d+ :\\d+ \\[\\$GET \\$a] \\$127.0.0.1:\\d+ \\$]"
+                                + " \\[:\\d+ :\\d+ :\\d+ \\[\\$SET \\$a \\$1] .*]]");
     }
 
     @Test
     void givenSlowCommandInAPipeline_whenLogged_thenItIsThatOneAndNoOther() {
-        try (var c = new RawConnection(node.port())) {
-            c.call("CONFIG", "SET", "slowlog-log-slower-than", "100000");
-            c.call("CONFIG", "SET", "latency-monitor-threshold", "100");
-            // A pause of the process can make another command slow too, but not every time.
-            Await.until(
-                    "only one command is logged",
-                    () -> {
-                        c.call("SLOWLOG", "RESET");
-                        c.call("LATENCY", "RESET");
-                        c.send(
-                                "SET a 1\r\n".repeat(20)
-                                        + "DEBUG SLEEP 0.15\r\n"
-                                        + "GET a\r\n".repeat(20));
-                        for (int i = 0; i < 41; i++) {
-                            c.reply();
-                        }
-                        return c.call("SLOWLOG", "LEN").equals(":1");
-                    });
-            assertThat(c.call("SLOWLOG", "GET")).contains("[$DEBUG $SLEEP $0.15]");
-            assertThat(c.call("LATENCY", "LATEST")).startsWith("[[$command :");
-            assertThat(c.call("LATENCY", "HISTORY", "command")).matches("\\[\\[:\\d+ :\\d{3,}]]");
-            assertThat(c.call("LATENCY", "GRAPH", "command")).startsWith("$command - high ");
-            assertThat(c.call("LATENCY", "DOCTOR")).contains("1. command: 1 latency spikes");
-            assertThat(c.call("LATENCY", "RESET")).isEqualTo(":1");
-        }
+        c.call("CONFIG", "SET", "slowlog-log-slower-than", "100000");
+        c.call("CONFIG", "SET", "latency-monitor-threshold", "100");
+        // A pause of the process can make another command slow too, but not every time.
+        Await.until(
+                "only one command is logged",
+                () -> {
+                    c.call("SLOWLOG", "RESET");
+                    c.call("LATENCY", "RESET");
+                    c.send(
+                            "SET a 1\r\n".repeat(20)
+                                    + "DEBUG SLEEP 0.15\r\n"
+                                    + "GET a\r\n".repeat(20));
+                    c.skipReplies(41);
+                    return c.call("SLOWLOG", "LEN").equals(":1");
+                });
+        assertThat(c.call("SLOWLOG", "GET")).contains("[$DEBUG $SLEEP $0.15]");
+        assertThat(c.call("LATENCY", "LATEST")).startsWith("[[$command :");
+        assertThat(c.call("LATENCY", "HISTORY", "command")).matches("\\[\\[:\\d+ :\\d{3,}]]");
+        assertThat(c.call("LATENCY", "GRAPH", "command")).startsWith("$command - high ");
+        assertThat(c.call("LATENCY", "DOCTOR")).contains("1. command: 1 latency spikes");
+        assertThat(c.call("LATENCY", "RESET")).isEqualTo(":1");
     }
 
     @Test
     void givenSlowCommandInATransaction_whenLogged_thenItIsThatOne() {
-        try (var c = new RawConnection(node.port())) {
-            c.call("CONFIG", "SET", "slowlog-log-slower-than", "100000");
-            // A pause of the process can make another command slow too, but not every time.
-            Await.until(
-                    "only one command is logged",
-                    () -> {
-                        c.call("SLOWLOG", "RESET");
-                        c.send("MULTI\r\nSET a 1\r\nDEBUG SLEEP 0.15\r\nGET a\r\nEXEC\r\n");
-                        for (int i = 0; i < 5; i++) {
-                            c.reply();
-                        }
-                        return c.call("SLOWLOG", "LEN").equals(":1");
-                    });
-            assertThat(c.call("SLOWLOG", "GET")).contains("[$DEBUG $SLEEP $0.15]");
-        }
+        c.call("CONFIG", "SET", "slowlog-log-slower-than", "100000");
+        // A pause of the process can make another command slow too, but not every time.
+        Await.until(
+                "only one command is logged",
+                () -> {
+                    c.call("SLOWLOG", "RESET");
+                    c.send("MULTI\r\nSET a 1\r\nDEBUG SLEEP 0.15\r\nGET a\r\nEXEC\r\n");
+                    c.skipReplies(5);
+                    return c.call("SLOWLOG", "LEN").equals(":1");
+                });
+        assertThat(c.call("SLOWLOG", "GET")).contains("[$DEBUG $SLEEP $0.15]");
     }
 
     @Test
     void givenLongCommand_whenLogged_thenItIsCut() {
-        try (var c = new RawConnection(node.port())) {
-            c.call("CONFIG", "SET", "slowlog-log-slower-than", "0", "slowlog-max-len", "2");
-            c.call("SET", "k", "x".repeat(200));
-            List<String> many = new ArrayList<>(List.of("DEL"));
-            for (int i = 0; i < 40; i++) {
-                many.add("k" + i);
-            }
-            c.call(many.toArray(new String[0]));
-            String log = c.call("SLOWLOG", "GET");
-            assertThat(log).contains("$" + "x".repeat(128) + "... (72 more bytes)");
-            assertThat(log).contains("$k29 $... (10 more arguments)]");
-            assertThat(c.call("SLOWLOG", "LEN")).isEqualTo(":2");
+        c.call("CONFIG", "SET", "slowlog-log-slower-than", "0", "slowlog-max-len", "2");
+        c.call("SET", "k", "x".repeat(200));
+        List<String> many = new ArrayList<>(List.of("DEL"));
+        for (int i = 0; i < 40; i++) {
+            many.add("k" + i);
         }
+        c.call(many.toArray(new String[0]));
+        String log = c.call("SLOWLOG", "GET");
+        assertThat(log).contains("$" + "x".repeat(128) + "... (72 more bytes)");
+        assertThat(log).contains("$k29 $... (10 more arguments)]");
+        assertThat(c.call("SLOWLOG", "LEN")).isEqualTo(":2");
     }
 
     @Test
     void givenAnAvailabilityZone_whenClientsConnect_thenTheyAreTold() {
-        try (var c = new RawConnection(node.port())) {
-            assertThat(c.call("HELLO", "2")).doesNotContain("availability_zone");
-            c.call("CONFIG", "SET", "availability-zone", "rack 7");
-            assertThat(c.call("HELLO", "2")).endsWith("$availability_zone $rack 7]");
-            assertThat(c.call("INFO", "server")).contains("\r\navailability_zone:rack 7\r\n");
-            c.call("CONFIG", "SET", "availability-zone", "");
-        }
+        assertThat(c.call("HELLO", "2")).doesNotContain("availability_zone");
+        c.call("CONFIG", "SET", "availability-zone", "rack 7");
+        assertThat(c.call("HELLO", "2")).endsWith("$availability_zone $rack 7]");
+        assertThat(c.call("INFO", "server")).contains("\r\navailability_zone:rack 7\r\n");
+        c.call("CONFIG", "SET", "availability-zone", "");
     }
 
     @Test
     void givenPasswords_whenTheirCommandsAreLogged_thenTheyAreLeftOut() {
-        try (var c = new RawConnection(node.port())) {
-            c.call("CONFIG", "SET", "commandlog-execution-slower-than", "0");
-            c.call("SLOWLOG", "RESET");
-            c.call("AUTH", "me", "hidden");
-            c.call("HELLO", "2", "AUTH", "me", "hidden", "SETNAME", "shown");
-            c.call("CONFIG", "SET", "masterauth", "hidden", "slowlog-max-len", "20");
-            c.call("CONFIG", "SET", "primaryauth", "hidden");
-            c.call("CONFIG", "SET", "tls-key-file-pass", "hidden");
-            c.call("CONFIG", "SET", "masterauth", "with", "hidden");
-            c.call("MULTI");
-            c.call("CONFIG", "SET", "masteruser", "hidden");
-            c.call("EXEC");
-            c.call("ACL", "GETUSER", "hidden");
-            // There is no such key, so nothing is sent.
-            String port = Integer.toString(node.port());
-            c.call(Words.of("MIGRATE 127.0.0.1 {} {} 0 1 AUTH2 me hidden KEYS a", port, ""));
-            assertThat(c.call("COMMANDLOG", "GET", "-1", "slow"))
-                    .doesNotContain("hidden")
-                    .contains("[$AUTH $(redacted) $(redacted)]")
-                    .contains("[$HELLO $2 $AUTH $(redacted) $(redacted) $SETNAME $shown]")
-                    .contains("[$CONFIG $SET $masterauth $(redacted) $slowlog-max-len $20]")
-                    .contains("$AUTH2 $(redacted) $(redacted) $KEYS $a]");
-        }
+        c.call("CONFIG", "SET", "commandlog-execution-slower-than", "0");
+        c.call("SLOWLOG", "RESET");
+        c.call("AUTH", "me", "hidden");
+        c.call("HELLO", "2", "AUTH", "me", "hidden", "SETNAME", "shown");
+        c.call("CONFIG", "SET", "masterauth", "hidden", "slowlog-max-len", "20");
+        c.call("CONFIG", "SET", "primaryauth", "hidden");
+        c.call("CONFIG", "SET", "tls-key-file-pass", "hidden");
+        c.call("CONFIG", "SET", "masterauth", "with", "hidden");
+        c.call("MULTI");
+        c.call("CONFIG", "SET", "masteruser", "hidden");
+        c.call("EXEC");
+        c.call("ACL", "GETUSER", "hidden");
+        // There is no such key, so nothing is sent.
+        String port = Integer.toString(node.port());
+        c.call(Words.of("MIGRATE 127.0.0.1 {} {} 0 1 AUTH2 me hidden KEYS a", port, ""));
+        assertThat(c.call("COMMANDLOG", "GET", "-1", "slow"))
+                .doesNotContain("hidden")
+                .contains("[$AUTH $(redacted) $(redacted)]")
+                .contains("[$HELLO $2 $AUTH $(redacted) $(redacted) $SETNAME $shown]")
+                .contains("[$CONFIG $SET $masterauth $(redacted) $slowlog-max-len $20]")
+                .contains("$AUTH2 $(redacted) $(redacted) $KEYS $a]");
     }
 
     @Test
     void givenLargeRequestAndReply_whenLogged_thenTheirSizesAreThoseOnTheWire() {
-        try (var c = new RawConnection(node.port())) {
-            String value = "x".repeat(3 << 20);
-            int bulkBytes = "$3145728\r\n\r\n".length() + value.length();
-            c.call("SET", "small", "1");
-            c.call("SET", "k", value);
-            c.call("GET", "k");
-            c.call("EVAL", "return #redis.call('GET', 'k')", "0");
-            assertThat(c.call("COMMANDLOG", "LEN", "large-request")).isEqualTo(":1");
-            assertThat(c.call("COMMANDLOG", "GET", "-1", "large-request"))
-                    .contains(":" + ("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n".length() + bulkBytes))
-                    .contains(" [$SET $k $xxx");
-            assertThat(c.call("COMMANDLOG", "GET", "-1", "large-reply"))
-                    .matches(
-                            "\\[\\[:1 :\\d+ :%1$d \\[\\$GET \\$k] \\$127.0.0.1:\\d+ \\$] \\[:0 :\\d+ :%1$d .*]]"
-                                    .formatted(bulkBytes));
-            c.call("CONFIG", "SET", "commandlog-large-reply-max-len", "1");
-            assertThat(c.call("COMMANDLOG", "LEN", "large-reply")).isEqualTo(":1");
-            assertThat(c.call("COMMANDLOG", "RESET", "large-reply")).isEqualTo("+OK");
-            assertThat(c.call("COMMANDLOG", "LEN", "large-reply")).isEqualTo(":0");
-            assertThat(c.call("COMMANDLOG", "LEN", "large-request")).isEqualTo(":1");
-        }
+        String value = "x".repeat(3 << 20);
+        int bulkBytes = "$3145728\r\n\r\n".length() + value.length();
+        c.call("SET", "small", "1");
+        c.call("SET", "k", value);
+        c.call("GET", "k");
+        c.call("EVAL", "return #redis.call('GET', 'k')", "0");
+        assertThat(c.call("COMMANDLOG", "LEN", "large-request")).isEqualTo(":1");
+        assertThat(c.call("COMMANDLOG", "GET", "-1", "large-request"))
+                .contains(":" + ("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n".length() + bulkBytes))
+                .contains(" [$SET $k $xxx");
+        assertThat(c.call("COMMANDLOG", "GET", "-1", "large-reply"))
+                .matches(
+                        "\\[\\[:1 :\\d+ :%1$d \\[\\$GET \\$k] \\$127.0.0.1:\\d+ \\$] \\[:0 :\\d+ :%1$d .*]]"
+                                .formatted(bulkBytes));
+        c.call("CONFIG", "SET", "commandlog-large-reply-max-len", "1");
+        assertThat(c.call("COMMANDLOG", "LEN", "large-reply")).isEqualTo(":1");
+        assertThat(c.call("COMMANDLOG", "RESET", "large-reply")).isEqualTo("+OK");
+        assertThat(c.call("COMMANDLOG", "LEN", "large-reply")).isEqualTo(":0");
+        assertThat(c.call("COMMANDLOG", "LEN", "large-request")).isEqualTo(":1");
     }
 
     @Test
     void givenBlockedCommand_whenItGetsItsElement_thenItIsLoggedOnce() {
-        try (var c = new RawConnection(node.port());
-                var blocked = new RawConnection(node.port());
+        try (var blocked = new RawConnection(node.port());
                 var monitor = new RawConnection(node.port())) {
             c.call("CONFIG", "SET", "slowlog-log-slower-than", "0");
             blocked.send("BLPOP list 0\r\n");
@@ -209,36 +190,26 @@ class ObservationTest {
 
     @Test
     void givenCommands_whenTheirLatencyIsAskedFor_thenAllCallsAreInIt() {
-        try (var c = new RawConnection(node.port())) {
-            c.send("SET a 1\r\n".repeat(1000));
-            for (int i = 0; i < 1000; i++) {
-                c.reply();
-            }
-            assertThat(c.call("LATENCY", "HISTOGRAM", "set"))
-                    .matches("\\[\\$set \\[\\$calls :1000 \\$histogram_usec \\[.*:1000]]]");
-            assertThat(c.call("INFO", "latencystats"))
-                    .containsPattern(
-                            "latency_percentiles_usec_set:p50=\\d+\\.\\d{3},p99=\\d+\\.\\d{3},p99\\.9=");
-            assertThat(c.call("INFO", "commandstats"))
-                    .containsPattern("cmdstat_set:calls=1000,usec=[1-9]\\d*,usec_per_call=");
-            c.call("CONFIG", "RESETSTAT");
-            assertThat(c.call("LATENCY", "HISTOGRAM", "set")).isEqualTo("[]");
-        }
+        c.send("SET a 1\r\n".repeat(1000));
+        c.skipReplies(1000);
+        assertThat(c.call("LATENCY", "HISTOGRAM", "set"))
+                .matches("\\[\\$set \\[\\$calls :1000 \\$histogram_usec \\[.*:1000]]]");
+        assertThat(c.call("INFO", "latencystats"))
+                .containsPattern(
+                        "latency_percentiles_usec_set:p50=\\d+\\.\\d{3},p99=\\d+\\.\\d{3},p99\\.9=");
+        assertThat(c.call("INFO", "commandstats"))
+                .containsPattern("cmdstat_set:calls=1000,usec=[1-9]\\d*,usec_per_call=");
+        c.call("CONFIG", "RESETSTAT");
+        assertThat(c.call("LATENCY", "HISTOGRAM", "set")).isEqualTo("[]");
     }
 
     @Test
     void givenCommandsThatTakeTurnsInAPipeline_whenTheirLatencyIsAskedFor_thenEachHasItsOwnCalls() {
-        try (var c = new RawConnection(node.port())) {
-            c.send(
-                    "GET a\r\nGET a\r\nGET a\r\nINCR n\r\nSET a 1\r\nSET a 2\r\nGET a\r\n"
-                            .repeat(100));
-            for (int i = 0; i < 700; i++) {
-                c.reply();
-            }
-            assertThat(c.call("LATENCY", "HISTOGRAM", "get")).contains("$calls :400 ");
-            assertThat(c.call("LATENCY", "HISTOGRAM", "incr")).contains("$calls :100 ");
-            assertThat(c.call("LATENCY", "HISTOGRAM", "set")).contains("$calls :200 ");
-        }
+        c.send("GET a\r\nGET a\r\nGET a\r\nINCR n\r\nSET a 1\r\nSET a 2\r\nGET a\r\n".repeat(100));
+        c.skipReplies(700);
+        assertThat(c.call("LATENCY", "HISTOGRAM", "get")).contains("$calls :400 ");
+        assertThat(c.call("LATENCY", "HISTOGRAM", "incr")).contains("$calls :100 ");
+        assertThat(c.call("LATENCY", "HISTOGRAM", "set")).contains("$calls :200 ");
     }
 
     @Test
@@ -301,55 +272,45 @@ class ObservationTest {
 
     @Test
     void givenFewKeys_whenMemoryAndLoopAreAskedFor_thenNothingLooksWrong() {
-        try (var c = new RawConnection(node.port())) {
-            c.call("SET", "k", "v");
+        c.call("SET", "k", "v");
 
-            assertThat(c.call("INFO", "memory"))
-                    .containsPattern("\r\nmem_fragmentation_ratio:1\\.[01]");
-            Await.until(
-                    "a tick has measured",
-                    10_000,
-                    () -> !info(node, "eventloop_cycles").equals("0"));
-            assertThat(c.call("INFO", "stats"))
-                    .containsPattern("\r\neventloop_duration_sum:[1-9]")
-                    .containsPattern("\r\neventloop_duration_cmd_sum:[1-9]");
-        }
+        assertThat(c.call("INFO", "memory"))
+                .containsPattern("\r\nmem_fragmentation_ratio:1\\.[01]");
+        Await.until(
+                "a tick has measured", 10_000, () -> !info(node, "eventloop_cycles").equals("0"));
+        assertThat(c.call("INFO", "stats"))
+                .containsPattern("\r\neventloop_duration_sum:[1-9]")
+                .containsPattern("\r\neventloop_duration_cmd_sum:[1-9]");
     }
 
     @Test
     void givenBuiltInModules_whenAToolLooksForThem_thenTheyHaveTheNamesOfRedis() {
         String modules =
                 "[[$name $bf $ver :20802 $path $ $args []] [$name $vectorset $ver :1 $path $ $args []]]";
-        try (var c = new RawConnection(node.port())) {
-            assertThat(c.call("MODULE", "LIST")).isEqualTo(modules);
-            assertThat(c.call("HELLO", "2")).endsWith("$modules " + modules + "]");
-            assertThat(c.call("INFO", "modules"))
-                    .contains("\nmodule:name=bf,ver=20802,", "\nmodule:name=vectorset,ver=1,");
-            assertThat(
-                            c.call("COMMAND", "LIST", "FILTERBY", "MODULE", "bf")
-                                    .toLowerCase(Locale.ROOT))
-                    .contains("$bf.add", "$cf.add", "$cms.query", "$topk.add", "$tdigest.add")
-                    .doesNotContain("$vadd", "$get");
-            assertThat(
-                            c.call("COMMAND", "LIST", "FILTERBY", "MODULE", "VectorSet")
-                                    .toLowerCase(Locale.ROOT))
-                    .contains("$vadd")
-                    .doesNotContain("$bf.add");
-        }
+        assertThat(c.call("MODULE", "LIST")).isEqualTo(modules);
+        assertThat(c.call("HELLO", "2")).endsWith("$modules " + modules + "]");
+        assertThat(c.call("INFO", "modules"))
+                .contains("\nmodule:name=bf,ver=20802,", "\nmodule:name=vectorset,ver=1,");
+        assertThat(c.call("COMMAND", "LIST", "FILTERBY", "MODULE", "bf").toLowerCase(Locale.ROOT))
+                .contains("$bf.add", "$cf.add", "$cms.query", "$topk.add", "$tdigest.add")
+                .doesNotContain("$vadd", "$get");
+        assertThat(
+                        c.call("COMMAND", "LIST", "FILTERBY", "MODULE", "VectorSet")
+                                .toLowerCase(Locale.ROOT))
+                .contains("$vadd")
+                .doesNotContain("$bf.add");
     }
 
     @Test
     void givenFieldTtls_whenInfoIsAsked_thenSubexpiryCountsTheHashes() {
-        try (var c = new RawConnection(node.port())) {
-            c.call("HSET", "h", "a", "1", "b", "2");
-            c.call("HSET", "plain", "a", "1");
-            c.call("HEXPIRE", "h", "1000", "FIELDS", "2", "a", "b");
-            assertThat(c.call("INFO", "keyspace"))
-                    .contains("db0:keys=2,expires=0,avg_ttl=0,subexpiry=1\r\n");
+        c.call("HSET", "h", "a", "1", "b", "2");
+        c.call("HSET", "plain", "a", "1");
+        c.call("HEXPIRE", "h", "1000", "FIELDS", "2", "a", "b");
+        assertThat(c.call("INFO", "keyspace"))
+                .contains("db0:keys=2,expires=0,avg_ttl=0,subexpiry=1\r\n");
 
-            c.call("DEL", "h");
-            assertThat(c.call("INFO", "keyspace")).contains(",subexpiry=0\r\n");
-        }
+        c.call("DEL", "h");
+        assertThat(c.call("INFO", "keyspace")).contains(",subexpiry=0\r\n");
     }
 
     @Test
@@ -369,14 +330,12 @@ class ObservationTest {
 
     @Test
     void givenASlowlogOfAllCommands_whenItIsTurnedOff_thenThatCommandIsNotLogged() {
-        try (var c = new RawConnection(node.port())) {
-            c.call("CONFIG", "SET", "slowlog-log-slower-than", "0");
-            c.call("SLOWLOG", "RESET");
+        c.call("CONFIG", "SET", "slowlog-log-slower-than", "0");
+        c.call("SLOWLOG", "RESET");
 
-            c.call("CONFIG", "SET", "slowlog-log-slower-than", "-1");
+        c.call("CONFIG", "SET", "slowlog-log-slower-than", "-1");
 
-            assertThat(c.call("SLOWLOG", "GET")).contains("$RESET").doesNotContain("$CONFIG");
-        }
+        assertThat(c.call("SLOWLOG", "GET")).contains("$RESET").doesNotContain("$CONFIG");
     }
 
     private static List<String> fields(String info) {

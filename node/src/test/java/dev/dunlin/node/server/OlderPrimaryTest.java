@@ -2,6 +2,8 @@
 package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.node.server.TestNodes.awaitInfo;
+import static dev.dunlin.node.server.TestNodes.awaitLink;
 import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,10 +30,6 @@ class OlderPrimaryTest {
                         dir.resolve(name), "repl-diskless-sync-delay 0", "save", "", directives));
     }
 
-    private static void awaitField(Node node, String field, String value) {
-        Await.until(field + " is " + value, () -> info(node, field).equals(value));
-    }
-
     private Node replicaOf(String port, String refuses) throws Exception {
         return start(
                 "replica",
@@ -42,7 +40,7 @@ class OlderPrimaryTest {
     }
 
     private static void writeReplicated(Node primary, Node replica, String key) {
-        awaitField(replica, "master_link_status", "up");
+        awaitLink(replica);
         ask(primary, "SET", key, "1");
         Await.until("it is replicated", () -> ask(replica, "GET", key).equals("$1"));
     }
@@ -72,17 +70,17 @@ class OlderPrimaryTest {
 
         restartAndWrite(restartsFrom, port);
 
-        awaitField(replica, "replica_refusing_primary", "1");
+        awaitInfo(replica, "replica_refusing_primary", "1");
         assertThat(ask(replica, "MGET", "saved", "unsaved")).isEqualTo("[$1 $1]");
 
         ask(replica, "SAVE");
         replica.close();
         Node restarted = replicaOf(port, "yes");
-        awaitField(restarted, "replica_refusing_primary", "1");
+        awaitInfo(restarted, "replica_refusing_primary", "1");
         assertThat(ask(restarted, "GET", "unsaved")).isEqualTo("$1");
 
         assertThat(ask(restarted, "REPLICAOF", "127.0.0.1", port)).isEqualTo("+OK");
-        awaitField(restarted, "master_link_status", "up");
+        awaitLink(restarted);
         assertThat(ask(restarted, "EXISTS", "unsaved")).isEqualTo(":0");
         assertThat(ask(restarted, "EXISTS", "new")).isEqualTo(":1");
     }

@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.testkit.Authority;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Opened;
@@ -50,22 +49,16 @@ class OneShardPortsTest {
                             "repl-diskless-sync-delay 0",
                             "save",
                             "",
-                            "tls-cert-file",
-                            certificate.certificate().toString(),
-                            "tls-key-file",
-                            certificate.key().toString(),
-                            "tls-ca-cert-file",
-                            certificate.ca().toString(),
-                            "tls-primary-port",
-                            "" + tlsPrimaryPorts.get(i),
-                            "primary-port",
-                            "" + primaryPorts.get(i),
-                            "sentinel-port",
-                            "" + sentinelPorts.get(i)));
+                            "tls-cert-file " + certificate.certificate(),
+                            "tls-key-file " + certificate.key(),
+                            "tls-ca-cert-file " + certificate.ca(),
+                            "tls-primary-port " + tlsPrimaryPorts.get(i),
+                            "primary-port " + primaryPorts.get(i),
+                            "sentinel-port " + sentinelPorts.get(i)));
         }
         ask(nodes.getFirst(), "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
         TestNodes.meet(nodes);
-        String id = ask(nodes.getFirst(), "CLUSTER", "MYID").substring(1);
+        String id = TestNodes.id(nodes.getFirst());
         for (Node replica : nodes.subList(1, 3)) {
             Await.until("it follows", () -> ask(replica, "CLUSTER", "REPLICATE", id).equals("+OK"));
         }
@@ -140,16 +133,7 @@ class OneShardPortsTest {
 
     @Test
     void givenTls_whenAReplicaRelays_thenThePrimaryChecksTheClientsCertificate() throws Exception {
-        SocketFactory known =
-                new TlsFiles(
-                                certificate.certificate(),
-                                certificate.key(),
-                                "",
-                                certificate.ca(),
-                                null)
-                        .load()
-                        .context()
-                        .getSocketFactory();
+        SocketFactory known = TlsServers.sockets(certificate);
         for (int port : tlsPrimaryPorts) {
             try (var client = new RawConnection(port, known)) {
                 assertThat(client.call("MSET", "a", "" + port, "b", "2")).isEqualTo("+OK");
@@ -160,17 +144,7 @@ class OneShardPortsTest {
         var otherClient =
                 new Authority.Issued(forged.certificate(), forged.key(), certificate.ca());
         try (var client =
-                new RawConnection(
-                        tlsPrimaryPorts.get(1),
-                        new TlsFiles(
-                                        otherClient.certificate(),
-                                        otherClient.key(),
-                                        "",
-                                        otherClient.ca(),
-                                        null)
-                                .load()
-                                .context()
-                                .getSocketFactory())) {
+                new RawConnection(tlsPrimaryPorts.get(1), TlsServers.sockets(otherClient))) {
             assertThatThrownBy(() -> client.call("GET", "a"))
                     .isInstanceOf(UncheckedIOException.class);
         }

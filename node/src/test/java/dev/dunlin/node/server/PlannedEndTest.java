@@ -90,8 +90,7 @@ class PlannedEndTest {
                 awaitHandOver(primary, replica);
                 load.awaitWrites(1000);
 
-                primary.start();
-                Await.until("it answers", primary::answers);
+                primary.startAgain();
                 cluster.awaitWhole();
                 assertThat(number(replica, "sync_full")).isEqualTo(full);
                 assertThat(number(replica, "sync_partial_ok")).isEqualTo(partial + 1);
@@ -117,8 +116,7 @@ class PlannedEndTest {
             }
             load.awaitWrites(1000);
 
-            primary.start();
-            Await.until("it answers", primary::answers);
+            primary.startAgain();
             mixed.awaitWhole();
             assertThat(shard.replica().info("sync_full")).isEqualTo("0");
             load.end();
@@ -165,8 +163,7 @@ class PlannedEndTest {
             }
             Await.until("it has ended", node::hasEnded);
 
-            node.start();
-            Await.until("it answers", node::answers);
+            node.startAgain();
             cluster.awaitWhole();
         }
     }

@@ -30,7 +30,7 @@ class PrimaryIdentityTest {
                 ask(replica, "CONFIG", "SET", "masteruser", "sync", "masterauth", "secret");
                 ask(primary, "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
                 TestNodes.meet(List.of(primary, replica));
-                ask(replica, "CLUSTER", "REPLICATE", ask(primary, "CLUSTER", "MYID").substring(1));
+                ask(replica, "CLUSTER", "REPLICATE", TestNodes.id(primary));
                 Await.until(
                         "a write is accepted", () -> ask(primary, "SET", "k", "v").equals("+OK"));
                 Await.until("it is replicated", () -> ask(replica, "DBSIZE").equals(":1"));

@@ -36,7 +36,7 @@ class PropagationErrorsTest {
                         behavior,
                         "replicaof",
                         "127.0.0.1 " + primary.port());
-        Await.until("link is up", () -> info(replica, "master_link_status").equals("up"));
+        TestNodes.awaitLink(replica);
         assertThat(ask(replica, "SET", "k", "a string here")).isEqualTo("+OK");
         return replica;
     }
@@ -73,9 +73,7 @@ class PropagationErrorsTest {
             if (readOnly.equals("yes")) {
                 assertThat(ended.await(20, TimeUnit.SECONDS)).isTrue();
             } else {
-                Await.until(
-                        "it is counted",
-                        () -> info(replica, "unexpected_error_replies").equals("1"));
+                TestNodes.awaitInfo(replica, "unexpected_error_replies", "1");
                 assertThat(ended.getCount()).isEqualTo(1);
             }
         }

@@ -31,11 +31,11 @@ class ProtectedModeTest {
                 "-n",
                 "-t",
                 process.pid(),
-                List.of(Programs.words(command)));
+                command);
     }
 
     private static String cli(Process process, Object... words) throws IOException {
-        return inside(process, "", Needs.program("redis-cli"), List.of(Programs.words(words)));
+        return inside(process, "", Needs.program("redis-cli"), words);
     }
 
     private Process start(Path log) throws IOException {
@@ -64,16 +64,20 @@ class ProtectedModeTest {
                 .start();
     }
 
+    private static void awaitReady(Process nodes, Path log) {
+        Await.until(
+                "both are ready",
+                120_000,
+                () -> !nodes.isAlive() || Files.readString(log).contains("ready port=6380"));
+    }
+
     @Test
     void givenNoPassword_whenReachedFromAnotherAddress_thenOnlyTheRefusalComes() throws Exception {
         var issued = new Authority(dir).issue("node");
         Path log = dir.resolve("log");
         Process nodes = start(log);
         try {
-            Await.until(
-                    "both are ready",
-                    120_000,
-                    () -> !nodes.isAlive() || Files.readString(log).contains("ready port=6380"));
+            awaitReady(nodes, log);
             assertThat(nodes.isAlive()).as(Files.readString(log)).isTrue();
 
             assertThat(inside(nodes, "cat </dev/tcp/" + OUTSIDE + "/6379", "bash"))
@@ -124,10 +128,7 @@ class ProtectedModeTest {
         Path log = dir.resolve("log");
         Process nodes = start(log);
         try {
-            Await.until(
-                    "both are ready",
-                    120_000,
-                    () -> !nodes.isAlive() || Files.readString(log).contains("ready port=6380"));
+            awaitReady(nodes, log);
             cli(nodes, "-p", 6380, "CLUSTER", "MEET", "127.0.0.1", 6379);
             cli(nodes, "CLUSTER", "ADDSLOTSRANGE", 0, 16383);
             String id = cli(nodes, "CLUSTER", "MYID");

@@ -4,9 +4,8 @@ package dev.dunlin.node.server;
 import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Opened;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -18,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ProtocolTest {
     @TempDir private Path dir;
+    @AutoClose private final Opened<RawConnection> connections = new Opened<>();
     @AutoClose private Node node;
 
     @BeforeEach
@@ -102,20 +102,15 @@ class ProtocolTest {
 
     @Test
     void givenAnnouncedHugeBulks_whenNothingFollows_thenMemoryStaysBounded() {
-        List<RawConnection> connections = new ArrayList<>();
-        try {
-            for (int i = 0; i < 100; i++) {
-                connections.add(
-                        new RawConnection(node.port())
-                                .send("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$536870912\r\nabc"));
-            }
-
-            // 50 GiB were announced, but the node holds only what was sent.
-            assertThat(ask(node, "PING")).isEqualTo("+PONG");
-            assertThat(ask(node, "GET", "k")).isEqualTo("$-1");
-        } finally {
-            connections.forEach(RawConnection::close);
+        for (int i = 0; i < 100; i++) {
+            connections.add(
+                    new RawConnection(node.port())
+                            .send("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$536870912\r\nabc"));
         }
+
+        // 50 GiB were announced, but the node holds only what was sent.
+        assertThat(ask(node, "PING")).isEqualTo("+PONG");
+        assertThat(ask(node, "GET", "k")).isEqualTo("$-1");
     }
 
     @Test
@@ -190,16 +185,11 @@ class ProtocolTest {
 
     @Test
     void givenThousandsOfIdleConnections_whenOneAsks_thenItIsServed() {
-        List<RawConnection> idle = new ArrayList<>();
-        try {
-            for (int i = 0; i < 3000; i++) {
-                idle.add(new RawConnection(node.port()));
-            }
-
-            assertThat(ask(node, "SET", "a", "1")).isEqualTo("+OK");
-        } finally {
-            idle.forEach(RawConnection::close);
+        for (int i = 0; i < 3000; i++) {
+            connections.add(new RawConnection(node.port()));
         }
+
+        assertThat(ask(node, "SET", "a", "1")).isEqualTo("+OK");
     }
 
     @ParameterizedTest

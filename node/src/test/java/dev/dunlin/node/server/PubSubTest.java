@@ -2,22 +2,20 @@
 package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.TestNodes.ask;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import dev.dunlin.testkit.Opened;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Messages that leave the node they were published on, and clients that do not read theirs.
 class PubSubTest {
     @TempDir private Path dir;
+    @AutoClose private final Opened<RawConnection> subscribers = new Opened<>();
 
     private static RawConnection subscriber(Node node, String command, String name) {
         var client = new RawConnection(node.port());
@@ -37,9 +35,7 @@ class PubSubTest {
                                 "appendonly yes",
                                 "replicaof",
                                 "127.0.0.1 " + primary.port())) {
-            Await.until(
-                    "replica follows",
-                    () -> TestNodes.info(replica, "master_link_status").equals("up"));
+            TestNodes.awaitLink(replica);
             try (var heard = subscriber(replica, "SUBSCRIBE", "news");
                     var writer = new RawConnection(primary.port())) {
                 assertThat(writer.call("PUBLISH", "news", "one")).isEqualTo(":0");
@@ -59,30 +55,17 @@ class PubSubTest {
                         () -> {
                             writer.call("PUBLISH", "news", "more");
                             writer.call("SET", "last", "v");
-                            return logged(dir.resolve("r")).contains("last");
+                            return AppendOnlyTest.increments(dir.resolve("r")).contains("last");
                         });
             }
         }
-        assertThat(logged(dir.resolve("r"))).doesNotContainIgnoringCase("publish");
-    }
-
-    private static String logged(Path node) {
-        // Only this folder: a rewrite removes its own files beside it while it ends.
-        try (var files = Files.list(node.resolve("appendonlydir"))) {
-            var all = new StringBuilder();
-            for (Path file : files.filter(path -> path.toString().endsWith(".incr.aof")).toList()) {
-                all.append(Files.readString(file, ISO_8859_1));
-            }
-            return all.toString();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        assertThat(AppendOnlyTest.increments(dir.resolve("r")))
+                .doesNotContainIgnoringCase("publish");
     }
 
     @Test
     void givenALargeMessage_whenManyHaveSubscribed_thenEachGetsAllOfIt() throws Exception {
         String large = "m".repeat(3 << 20);
-        List<RawConnection> subscribers = new ArrayList<>();
         try (Node node = TestNodes.start(dir)) {
             for (int i = 0; i < 30; i++) {
                 subscribers.add(subscriber(node, i % 2 == 0 ? "SUBSCRIBE" : "PSUBSCRIBE", "c"));
@@ -93,8 +76,6 @@ class PubSubTest {
                 assertThat(subscriber.reply()).endsWith("$c $" + large + "]");
                 assertThat(subscriber.reply()).endsWith("$c $short]");
             }
-        } finally {
-            subscribers.forEach(RawConnection::close);
         }
     }
 
@@ -121,7 +102,6 @@ class PubSubTest {
     void givenACluster_whenOneNodePublishes_thenSubscribersOfAllHearItAndShardChannelsMoveAlong()
             throws Exception {
         List<Node> nodes = TestNodes.cluster(dir, 5000);
-        List<RawConnection> subscribers = new ArrayList<>();
         try {
             for (Node node : nodes) {
                 subscribers.add(subscriber(node, "SUBSCRIBE", "all"));
@@ -161,7 +141,6 @@ class PubSubTest {
                 assertThat(atReplica.reply()).isEqualTo("[$sunsubscribe $foo :0]");
             }
         } finally {
-            subscribers.forEach(RawConnection::close);
             nodes.forEach(Node::close);
         }
     }

@@ -57,12 +57,8 @@ public final class RawConnection implements AutoCloseable {
     }
 
     public RawConnection send(byte[] bytes) {
-        try {
-            socket.getOutputStream().write(bytes);
-            return this;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Io.run(() -> socket.getOutputStream().write(bytes));
+        return this;
     }
 
     /// Sends a command and returns its reply.
@@ -73,6 +69,13 @@ public final class RawConnection implements AutoCloseable {
     /// {@return the next reply as it is on the wire, without line ends: `+OK`, `:1`, `$value`, `$-1`, `[$a $b]`}
     public String reply() {
         return Io.get(() -> read());
+    }
+
+    /// Reads this many replies, and ignores them.
+    void skipReplies(int count) {
+        for (int i = 0; i < count; i++) {
+            reply();
+        }
     }
 
     /// {@return whether anything arrives within this time}
@@ -88,12 +91,8 @@ public final class RawConnection implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {
-            restoreTimeout();
+            Io.run(() -> socket.setSoTimeout(TIMEOUT_MS));
         }
-    }
-
-    private void restoreTimeout() {
-        Io.run(() -> socket.setSoTimeout(TIMEOUT_MS));
     }
 
     /// {@return whether the other side has closed the connection, after reading the remaining replies}
@@ -115,12 +114,8 @@ public final class RawConnection implements AutoCloseable {
 
     /// Ends its own side of the connection, and returns all bytes that the other side still sends.
     String rest() {
-        try {
-            socket.shutdownOutput();
-            return new String(in.readAllBytes(), ISO_8859_1);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Io.run(socket::shutdownOutput);
+        return Io.get(this::untilClosed);
     }
 
     private String read() throws IOException {

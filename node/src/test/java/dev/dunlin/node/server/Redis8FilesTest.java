@@ -14,6 +14,7 @@ import dev.dunlin.formats.rdb.RdbReader;
 import dev.dunlin.formats.rdb.RdbSource;
 import dev.dunlin.node.tools.CheckRdb;
 import dev.dunlin.testkit.ExpectedErrors;
+import dev.dunlin.testkit.RespClient;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,12 +54,6 @@ class Redis8FilesTest {
         return TestNodes.ask(node, "RESTORE", key, "0", new String(payload, ISO_8859_1));
     }
 
-    private void load(String... directives) throws Exception {
-        try (Node node = TestNodes.start(dir, (Object[]) directives)) {
-            node.ready().get(30, TimeUnit.SECONDS);
-        }
-    }
-
     private static void assertStream(Node node, String key) {
         assertThat(line(node, "XRANGE " + key + " - +")).isEqualTo("[[$2-1 [$c $d]]]");
         assertThat(line(node, "XPENDING " + key + " g")).isEqualTo("[:2 $1-1 $2-1 [[$c $2]]]");
@@ -71,9 +65,7 @@ class Redis8FilesTest {
             throws Exception {
         Files.write(dir.resolve("dump.rdb"), fixture(version + "-all"));
 
-        try (Node node = TestNodes.start(dir)) {
-            node.ready().get(30, TimeUnit.SECONDS);
-
+        try (Node node = TestNodes.ready(dir)) {
             assertThat(line(node, "DBSIZE")).isEqualTo(":10");
             assertThat(line(node, "GET string")).isEqualTo("$value");
             assertThat(line(node, "PEXPIRETIME expiring")).isEqualTo(":4000000000000");
@@ -110,8 +102,7 @@ class Redis8FilesTest {
                                 List.of(dump.toString()),
                                 new PrintStream(new ByteArrayOutputStream(), true, UTF_8)))
                 .isZero();
-        try (Node node = TestNodes.start(dir)) {
-            node.ready().get(30, TimeUnit.SECONDS);
+        try (Node node = TestNodes.ready(dir)) {
             assertThat(line(node, command)).isEqualTo(reply);
         }
     }
@@ -142,13 +133,10 @@ class Redis8FilesTest {
                 file appendonly.aof.1.incr.aof seq 1 type i startoffset 0
                 """);
         String[] words = command.split(" ", -1);
-        var text = new StringBuilder("*" + words.length + "\r\n");
-        for (String word : words) {
-            text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
-        }
-        Files.writeString(files.resolve("appendonly.aof.1.incr.aof"), text);
+        Files.writeString(
+                files.resolve("appendonly.aof.1.incr.aof"), RespClient.request((Object[]) words));
 
-        assertThatThrownBy(() -> load("appendonly", "yes"))
+        assertThatThrownBy(() -> TestNodes.ready(dir, "appendonly yes").close())
                 .hasMessageContainingAll(
                         "command '" + words[0] + "'", "(first argument 'k')", "BGREWRITEAOF");
     }

@@ -88,10 +88,7 @@ class ReleaseFilesTest {
 
     @Test
     void givenItsDumpFile_whenANodeStarts_thenItHasAllValues() throws Exception {
-        nodes.add(TestNodes.start(dir.resolve("0")));
-        nodes.getFirst().ready().get(SECONDS, TimeUnit.SECONDS);
-
-        assertHasAllValues(nodes.getFirst());
+        assertHasAllValues(nodes.keep(TestNodes.ready(dir.resolve("0"))));
     }
 
     @Test
@@ -122,13 +119,13 @@ class ReleaseFilesTest {
             nodes.add(
                     TestNodes.start(
                             dir.resolve(Integer.toString(i)),
-                            (Object[])
-                                    ("port "
-                                                    + ports.get(i)
-                                                    + " cluster-enabled yes cluster-voters all"
-                                                    + " cluster-node-timeout 4000 repl-diskless-sync-delay 0"
-                                                    + " appendonly yes appendfsync always")
-                                            .split(" ", -1)));
+                            "port " + ports.get(i),
+                            "cluster-enabled yes",
+                            "cluster-voters all",
+                            "cluster-node-timeout 4000",
+                            "repl-diskless-sync-delay 0",
+                            "appendonly yes",
+                            "appendfsync always"));
         }
         for (Node node : nodes) {
             node.ready().get(SECONDS, TimeUnit.SECONDS);

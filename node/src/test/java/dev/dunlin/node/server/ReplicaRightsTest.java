@@ -21,7 +21,7 @@ class ReplicaRightsTest {
 
     private static void follow(Node replica, Node primary) {
         follow(replica, primary.port());
-        Await.until("link is up", () -> TestNodes.info(replica, "master_link_status").equals("up"));
+        TestNodes.awaitLink(replica);
     }
 
     private static void follow(Node replica, int port) {

@@ -133,15 +133,11 @@ class ReplicationShortageTest {
                     Stream.of(primary, replica)
                             .filter(ServerProcess::hasEnded)
                             .forEach(ServerProcess::start);
-                    try {
-                        follow(primary, replica);
-                        return isIdle(primary)
-                                && isIdle(replica)
-                                && replica.info("master_link_status").equals("up")
-                                && digest(replica).equals(digest(primary));
-                    } catch (UncheckedIOException endsOrStarts) {
-                        return false;
-                    }
+                    follow(primary, replica);
+                    return isIdle(primary)
+                            && isIdle(replica)
+                            && replica.info("master_link_status").equals("up")
+                            && digest(replica).equals(digest(primary));
                 });
     }
 

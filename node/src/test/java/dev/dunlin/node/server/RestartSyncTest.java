@@ -37,16 +37,15 @@ class RestartSyncTest {
                                 "3600 1000000",
                                 "--replicaof",
                                 "127.0.0.1 " + primary.port())) {
-            awaitLink(replica);
+            replica.awaitLink();
             for (int i = 0; i < 100; i++) {
                 primary.ask("SET", "before" + i, "1");
             }
             primary.awaitReplicated(replica);
 
             primary.shutDown();
-            primary.start();
-            Await.until("the primary serves", primary::answers);
-            awaitLink(replica);
+            primary.startAgain();
+            replica.awaitLink();
 
             assertPartial(primary, 1);
             primary.ask("SET", "between", "2");
@@ -54,9 +53,8 @@ class RestartSyncTest {
 
             replica.shutDown();
             primary.ask("SET", "missed", "3");
-            replica.start();
-            Await.until("the replica serves", replica::answers);
-            awaitLink(replica);
+            replica.startAgain();
+            replica.awaitLink();
 
             assertPartial(primary, 2);
             primary.awaitReplicated(replica);
@@ -71,15 +69,14 @@ class RestartSyncTest {
     void givenASignal_whenAPrimaryHasSavedAndStartsAgain_thenItsReplicaGoesOn() throws Exception {
         try (var primary = alone(Kind.DUNLIN, "--save", "3600 1");
                 var replica = alone(Kind.DUNLIN, "--replicaof", "127.0.0.1 " + primary.port())) {
-            awaitLink(replica);
+            replica.awaitLink();
             primary.ask("SET", "before", "1");
             primary.awaitReplicated(replica);
 
             primary.terminate();
             Await.until("it has ended", primary::hasEnded);
-            primary.start();
-            Await.until("the primary serves", primary::answers);
-            awaitLink(replica);
+            primary.startAgain();
+            replica.awaitLink();
 
             assertPartial(primary, 1);
         }
@@ -94,12 +91,11 @@ class RestartSyncTest {
             }
             String[] follow = {"--replicaof", "127.0.0.1 " + primary.port()};
             try (var replica = alone(replicaKind, follow)) {
-                awaitLink(replica);
+                replica.awaitLink();
                 replica.kill();
                 primary.ask("SET", "missed", "2");
-                replica.start();
-                Await.until("the replica serves", replica::answers);
-                awaitLink(replica);
+                replica.startAgain();
+                replica.awaitLink();
 
                 assertThat(primary.info("sync_full")).isEqualTo("1");
                 assertThat(primary.info("sync_partial_ok")).isEqualTo("1");
@@ -108,8 +104,7 @@ class RestartSyncTest {
 
                 replica.kill();
                 primary.kill();
-                replica.start();
-                Await.until("the replica serves", replica::answers);
+                replica.startAgain();
                 assertThat(replica.ask("GET", "before99")).isEqualTo("$1");
             }
         }
@@ -126,22 +121,13 @@ class RestartSyncTest {
                                 "yes",
                                 "--replicaof",
                                 "127.0.0.1 " + primary.port())) {
-            awaitLink(replica);
+            replica.awaitLink();
             assertThat(replica.home()).isDirectoryNotContaining("glob:**.rdb");
         }
     }
 
     private ServerProcess alone(Kind kind, String... options) throws Exception {
-        String[] all = new String[options.length + 2];
-        all[0] = "--cluster-enabled";
-        all[1] = "no";
-        System.arraycopy(options, 0, all, 2, options.length);
-        return new ServerProcess(kind, dir, 0, (Object[]) all).answering();
-    }
-
-    private static void awaitLink(ServerProcess replica) {
-        Await.until(
-                "the replica's link is up", () -> replica.info("master_link_status").equals("up"));
+        return new ServerProcess(kind, dir, 0, "--cluster-enabled", "no", options).answering();
     }
 
     private static void assertPartial(ServerProcess primary, int times) {

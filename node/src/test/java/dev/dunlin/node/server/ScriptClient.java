@@ -28,12 +28,7 @@ final class ScriptClient {
     /// {@return whether Python can import a module}
     static boolean hasModule(String python, String module) throws Exception {
         return Files.isExecutable(Path.of(python))
-                && Programs.builder(python, "-c", "import " + module)
-                                .redirectErrorStream(true)
-                                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                                .start()
-                                .waitFor()
-                        == 0;
+                && Programs.result("", python, "-c", "import " + module).status() == 0;
     }
 
     static Path source(String client, String file) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
+import dev.dunlin.testkit.RespClient;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -53,20 +54,7 @@ class ScriptDeadlineTest {
     @TempDir private Path dir;
 
     private static void awaitBusy(int port) {
-        Await.until(
-                "others get BUSY",
-                () -> {
-                    try (var client = new RawConnection(port)) {
-                        return client.call("PING").startsWith("-BUSY ");
-                    }
-                });
-    }
-
-    private static void send(RawConnection client, String... words) {
-        client.send("*" + words.length + "\r\n");
-        for (String word : words) {
-            client.send("$" + word.length() + "\r\n" + word + "\r\n");
-        }
+        Await.until("others get BUSY", () -> RawConnection.once(port, "PING").startsWith("-BUSY "));
     }
 
     private static String library(String name, String topLevel) {
@@ -86,7 +74,7 @@ class ScriptDeadlineTest {
                 var script = new RawConnection(node.port())) {
             node.ask("SETRANGE", "long", "5000000", "x");
             for (String endless : ENDLESS) {
-                send(script, "EVAL", endless, "0");
+                script.send(RespClient.request("EVAL", endless, "0"));
                 awaitBusy(node.port());
 
                 assertThat(node.ask("SCRIPT", "KILL")).as(endless).isEqualTo("+OK");
@@ -122,15 +110,13 @@ class ScriptDeadlineTest {
                         library(
                                 "slow",
                                 "local t = os.clock() while os.clock() < t + 0.8 do end"))) {
-            file.append(
-                    "*3\r\n$8\r\nFUNCTION\r\n$4\r\nLOAD\r\n$%d\r\n%s\r\n"
-                            .formatted(text.length(), text));
+            file.append(RespClient.request("FUNCTION", "LOAD", text));
         }
         Files.writeString(dir.resolve("appendonly.aof"), file);
         try (Node node = TestNodes.start(dir, "appendonly yes", "busy-reply-threshold 50");
                 var client = new RawConnection(node.port())) {
             Await.until("it serves", () -> ask(node, "PING").equals("+PONG"));
-            send(client, "FCALL", "slow", "0");
+            client.send(RespClient.request("FCALL", "slow", "0"));
             awaitBusy(node.port());
 
             assertThat(ask(node, "FUNCTION", "KILL")).isEqualTo("+OK");
@@ -295,7 +281,6 @@ class ScriptDeadlineTest {
 
     private static void restart(ServerProcess node) {
         Await.until("it has ended", node::hasEnded);
-        node.start();
-        Await.until("it answers", node::answers);
+        node.startAgain();
     }
 }

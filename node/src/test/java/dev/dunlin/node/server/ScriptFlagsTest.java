@@ -122,7 +122,7 @@ class ScriptFlagsTest {
             ask(primary, "CONFIG", "SET", "repl-diskless-sync-delay", "0");
             ask(primary, "FUNCTION", "LOAD", LIBRARY);
             TestNodes.meet(List.of(primary, replica));
-            String id = ask(primary, "CLUSTER", "MYID").substring(1);
+            String id = TestNodes.id(primary);
             Await.until(
                     "it replicates", () -> client.call("CLUSTER", "REPLICATE", id).equals("+OK"));
             Await.until(

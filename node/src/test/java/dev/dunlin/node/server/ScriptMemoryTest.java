@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.RespClient;
 import dev.dunlin.testkit.Seeds;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
@@ -204,9 +205,7 @@ class ScriptMemoryTest {
                                                     value(random),
                                                     function,
                                                     1 + random.nextInt(3));
-                    client.send(
-                            "*3\r\n$4\r\nEVAL\r\n$%d\r\n%s\r\n$1\r\n0\r\n"
-                                    .formatted(script.length(), script));
+                    client.send(RespClient.request("EVAL", script, 0));
                     // Some calls take hours, as patterns may.
                     if (!client.hasReplyWithin(100)) {
                         assertThat(other.call("SCRIPT", "KILL"))
@@ -268,8 +267,7 @@ class ScriptMemoryTest {
         assertThat(loaded).isGreaterThan(3);
 
         node.shutDown();
-        node.start();
-        Await.until("it answers", node::answers);
+        node.startAgain();
 
         for (int i = 0; i < loaded; i++) {
             assertThat(node.ask("FCALL", "f" + i, "0")).isEqualTo(":2000000");

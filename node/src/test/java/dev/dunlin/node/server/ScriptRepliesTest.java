@@ -3,9 +3,9 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.RespClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -195,16 +195,9 @@ class ScriptRepliesTest {
                 redis.register_function('old', function() return n end)\
                 """;
         Files.writeString(
-                dir.resolve("appendonly.aof"),
-                "*3\r\n$8\r\nFUNCTION\r\n$4\r\nLOAD\r\n$"
-                        + library.length()
-                        + "\r\n"
-                        + library
-                        + "\r\n");
+                dir.resolve("appendonly.aof"), RespClient.request("FUNCTION", "LOAD", library));
 
-        try (Node restarted = TestNodes.start(dir, "appendonly", "yes")) {
-            restarted.ready().get(60, TimeUnit.SECONDS);
-
+        try (Node restarted = TestNodes.ready(dir, "appendonly", "yes")) {
             assertThat(TestNodes.ask(restarted, "FCALL", "old", "0")).isEqualTo(":7");
         }
     }

@@ -74,22 +74,18 @@ class ScriptTest {
     @SystemTest
     @Test
     void givenAScriptThatHasWritten_whenItNeverEnds_thenOnlyShutdownEndsIt() throws Exception {
-        var node = ServerProcess.standalone(Kind.DUNLIN, dir, "--busy-reply-threshold 50");
-        try (node) {
-            Await.until("it answers", node::answers);
-            try (var script = new RawConnection(node.port());
-                    var other = new RawConnection(node.port())) {
-                String write =
-                        "redis.call('set', 'a', 1) redis.log(redis.LOG_WARNING, 'a is set') ";
-                script.send("EVAL \"" + write + ENDLESS + "\" 0\r\n");
-                // A slow machine can pass the threshold before the write.
-                Await.until("it has written", () -> node.log().contains("a is set"));
-                Await.until("it is busy", () -> node.ask("PING").startsWith("-BUSY"));
+        try (var node = ServerProcess.standalone(Kind.DUNLIN, dir, "--busy-reply-threshold 50");
+                var script = new RawConnection(node.port());
+                var other = new RawConnection(node.port())) {
+            String write = "redis.call('set', 'a', 1) redis.log(redis.LOG_WARNING, 'a is set') ";
+            script.send("EVAL \"" + write + ENDLESS + "\" 0\r\n");
+            // A slow machine can pass the threshold before the write.
+            Await.until("it has written", () -> node.log().contains("a is set"));
+            Await.until("it is busy", () -> node.ask("PING").startsWith("-BUSY"));
 
-                assertThat(other.call("SCRIPT", "KILL")).startsWith("-UNKILLABLE");
-                other.send("SHUTDOWN NOSAVE\r\n");
-                assertThat(other.isClosedByPeer()).isTrue();
-            }
+            assertThat(other.call("SCRIPT", "KILL")).startsWith("-UNKILLABLE");
+            other.send("SHUTDOWN NOSAVE\r\n");
+            assertThat(other.isClosedByPeer()).isTrue();
         }
     }
 
@@ -144,7 +140,7 @@ class ScriptTest {
                                 "replicaof",
                                 "127.0.0.1 " + primary.port());
                 var client = new RawConnection(primary.port())) {
-            Await.until("replica follows", () -> info(replica, "master_link_status").equals("up"));
+            TestNodes.awaitLink(replica);
             assertThat(client.call("FUNCTION", "LOAD", LIBRARY)).isEqualTo("$counters");
             assertThat(client.call("FCALL", "hit", "1", "a", "5")).isEqualTo(":5");
             // What is random or depends on the time must be the same everywhere.

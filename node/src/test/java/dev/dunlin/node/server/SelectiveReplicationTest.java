@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Repetition;
-import dev.dunlin.testkit.Words;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -159,11 +158,7 @@ class SelectiveReplicationTest {
                 Node target = nodes.getLast()) {
             ask(source, "SET", KEY, "copied");
             ask(source, "DEBUG", "HALT-SLOT-MIGRATIONS", "replicating");
-            ask(
-                    source,
-                    Words.of(
-                            "CLUSTER MIGRATESLOTS SLOTSRANGE 5061 5061 NODE {}",
-                            ask(target, "CLUSTER", "MYID").substring(1)));
+            TestNodes.migrateSlots(source, target, "5061", "5061");
             Await.until(
                     "the keys are copied",
                     () -> ask(source, "CLUSTER", "GETSLOTMIGRATIONS").contains("replicating"));

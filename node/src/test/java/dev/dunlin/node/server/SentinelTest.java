@@ -10,11 +10,9 @@ import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,7 +60,7 @@ class SentinelTest {
                 var replica = node()) {
             Await.until("both answer", () -> primary.answers() && replica.answers());
             replica.ask("REPLICAOF", "127.0.0.1", "" + primary.port());
-            Await.until("it follows", () -> replica.info("master_link_status").equals("up"));
+            replica.awaitLink();
             int port = Ports.free();
             Process sentinel = sentinel(port, primary.port());
             try {
@@ -75,12 +73,10 @@ class SentinelTest {
 
                 primary.kill();
 
-                Await.until("the replica takes over", () -> holds(replica::isPrimary));
+                Await.until("the replica takes over", replica::isPrimary);
                 assertThat(replica.ask("SET", "b", "2")).isEqualTo("+OK");
                 primary.start();
-                Await.until(
-                        "the old primary follows",
-                        () -> holds(() -> primary.ask("GET", "b").equals("$2")));
+                Await.until("the old primary follows", () -> primary.ask("GET", "b").equals("$2"));
             } catch (AssertionError e) {
                 throw new AssertionError(
                         Files.readString(dir.resolve("sentinel.log"))
@@ -91,15 +87,6 @@ class SentinelTest {
                 sentinel.destroy();
                 assertThat(sentinel.waitFor(10, TimeUnit.SECONDS)).isTrue();
             }
-        }
-    }
-
-    /// Asks a node whose connections a Sentinel closes when it gives it another role.
-    private static boolean holds(BooleanSupplier condition) {
-        try {
-            return condition.getAsBoolean();
-        } catch (UncheckedIOException notYet) {
-            return false;
         }
     }
 }

@@ -115,6 +115,12 @@ public final class ServerProcess implements AutoCloseable {
                                 .start());
     }
 
+    /// Starts it after it has ended, and waits until it answers.
+    void startAgain() {
+        start();
+        Await.until(this + " answers", this::answers);
+    }
+
     private List<String> program() {
         return kind == Kind.REDIS ? List.of("redis-server") : dunlin(jvmOptions);
     }
@@ -124,10 +130,13 @@ public final class ServerProcess implements AutoCloseable {
         return Io.get(() -> NodeProgram.command(jvmOptions));
     }
 
+    private String pid() {
+        return Long.toString(Objects.requireNonNull(process).pid());
+    }
+
     /// {@return resident memory in bytes, as the kernel counts it}
     long residentBytes() {
-        Path status =
-                Path.of("/proc", Long.toString(Objects.requireNonNull(process).pid()), "status");
+        Path status = Path.of("/proc", pid(), "status");
         try (var lines = Files.lines(status)) {
             return 1024
                     * lines.filter(line -> line.startsWith("VmRSS:"))
@@ -140,19 +149,18 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     int openFileDescriptors() {
-        Path open = Path.of("/proc", Long.toString(Objects.requireNonNull(process).pid()), "fd");
+        Path open = Path.of("/proc", pid(), "fd");
         return Objects.requireNonNull(open.toFile().list()).length;
     }
 
     /// Changes the process's `ulimit -n`.
     void limitFileDescriptors(int most) throws IOException, InterruptedException {
-        String pid = Long.toString(Objects.requireNonNull(process).pid());
-        Programs.run("prlimit", "--pid", pid, "--nofile=" + most);
+        Programs.run("prlimit", "--pid", pid(), "--nofile=" + most);
     }
 
     /// {@return the nice values of the threads whose names begin like this; empty when there are none}
     public List<Integer> nicenessOf(String threads) throws IOException {
-        Path tasks = Path.of("/proc", Long.toString(Objects.requireNonNull(process).pid()), "task");
+        Path tasks = Path.of("/proc", pid(), "task");
         try (var all = Files.list(tasks)) {
             List<Integer> found = new ArrayList<>();
             for (Path thread : all.toList()) {
@@ -223,6 +231,11 @@ public final class ServerProcess implements AutoCloseable {
         return InfoField.value(ask("INFO", InfoField.section(field)), field);
     }
 
+    /// Waits until the link of this replica to its primary is up.
+    void awaitLink() {
+        Await.until(this + " follows its primary", () -> info("master_link_status").equals("up"));
+    }
+
     boolean isPrimary() {
         return info("role").equals("master");
     }
@@ -246,8 +259,7 @@ public final class ServerProcess implements AutoCloseable {
 
     /// Suspends the process, or resumes it.
     void freeze(boolean stopped) throws IOException, InterruptedException {
-        String pid = Long.toString(Objects.requireNonNull(process).pid());
-        Programs.run("kill", stopped ? "-STOP" : "-CONT", pid);
+        Programs.run("kill", stopped ? "-STOP" : "-CONT", pid());
     }
 
     /// Kills the process with SIGKILL.

@@ -55,7 +55,7 @@ class ShutdownTest {
                 var redis = RedisServer.below(dir)) {
             follow(replica, primary.port());
             redis.ask("REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
-            Await.until("redis is synced", () -> upAtRedis(redis));
+            Await.until("redis is synced", () -> redis.info("master_link_status").equals("up"));
             try (var c = new RawConnection(primary.port())) {
                 for (int i = 0; i < 2000; i++) {
                     assertThat(c.call("SET", "k" + i, "v")).isEqualTo("+OK");
@@ -68,14 +68,6 @@ class ShutdownTest {
             assertThat(redis.ask("DBSIZE")).isEqualTo("2000");
         } finally {
             primary.close();
-        }
-    }
-
-    private static boolean upAtRedis(RedisServer redis) {
-        try {
-            return redis.info("master_link_status").equals("up");
-        } catch (java.io.IOException e) {
-            throw new java.io.UncheckedIOException(e);
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// A client that writes values of all types to a cluster while slots move, with commands that use several keys, transactions and
@@ -39,7 +40,7 @@ final class SlotLoad implements AutoCloseable {
     }
 
     /// {@return the keys that may exist; those with the same number belong to one slot}
-    static List<String> keys() {
+    private static List<String> keys() {
         List<String> keys = new ArrayList<>();
         for (int tag = 0; tag < TAGS; tag++) {
             for (String name : List.of("s", "n", "x", "l", "m", "h", "e", "z", "t", "p", "b")) {
@@ -47,6 +48,20 @@ final class SlotLoad implements AutoCloseable {
             }
         }
         return keys;
+    }
+
+    /// {@return the expiry time, digest and pending entries of each of the keys that this connection is served}
+    static Map<String, String> facts(RawConnection c) {
+        Map<String, String> facts = new TreeMap<>();
+        for (String key : keys()) {
+            String expiry = c.call("PEXPIRETIME", key);
+            if (expiry.startsWith(":") && !expiry.equals(":-2")) {
+                String value = c.call("DEBUG", "DIGEST-VALUE", key);
+                String pending = key.startsWith("t") ? c.call("XPENDING", key, "g") : "";
+                facts.put(key, expiry + " " + value + " " + pending);
+            }
+        }
+        return facts;
     }
 
     void awaitWrites(int count) {

@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.TestNodes.ask;
 import static dev.dunlin.node.server.TestNodes.id;
+import static dev.dunlin.node.server.TestNodes.migrateSlots;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.ServerProcess.Kind;
@@ -37,11 +38,6 @@ class SlotMigrationTest {
         return jobs.substring(at, jobs.indexOf(' ', at));
     }
 
-    private static void move(Node from, Node to, String first, String last) {
-        assertThat(ask(from, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", first, last, "NODE", id(to)))
-                .isEqualTo("+OK");
-    }
-
     @Test
     void givenWritesOfAllTypes_whenSlotsMoveToAndFro_thenClientsSeeOnlyMovedAndNothingIsLost()
             throws Exception {
@@ -53,10 +49,10 @@ class SlotMigrationTest {
         try (var load = new SlotLoad(first.port(), single, 2, Seeds.LONG_RUN)) {
             load.awaitWrites(1500);
             for (int i = 0; i < 2; i++) {
-                move(first, second, "0", "8000");
+                migrateSlots(first, second, "0", "8000");
                 Await.until("moved", () -> state(first).equals("success"));
                 load.awaitWrites(300);
-                move(second, first, "0", "8000");
+                migrateSlots(second, first, "0", "8000");
                 Await.until("moved back", () -> state(second).equals("success"));
                 load.awaitWrites(300);
             }
@@ -74,14 +70,7 @@ class SlotMigrationTest {
         try (var c = new RawConnection(node.port())) {
             for (String database : List.of("0", "1")) {
                 c.call("SELECT", database);
-                for (String key : SlotLoad.keys()) {
-                    String expiry = c.call("PEXPIRETIME", key);
-                    if (expiry.startsWith(":") && !expiry.equals(":-2")) {
-                        String value = c.call("DEBUG", "DIGEST-VALUE", key);
-                        String pending = key.startsWith("t") ? c.call("XPENDING", key, "g") : "";
-                        facts.put(database + " " + key, expiry + " " + value + " " + pending);
-                    }
-                }
+                SlotLoad.facts(c).forEach((key, fact) -> facts.put(database + " " + key, fact));
             }
         }
         return facts;
@@ -97,9 +86,7 @@ class SlotMigrationTest {
                 request.append("SET {").append(i % 300).append("}:").append(i).append(" 1\r\n");
             }
             c.send(request.toString());
-            for (int i = 0; i < KEYS; i++) {
-                c.reply();
-            }
+            c.skipReplies(KEYS);
         }
     }
 
@@ -119,7 +106,7 @@ class SlotMigrationTest {
     /// Begins a move, and halts it when some keys have arrived.
     private void moveHalfway(Node from, Node to) {
         haltAt(from, "snapshotting");
-        move(from, to, "0", "8191");
+        migrateSlots(from, to, "0", "8191");
         Await.until("keys arrive", () -> size(to) > 0);
 
         assertThat(size(to)).isLessThan(size(from));
@@ -183,7 +170,7 @@ class SlotMigrationTest {
             cache.call("CLIENT", "TRACKING", "ON");
             cache.call("SCARD", "{b}set");
             haltAt(source, "replicating");
-            move(source, target, "3300", "3300");
+            migrateSlots(source, target, "3300", "3300");
             Await.until("all are copied", () -> size(target) == size(source));
             assertThat(writer.call("HSET", "{b}hash", "late", "1")).isEqualTo(":1");
             String digests = LongValuesTest.digests(source);
@@ -198,8 +185,7 @@ class SlotMigrationTest {
             assertThat(blocked.reply()).startsWith("-MOVED 3300");
             assertThat(subscriber.reply()).contains("sunsubscribe");
             assertThat(cache.reply()).contains("invalidate", "{b}set");
-            Await.until(
-                    "the watch ends", () -> TestNodes.info(source, "watching_clients").equals("0"));
+            TestNodes.awaitInfo(source, "watching_clients", "0");
             watcher.call("MULTI");
             assertThat(watcher.call("EXEC")).isEqualTo("*-1");
             assertThat(LongValuesTest.digests(target)).isEqualTo(digests);
@@ -219,7 +205,7 @@ class SlotMigrationTest {
         ask(source, "SETRANGE", "{b}s", "48000000", "end");
         ask(source, "PEXPIREAT", "{b}s", "9999999999999");
         haltAt(source, "replicating");
-        move(source, target, "3300", "3300");
+        migrateSlots(source, target, "3300", "3300");
         try (var writer = new RawConnection(source.port());
                 var observer = new RawConnection(target.port())) {
             while (!observer.call("CLIENT", "LIST").matches("(?s).* qbuf=\\d{6}.*")
@@ -264,7 +250,7 @@ class SlotMigrationTest {
 
     private static void failForMemory(Node source, Node target) {
         ask(target, "CONFIG", "SET", "maxmemory", "1");
-        move(source, target, "0", "8191");
+        migrateSlots(source, target, "0", "8191");
         Await.until("it fails", () -> state(source).equals("failed"));
         assertThat(ask(source, "CLUSTER", "GETSLOTMIGRATIONS"))
                 .contains("Target node replied with error: -OOM command not allowed");
@@ -302,7 +288,6 @@ class SlotMigrationTest {
             replica.ask("CLUSTER", "MEET", "127.0.0.1", port);
             ask(candidate, "CLUSTER", "MEET", "127.0.0.1", port);
             String sourceId = id(source);
-            String targetId = id(target);
             // Each REPLICATE that a redis-server accepts begins its sync anew.
             Await.until(
                     "redis-server knows the source",
@@ -310,15 +295,10 @@ class SlotMigrationTest {
             Await.until(
                     "redis-server follows the source",
                     () -> replica.ask("DBSIZE").equals(":" + keys));
-            Await.until(
-                    "the other one knows the target",
-                    () -> ask(candidate, "CLUSTER", "REPLICATE", targetId).equals("+OK"));
-            Await.until(
-                    "the other one follows the target",
-                    () -> ask(candidate, "ROLE").contains("$connected"));
+            TestNodes.replicate(candidate, target);
 
             takeOverHalfway(source, target, candidate);
-            move(source, candidate, "0", "8000");
+            migrateSlots(source, candidate, "0", "8000");
 
             Await.until("moved", () -> state(source).equals("success"));
             Await.until("deleted", () -> size(source) + size(candidate) == keys);
@@ -350,10 +330,7 @@ class SlotMigrationTest {
         Node candidate =
                 nodes.keep(TestNodes.clustered(dir.resolve("replica"), (Object[]) options()));
         ask(candidate, "CLUSTER", "MEET", "127.0.0.1", Integer.toString(source.port()));
-        Await.until(
-                "it knows the source",
-                () -> ask(candidate, "CLUSTER", "REPLICATE", id(source)).equals("+OK"));
-        Await.until("it follows", () -> ask(candidate, "ROLE").contains("$connected"));
+        TestNodes.replicate(candidate, source);
         Await.until(
                 "all know that",
                 () ->

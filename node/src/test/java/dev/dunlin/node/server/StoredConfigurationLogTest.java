@@ -2,6 +2,7 @@
 package dev.dunlin.node.server;
 
 import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.testkit.RespClient.request;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -79,10 +80,10 @@ class StoredConfigurationLogTest {
         }
         Files.writeString(
                 dir.resolve("appendonly.aof"),
-                record("FUNCTION", "LOAD", "REPLACE", code("orders"))
-                        + record("STOREDCONFIG", "APPLY", FIRST.text())
-                        + record("STOREDCONFIG", "APPLY", FIRST.text(), "FORCE")
-                        + record("SET", "k", "after"),
+                request("FUNCTION", "LOAD", "REPLACE", code("orders"))
+                        + request("STOREDCONFIG", "APPLY", FIRST.text())
+                        + request("STOREDCONFIG", "APPLY", FIRST.text(), "FORCE")
+                        + request("SET", "k", "after"),
                 ISO_8859_1);
 
         try (Node node = start("yes")) {
@@ -104,13 +105,5 @@ class StoredConfigurationLogTest {
                     .isEmpty();
             assertThat(replica.runner.failure()).isNull();
         }
-    }
-
-    private static String record(String... words) {
-        var text = new StringBuilder("*" + words.length + "\r\n");
-        for (String word : words) {
-            text.append("$" + word.length() + "\r\n" + word + "\r\n");
-        }
-        return text.toString();
     }
 }

@@ -71,10 +71,8 @@ public final class TestNodes {
             nodes.add(
                     start(
                             dir.resolve("node" + i),
-                            "cluster-enabled",
-                            "yes",
-                            "cluster-node-timeout",
-                            Integer.toString(nodeTimeoutMs)));
+                            "cluster-enabled yes",
+                            "cluster-node-timeout " + nodeTimeoutMs));
         }
         return formCluster(nodes);
     }
@@ -139,6 +137,12 @@ public final class TestNodes {
                 "the replica accepts",
                 () -> ask(replica, "CLUSTER", "REPLICATE", id(primary)).equals("+OK"));
         Await.until("the replica is synced", () -> isSynced(replica));
+    }
+
+    /// Begins to migrate a range of slots, and does not wait.
+    static void migrateSlots(Node from, Node to, String first, String last) {
+        assertThat(ask(from, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", first, last, "NODE", id(to)))
+                .isEqualTo("+OK");
     }
 
     static String id(Node node) {
@@ -214,6 +218,15 @@ public final class TestNodes {
     /// {@return the value of a field of INFO, empty when there is no such field}
     public static String info(Node node, String field) {
         return InfoField.value(ask(node, "INFO", InfoField.section(field)), field);
+    }
+
+    static void awaitInfo(Node node, String field, String value) {
+        Await.until(field + " is " + value, () -> info(node, field).equals(value));
+    }
+
+    /// Waits until the link of a replica to its primary is up.
+    static void awaitLink(Node replica) {
+        awaitInfo(replica, "master_link_status", "up");
     }
 
     public static String ask(Node node, String... words) {

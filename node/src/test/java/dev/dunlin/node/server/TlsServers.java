@@ -16,7 +16,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
 
 /// Nodes and redis-servers that have a plain port and a TLS port, with certificates of one authority.
@@ -42,9 +42,7 @@ final class TlsServers implements AutoCloseable {
         }
 
         String askPlain(Object... words) {
-            try (var connection = new RawConnection(port)) {
-                return connection.call(Programs.words(words));
-            }
+            return RawConnection.once(port, Programs.words(words));
         }
 
         void await(String part, Object... words) {
@@ -61,10 +59,16 @@ final class TlsServers implements AutoCloseable {
         authority = new Authority(directory.resolve("ours"));
         server = authority.issue("server");
         client = authority.issue("client");
-        context =
-                new TlsFiles(client.certificate(), client.key(), "", client.ca(), null)
-                        .load()
-                        .context();
+        context = files(client).load().context();
+    }
+
+    static TlsFiles files(Authority.Issued issued) {
+        return new TlsFiles(issued.certificate(), issued.key(), "", issued.ca(), null);
+    }
+
+    /// {@return what makes the sockets of a client that has this certificate}
+    static SocketFactory sockets(Authority.Issued issued) throws IOException {
+        return files(issued).load().context().getSocketFactory();
     }
 
     /// {@return a client that trusts our authority, and has a certificate from another one of the same name}
@@ -87,12 +91,11 @@ final class TlsServers implements AutoCloseable {
                         "--tls-port",
                         tlsPort,
                         server.serverOptions(),
-                        List.of(Programs.words(options)));
+                        options);
         Settings settings =
                 CommandLine.parse(List.of(words), InputStream.nullInputStream()).settings();
-        Node node = Node.start(settings, () -> {});
+        Node node = TestNodes.ready(Node.start(settings, () -> {}));
         ends.push(node::close);
-        node.ready().get(60, TimeUnit.SECONDS);
         return new Server(
                 settings.get(Directives.PORT),
                 settings.get(NetworkDirectives.TLS_PORT),
@@ -104,17 +107,14 @@ final class TlsServers implements AutoCloseable {
     Server redis(Object... options) throws IOException {
         int tlsPort = Ports.free();
         var process =
-                new ServerProcess(
+                ServerProcess.standalone(
                         Kind.REDIS,
                         directory,
-                        15_000,
-                        "--cluster-enabled no",
                         "--tls-port",
                         tlsPort,
                         server.serverOptions(),
-                        List.of(Programs.words(options)));
+                        options);
         ends.push(process::close);
-        Await.until("redis-server answers", process::answers);
         return new Server(process.port(), tlsPort, context, process.home(), process::close);
     }
 

@@ -4,8 +4,6 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.base.secrets.TlsFiles;
-import dev.dunlin.node.server.ServerProcess.Kind;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
@@ -59,8 +57,7 @@ class TlsTest {
     }
 
     private static String ping(TlsServers.Server node, Object... options) throws IOException {
-        return Programs.output(
-                "", "redis-cli", "-p", node.tlsPort(), List.of(Programs.words(options)), "PING");
+        return Programs.output("", "redis-cli", "-p", node.tlsPort(), options, "PING");
     }
 
     @ParameterizedTest
@@ -123,14 +120,7 @@ class TlsTest {
         var node = servers.node();
         // With both native transports on the class path, Lettuce mixes them up.
         System.setProperty("io.lettuce.core.iouring", "false");
-        var material =
-                new TlsFiles(
-                                servers.client.certificate(),
-                                servers.client.key(),
-                                "",
-                                servers.client.ca(),
-                                null)
-                        .load();
+        var material = TlsServers.files(servers.client).load();
         var config =
                 DefaultJedisClientConfig.builder()
                         .ssl(true)
@@ -247,16 +237,12 @@ class TlsTest {
         int tlsPort = Ports.free();
         List<RawConnection> subscribers = new ArrayList<>();
         try (var node =
-                new ServerProcess(
-                                Kind.DUNLIN,
-                                List.of("-Xmx128m", "-XX:MaxDirectMemorySize=64m"),
-                                dir,
-                                15_000,
-                                "--cluster-enabled no",
-                                "--tls-port",
-                                tlsPort,
-                                servers.server.serverOptions())
-                        .answering()) {
+                ServerProcess.standalone(
+                        List.of("-Xmx128m", "-XX:MaxDirectMemorySize=64m"),
+                        dir,
+                        "--tls-port",
+                        tlsPort,
+                        servers.server.serverOptions())) {
             for (int i = 0; i < 25; i++) {
                 subscribers.add(new RawConnection(tlsPort, servers.context.getSocketFactory()));
                 subscribers.getLast().call("SUBSCRIBE", "news");

@@ -3,12 +3,10 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.base.secrets.TlsFiles;
-import dev.dunlin.node.server.ServerProcess.Kind;
 import dev.dunlin.testkit.Authority;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.InfoField;
 import dev.dunlin.testkit.Ports;
-import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -50,28 +48,17 @@ class UnauthenticatedClientsTest {
     void givenManyUnauthenticatedClients_whenOthersWork_thenTheyAreServedAndMemoryIsBounded()
             throws Exception {
         var issued = new Authority(dir).issue("node");
-        SocketFactory tls =
-                new TlsFiles(issued.certificate(), issued.key(), "", issued.ca(), null)
-                        .load()
-                        .context()
-                        .getSocketFactory();
+        SocketFactory tls = TlsServers.sockets(issued);
         int tlsPort = Ports.free();
-        String[] options =
-                Programs.words(
-                        "--cluster-enabled no",
+        try (var node =
+                ServerProcess.standalone(
+                        List.of("-Xmx128m", "-XX:MaxDirectMemorySize=64m"),
+                        dir,
                         "--maxclients",
                         COUNT + 10,
                         "--tls-port",
                         tlsPort,
-                        issued.serverOptions());
-        try (var node =
-                new ServerProcess(
-                                Kind.DUNLIN,
-                                List.of("-Xmx128m", "-XX:MaxDirectMemorySize=64m"),
-                                dir,
-                                15_000,
-                                (Object[]) options)
-                        .answering()) {
+                        issued.serverOptions())) {
             try (var authenticated = new RawConnection(tlsPort, tls)) {
                 authenticated.call("CONFIG", "SET", "requirepass", "sesame");
                 long beforeBytes = node.residentBytes();
@@ -133,8 +120,6 @@ class UnauthenticatedClientsTest {
 
     private static int clients(RawConnection authenticated) {
         return Integer.parseInt(
-                authenticated
-                        .call("INFO", "clients")
-                        .replaceAll("(?s).*connected_clients:(\\d+).*", "$1"));
+                InfoField.value(authenticated.call("INFO", "clients"), "connected_clients"));
     }
 }

@@ -19,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,12 +45,8 @@ class UserFilesTest {
                         "127.0.0.1",
                         "--dir",
                         dir.toString());
-        Node node =
-                Node.start(
-                        CommandLine.parse(arguments, InputStream.nullInputStream()).settings(),
-                        () -> {});
-        node.ready().get(60, TimeUnit.SECONDS);
-        return node;
+        var settings = CommandLine.parse(arguments, InputStream.nullInputStream()).settings();
+        return TestNodes.ready(Node.start(settings, () -> {}));
     }
 
     private void write(String name, String text) throws IOException {

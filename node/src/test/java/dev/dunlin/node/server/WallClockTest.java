@@ -34,7 +34,7 @@ class WallClockTest {
                                 () -> System.currentTimeMillis() + replicaAheadMs.get(),
                                 "replicaof",
                                 "127.0.0.1 " + primary.port())) {
-            Await.until("the link is up", () -> info(replica, "master_link_status").equals("up"));
+            TestNodes.awaitLink(replica);
             for (AtomicLong clock : new AtomicLong[] {primaryAheadMs, replicaAheadMs}) {
                 for (long hours : new long[] {1, 0, -1, 0}) {
                     clock.set(hours * HOUR_MS);
