@@ -97,9 +97,11 @@ class DumpFileTest {
         try (Node node = TestNodes.ready(dir);
                 var c = new RawConnection(node.port())) {
             fill(c, 20_000, "before");
-            assertThat(c.call("BGSAVE")).isEqualTo("+Background saving started");
-            assertThat(c.call("BGSAVE")).isEqualTo("-ERR Background save already in progress");
-            assertThat(info(node, "rdb_bgsave_in_progress")).isEqualTo("1");
+            // In one batch, so that the save cannot end in between.
+            c.send("BGSAVE\r\nBGSAVE\r\nINFO persistence\r\n");
+            assertThat(c.reply()).isEqualTo("+Background saving started");
+            assertThat(c.reply()).isEqualTo("-ERR Background save already in progress");
+            assertThat(c.reply()).contains("rdb_bgsave_in_progress:1");
             fill(c, 20_000, "after");
             Await.until("it is saved", () -> info(node, "rdb_bgsave_in_progress").equals("0"));
             assertThat(info(node, "rdb_last_bgsave_status")).isEqualTo("ok");
