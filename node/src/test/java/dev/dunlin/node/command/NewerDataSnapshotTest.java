@@ -4,22 +4,17 @@ package dev.dunlin.node.command;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.formats.rdb.LoadBatch;
-import dev.dunlin.formats.rdb.LoadBatches;
 import dev.dunlin.formats.rdb.RdbLimits;
-import dev.dunlin.formats.rdb.RdbReader;
-import dev.dunlin.formats.rdb.RdbSource;
-import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
 import dev.dunlin.node.persistence.snapshot.SnapshotForm;
 import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.testkit.SnapshotFiles;
 import dev.dunlin.store.keyspace.Defragmenter;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,9 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /// Arrays, idempotent ids and released entries change and move in memory while a snapshot is written. The file must have them as they were at its cut.
 class NewerDataSnapshotTest {
-    private static final SnapshotForm FORM =
-            new SnapshotForm(
-                    null, true, DataFormat.REDIS_8_8, false, RdbWriter.Trailer.CHECKSUM, List.of());
+    private static final SnapshotForm FORM = SnapshotFiles.form(DataFormat.REDIS_8_8);
     private static final int ROUNDS = Repetition.of(4, 100);
 
     @Test
@@ -111,17 +104,9 @@ class NewerDataSnapshotTest {
     }
 
     private static List<String> loaded(byte[] file) throws IOException {
-        try (var node = new CommandHarness(false);
-                var reader =
-                        new RdbReader(
-                                RdbSource.of(new ByteArrayInputStream(file)), RdbLimits.DEFAULT)) {
-            var batches = new LoadBatches(reader, 10_000, 100);
+        try (var node = new CommandHarness(false)) {
             var loader = new KeyspaceLoader(node.keyspace, node.context.values());
-            LoadBatch batch;
-            do {
-                batch = batches.next();
-                assertThat(loader.apply(batch)).isNull();
-            } while (!batch.last());
+            SnapshotFiles.load(file, loader, RdbLimits.DEFAULT, 10_000, 100);
             return content(node, node.client());
         }
     }

@@ -3,22 +3,16 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.formats.rdb.LoadBatch;
-import dev.dunlin.formats.rdb.LoadBatches;
 import dev.dunlin.formats.rdb.RdbLimits;
-import dev.dunlin.formats.rdb.RdbReader;
-import dev.dunlin.formats.rdb.RdbSource;
-import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.node.command.server.DataSetDigest;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
-import dev.dunlin.node.persistence.snapshot.SnapshotForm;
 import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.testkit.SnapshotFiles;
 import io.netty.buffer.ByteBuf;
-import java.io.ByteArrayInputStream;
+import io.netty.buffer.ByteBufUtil;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,13 +53,7 @@ class SnapshotSwapTest {
         var snapshot =
                 KeyspaceSnapshot.begin(
                         harness.keyspace,
-                        new SnapshotForm(
-                                null,
-                                true,
-                                DataFormat.COMMON,
-                                false,
-                                RdbWriter.Trailer.CHECKSUM,
-                                List.of()),
+                        SnapshotFiles.form(DataFormat.COMMON),
                         harness.nowMs,
                         () -> released[0] = true);
         var bytes = new ByteArrayOutputStream();
@@ -74,10 +62,8 @@ class SnapshotSwapTest {
             ByteBuf slice = snapshot.next(SLICE_BYTES);
             assertThat(snapshot.failure()).isNull();
             if (slice != null) {
-                byte[] copy = new byte[slice.readableBytes()];
-                slice.readBytes(copy);
+                bytes.writeBytes(ByteBufUtil.getBytes(slice));
                 slice.release();
-                bytes.writeBytes(copy);
             }
             if (random.nextInt(3) == 0) {
                 swaps++;
@@ -98,15 +84,6 @@ class SnapshotSwapTest {
     private static void load(byte[] file, CommandHarness target) throws IOException {
         var loader = new KeyspaceLoader(target.keyspace, target.context.values());
         var limits = new RdbLimits(RdbLimits.STRING_BYTES_MAX, CommandHarness.DATABASES, true);
-        var batches =
-                new LoadBatches(
-                        new RdbReader(RdbSource.of(new ByteArrayInputStream(file)), limits),
-                        1 << 16,
-                        100);
-        LoadBatch batch;
-        do {
-            batch = batches.next();
-            assertThat(loader.apply(batch)).isNull();
-        } while (!batch.last());
+        SnapshotFiles.load(file, loader, limits, 1 << 16, 100);
     }
 }

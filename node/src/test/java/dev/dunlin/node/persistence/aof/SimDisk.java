@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A disk in memory that fails when told to, and whose power can be cut.
@@ -133,15 +134,11 @@ final class SimDisk implements Disk {
         return Arrays.copyOf(bytes, Math.max(reached, inode.durableBytes));
     }
 
-    private interface Content {
-        byte[] of(Inode inode);
-    }
-
-    private SimDisk image(Map<Path, Inode> from, Content content) {
+    private SimDisk image(Map<Path, Inode> from, Function<Inode, byte[]> content) {
         var image = new SimDisk(random.split());
         from.forEach((path, inode) -> {
             var copy = new Inode();
-            byte[] bytes = content.of(inode);
+            byte[] bytes = content.apply(inode);
             copy.cached = bytes;
             copy.cachedBytes = bytes.length;
             copy.durable = bytes.clone();
@@ -327,10 +324,5 @@ final class SimDisk implements Disk {
         }
         changes.subList(0, last + 1).forEach(change -> change.applyTo(durableNames));
         changes.subList(0, last + 1).clear();
-    }
-
-    /// {@return the names of all files}
-    List<Path> paths() {
-        return List.copyOf(names.keySet());
     }
 }

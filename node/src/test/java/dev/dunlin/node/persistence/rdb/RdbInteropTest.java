@@ -34,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -134,22 +133,14 @@ class RdbInteropTest {
                     redis().set(bytes("s"), value);
                     byte[] dump = redis().dump(bytes("s"));
                     assertThat(DumpPayload.isIntact(dump, 0, dump.length)).isTrue();
-                    assertThat(
-                                    RdbText.value(
-                                            DumpPayload.decode(
-                                                    dump, 0, dump.length, RdbLimits.DEFAULT)))
-                            .isEqualTo("string " + hex(value));
+                    assertThat(decoded(dump)).isEqualTo("string " + hex(value));
 
                     Map<String, String> pairs = anyPairs(random);
                     redis().del("h");
                     pairs.forEach(
                             (field, text) -> redis().hset(bytes("h"), bytes(field), bytes(text)));
                     byte[] hash = redis().dump(bytes("h"));
-                    assertThat(
-                                    RdbText.value(
-                                            DumpPayload.decode(
-                                                    hash, 0, hash.length, RdbLimits.DEFAULT)))
-                            .isEqualTo("hash " + text(pairs));
+                    assertThat(decoded(hash)).isEqualTo("hash " + text(pairs));
                     ByteBuf memory = memory(hash);
                     var reader = new PayloadReader(memory.memoryAddress(), hash.length);
                     assertThat(reader.sum(hash.length) && reader.isIntact()).isTrue();
@@ -224,7 +215,7 @@ class RdbInteropTest {
         Path file = home.resolve("dump.rdb");
         write(file, random, expected);
 
-        check(file);
+        assertThat(Programs.run("redis-check-rdb", file)).contains("RDB looks OK");
         try (RedisServer second = Judge.REDIS_7_0.start(home);
                 var loaded = new Jedis("127.0.0.1", second.port(), 10_000)) {
             List<String> found = new ArrayList<>();
@@ -346,15 +337,8 @@ class RdbInteropTest {
         return memory;
     }
 
-    private static void check(Path file) throws Exception {
-        Process check =
-                Programs.builder("redis-check-rdb", file.toString())
-                        .redirectErrorStream(true)
-                        .start();
-        String output = new String(check.getInputStream().readAllBytes(), ISO_8859_1);
-        assertThat(check.waitFor(30, TimeUnit.SECONDS)).isTrue();
-        assertThat(output).contains("RDB looks OK");
-        assertThat(check.exitValue()).isZero();
+    private static String decoded(byte[] payload) throws Exception {
+        return RdbText.value(DumpPayload.decode(payload, 0, payload.length, RdbLimits.DEFAULT));
     }
 
     private static byte[] sealed(String hex) {

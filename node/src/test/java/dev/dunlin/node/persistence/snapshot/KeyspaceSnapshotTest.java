@@ -7,6 +7,7 @@ import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,22 +40,22 @@ class KeyspaceSnapshotTest {
                 random -> {
                     try (var box = new SnapshotBox(cluster)) {
                         for (int round = 0; round < 4; round++) {
-                            fill(box, random, cluster);
-                            round(box, random, cluster);
+                            fill(box, random);
+                            round(box, random);
                         }
                         if (random.nextBoolean()) {
                             box.begin();
-                            change(box, random, cluster);
+                            change(box, random);
                             box.next();
-                            change(box, random, cluster);
+                            change(box, random);
                         }
                     }
                 });
     }
 
-    private static void round(SnapshotBox box, Random random, boolean cluster) throws Exception {
+    private static void round(SnapshotBox box, Random random) throws Exception {
         if (random.nextInt(3) == 0) {
-            giveUp(box, random, cluster);
+            giveUp(box, random);
         }
         box.fieldTtls = random.nextBoolean();
         List<String> cut = box.content();
@@ -63,32 +64,31 @@ class KeyspaceSnapshotTest {
         while (!snapshot.ended()) {
             assertThat(snapshot.failure()).isNull();
             for (int i = random.nextInt(changesMax + 1); i > 0; i--) {
-                change(box, random, cluster);
+                change(box, random);
             }
             if (random.nextBoolean()) {
                 box.keyspace.reclaim(100);
             }
             box.next();
         }
-        box.finish();
-        assertThat(box.loaded()).isEqualTo(cut);
+        assertFileHas(box, cut);
     }
 
     /// Ends a snapshot early: its reader gives up, or all databases are emptied.
-    private static void giveUp(SnapshotBox box, Random random, boolean cluster) {
+    private static void giveUp(SnapshotBox box, Random random) {
         KeyspaceSnapshot snapshot = box.begin();
         for (int i = random.nextInt(20); i > 0 && !snapshot.ended(); i--) {
-            change(box, random, cluster);
+            change(box, random);
             box.next();
         }
         if (random.nextBoolean()) {
             box.keyspace.clear();
-            change(box, random, cluster);
-            change(box, random, cluster);
+            change(box, random);
+            change(box, random);
         }
         snapshot.close();
         while (snapshot.needsSweep()) {
-            change(box, random, cluster);
+            change(box, random);
             if (random.nextBoolean()) {
                 box.keyspace.reclaim(100);
             }
@@ -100,11 +100,11 @@ class KeyspaceSnapshotTest {
         assertThat(box.released()).isTrue();
     }
 
-    private static void fill(SnapshotBox box, Random random, boolean cluster) {
+    private static void fill(SnapshotBox box, Random random) {
         for (int i = 0; i < 60; i++) {
-            edit(box, random, cluster);
+            edit(box, random);
         }
-        int db = anyDatabase(random, cluster);
+        int db = anyDatabase(box, random);
         String large = anyKey(random);
         if (random.nextInt(3) == 0) {
             int elements = 100 + random.nextInt(2000);
@@ -141,15 +141,15 @@ class KeyspaceSnapshotTest {
                 : "e".repeat(random.nextInt(100)) + random.nextInt(40);
     }
 
-    private static void change(SnapshotBox box, Random random, boolean cluster) {
+    private static void change(SnapshotBox box, Random random) {
         KeyspaceSnapshot snapshot = box.running();
         long before = snapshot.visits();
-        edit(box, random, cluster);
+        edit(box, random);
         assertThat(snapshot.visits() - before).isLessThanOrEqualTo(VISITS_OF_A_COMMAND_MAX);
     }
 
-    private static int anyDatabase(Random random, boolean cluster) {
-        return cluster ? 0 : random.nextInt(SnapshotBox.DATABASES);
+    private static int anyDatabase(SnapshotBox box, Random random) {
+        return box.cluster ? 0 : random.nextInt(SnapshotBox.DATABASES);
     }
 
     private static String anyKey(Random random) {
@@ -161,9 +161,9 @@ class KeyspaceSnapshotTest {
         return random.nextInt(3) == 0 ? -1 : 4_000_000_000_000L + random.nextInt(1_000_000);
     }
 
-    private static void edit(SnapshotBox box, Random random, boolean cluster) {
-        int db = anyDatabase(random, cluster);
-        int other = anyDatabase(random, cluster);
+    private static void edit(SnapshotBox box, Random random) {
+        int db = anyDatabase(box, random);
+        int other = anyDatabase(box, random);
         String key = anyKey(random);
         String field = "f" + random.nextInt(random.nextBoolean() ? 6000 : 700);
         String value = "v".repeat(random.nextInt(100)) + random.nextInt();
@@ -178,7 +178,7 @@ class KeyspaceSnapshotTest {
             case 7 -> {
                 if (random.nextInt(8) == 0) {
                     box.keyspace.database(db).clear();
-                } else if (!cluster) {
+                } else if (!box.cluster) {
                     box.keyspace.swap(db, other);
                 } else if (random.nextInt(4) == 0) {
                     box.keyspace.database(0).dropSlot(box.slot(key));
@@ -212,6 +212,23 @@ class KeyspaceSnapshotTest {
         }
     }
 
+    /// Finishes the snapshot and loads its file.
+    private static void assertFileHas(SnapshotBox box, List<String> cut) throws IOException {
+        box.finish();
+        assertThat(box.loaded()).isEqualTo(cut);
+    }
+
+    private static void reclaim(SnapshotBox box) {
+        while (!box.keyspace.reclaim(1000)) {
+            // As the loop does, a slice per turn.
+        }
+    }
+
+    private static void assertAllIsFreed(SnapshotBox box) {
+        assertThat(box.keyspace.usedBytes()).isLessThan(emptyBytes() + 1024);
+        assertThat(box.keyspace.keptBytes()).isZero();
+    }
+
     private static SnapshotBox withLargeHash() {
         var box = new SnapshotBox(false);
         for (int i = 0; i < LARGE; i++) {
@@ -236,13 +253,9 @@ class KeyspaceSnapshotTest {
             box.next();
             assertThat(snapshot.ended()).isFalse();
 
-            box.finish();
-            assertThat(box.loaded()).isEqualTo(cut);
-            while (!box.keyspace.reclaim(1000)) {
-                // As the loop does, a slice per turn.
-            }
-            assertThat(box.keyspace.usedBytes()).isLessThan(emptyBytes() + 1024);
-            assertThat(box.keyspace.keptBytes()).isZero();
+            assertFileHas(box, cut);
+            reclaim(box);
+            assertAllIsFreed(box);
         }
     }
 
@@ -263,8 +276,7 @@ class KeyspaceSnapshotTest {
                 assertThat(snapshot.visits() - before).isLessThan(10);
             }
 
-            box.finish();
-            assertThat(box.loaded()).isEqualTo(cut);
+            assertFileHas(box, cut);
         }
     }
 
@@ -290,18 +302,15 @@ class KeyspaceSnapshotTest {
             List<String> cut = box.content();
             KeyspaceSnapshot snapshot = box.begin();
             box.del(0, "list");
-            while (!box.keyspace.reclaim(1000)) {
-                // This must not free anything that the snapshot still needs.
-            }
+            // This must not free anything that the snapshot still needs.
+            reclaim(box);
             assertThat(box.keyspace.usedBytes() - box.keyspace.keptBytes())
                     .isLessThan(emptyBytes() + 1024);
             box.next();
             assertThat(snapshot.ended()).isFalse();
 
-            box.finish();
-            assertThat(box.loaded()).isEqualTo(cut);
-            assertThat(box.keyspace.usedBytes()).isLessThan(emptyBytes() + 1024);
-            assertThat(box.keyspace.keptBytes()).isZero();
+            assertFileHas(box, cut);
+            assertAllIsFreed(box);
         }
     }
 
@@ -322,8 +331,7 @@ class KeyspaceSnapshotTest {
                 assertThat(snapshot.visits() - before).isLessThan(10);
             }
 
-            box.finish();
-            assertThat(box.loaded()).isEqualTo(cut);
+            assertFileHas(box, cut);
         }
     }
 
@@ -341,11 +349,8 @@ class KeyspaceSnapshotTest {
                 snapshot.sweep();
                 box.keyspace.reclaim(20);
             }
-            while (!box.keyspace.reclaim(1000)) {
-                // As the loop does, a slice per turn.
-            }
-            assertThat(box.keyspace.usedBytes()).isLessThan(emptyBytes() + 1024);
-            assertThat(box.keyspace.keptBytes()).isZero();
+            reclaim(box);
+            assertAllIsFreed(box);
         }
     }
 
@@ -367,16 +372,13 @@ class KeyspaceSnapshotTest {
             List<String> cut = box.content();
             KeyspaceSnapshot snapshot = box.begin();
             box.del(0, "stream");
-            while (!box.keyspace.reclaim(1000)) {
-                // This must not free anything that the snapshot still needs.
-            }
+            // This must not free anything that the snapshot still needs.
+            reclaim(box);
             box.next();
             assertThat(snapshot.ended()).isFalse();
 
-            box.finish();
-            assertThat(box.loaded()).isEqualTo(cut);
-            assertThat(box.keyspace.usedBytes()).isLessThan(emptyBytes() + 1024);
-            assertThat(box.keyspace.keptBytes()).isZero();
+            assertFileHas(box, cut);
+            assertAllIsFreed(box);
         }
     }
 
@@ -396,8 +398,7 @@ class KeyspaceSnapshotTest {
                 assertThat(snapshot.visits() - before).isLessThan(10);
             }
 
-            box.finish();
-            assertThat(box.loaded()).isEqualTo(cut);
+            assertFileHas(box, cut);
         }
     }
 
@@ -425,8 +426,7 @@ class KeyspaceSnapshotTest {
             }
             box.del(0, "large");
 
-            box.finish();
-            assertThat(box.loaded()).isEqualTo(cut);
+            assertFileHas(box, cut);
         }
     }
 
@@ -449,8 +449,7 @@ class KeyspaceSnapshotTest {
 
             List<String> cut = box.content();
             box.begin();
-            box.finish();
-            assertThat(box.loaded()).isEqualTo(cut);
+            assertFileHas(box, cut);
         }
     }
 

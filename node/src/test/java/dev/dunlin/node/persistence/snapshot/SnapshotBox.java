@@ -6,13 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.memory.Memory;
-import dev.dunlin.formats.rdb.LoadBatch;
-import dev.dunlin.formats.rdb.LoadBatches;
 import dev.dunlin.formats.rdb.RdbLimits;
-import dev.dunlin.formats.rdb.RdbReader;
-import dev.dunlin.formats.rdb.RdbSource;
-import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.testkit.SnapshotFiles;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.KeySlot;
 import dev.dunlin.store.keyspace.Keyspace;
@@ -24,6 +20,7 @@ import dev.dunlin.store.offheap.SlabAllocator;
 import dev.dunlin.store.value.Values;
 import dev.dunlin.store.value.collection.HashValue;
 import dev.dunlin.store.value.collection.ListValue;
+import dev.dunlin.store.value.collection.OpenValue;
 import dev.dunlin.store.value.collection.SetValue;
 import dev.dunlin.store.value.collection.SortedSetValue;
 import dev.dunlin.store.value.stream.StreamCursor;
@@ -32,7 +29,7 @@ import dev.dunlin.store.value.stream.StreamId;
 import dev.dunlin.store.value.stream.StreamValue;
 import dev.dunlin.store.value.stream.Texts;
 import io.netty.buffer.ByteBuf;
-import java.io.ByteArrayInputStream;
+import io.netty.buffer.ByteBufUtil;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -42,22 +39,25 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// A keyspace that detects damage and leaks, with what commands do to it, and what a snapshot of it contains.
 final class SnapshotBox implements AutoCloseable {
     static final int DATABASES = 3;
 
+    final boolean cluster;
     final Keyspace keyspace;
     final Values values;
     final HashValue hashes;
+    final SetValue sets;
     final SortedSetValue sortedSets;
+    final StreamValue streams;
     final ByteArrayOutputStream file = new ByteArrayOutputStream();
 
     /// Whether the reader of snapshots supports fields that expire.
     boolean fieldTtls = true;
 
-    private final boolean cluster;
     private final long keyScratch;
     private final long fieldScratch;
     private final long valueScratch;
@@ -74,7 +74,9 @@ final class SnapshotBox implements AutoCloseable {
                         42);
         values = new Values(keyspace);
         hashes = values.hashes();
+        sets = values.sets();
         sortedSets = values.sortedSets();
+        streams = values.streams();
         keyScratch = keyspace.allocateScratch(1000);
         fieldScratch = keyspace.allocateScratch(1000);
         valueScratch = keyspace.allocateScratch(20_000);
@@ -111,52 +113,61 @@ final class SnapshotBox implements AutoCloseable {
         return bytes.length;
     }
 
+    private int kind(Found at) {
+        return Entry.kind(keyspace.allocator().address(at.ref));
+    }
+
+    /// Opens the value of a key that exists and has the right type.
+    private boolean open(Found at, OpenValue<?> value, IntPredicate hasType) {
+        if (at.missing() || !hasType.test(kind(at))) {
+            return false;
+        }
+        value.open(at.database, at.slot, at.ref, at.hash);
+        return true;
+    }
+
+    /// The same, but a missing key is created.
+    private boolean openOrCreate(Found at, OpenValue<?> value, IntPredicate hasType) {
+        if (!at.missing()) {
+            return open(at, value, hasType);
+        }
+        value.create(at.database, at.slot, at.address, at.bytes, at.hash, Database.NO_EXPIRY);
+        return true;
+    }
+
+    /// {@return a new entry, whose value is still to be written}
+    private int insert(int db, String key, int kind, int valueBytes) {
+        Found at = look(db, key);
+        return at.database.insert(
+                at.slot, at.address, at.bytes, at.hash, kind, valueBytes, Database.NO_EXPIRY);
+    }
+
     // What commands do
 
     void set(int db, String key, String value) {
         del(db, key);
-        Found at = look(db, key);
-        int bytes = value.length();
-        int ref =
-                at.database.insert(
-                        at.slot,
-                        at.address,
-                        at.bytes,
-                        at.hash,
-                        ValueKind.STRING,
-                        bytes,
-                        Database.NO_EXPIRY);
+        int ref = insert(db, key, ValueKind.STRING, value.length());
         text(value, Entry.value(keyspace.allocator().address(ref)));
     }
 
     void hset(int db, String key, String field, String value) {
-        Found at = look(db, key);
-        if (at.missing()) {
-            hashes.create(at.database, at.slot, at.address, at.bytes, at.hash, Database.NO_EXPIRY);
-        } else if (ValueKind.isHash(Entry.kind(keyspace.allocator().address(at.ref)))) {
-            hashes.open(at.database, at.slot, at.ref, at.hash);
-        } else {
-            return;
+        if (openOrCreate(look(db, key), hashes, ValueKind::isHash)) {
+            int bytes = text(field, fieldScratch);
+            hashes.put(fieldScratch, bytes, valueScratch, text(value, valueScratch));
         }
-        int bytes = text(field, fieldScratch);
-        hashes.put(fieldScratch, bytes, valueScratch, text(value, valueScratch));
     }
 
     void hexpire(int db, String key, String field, long atMs) {
-        Found at = look(db, key);
-        if (at.missing() || !ValueKind.isHash(Entry.kind(keyspace.allocator().address(at.ref)))) {
-            return;
+        if (open(look(db, key), hashes, ValueKind::isHash)) {
+            hashes.expireIfPresent(Blob.of(field.getBytes(ISO_8859_1)), atMs);
         }
-        hashes.open(at.database, at.slot, at.ref, at.hash);
-        hashes.expireIfPresent(Blob.of(field.getBytes(ISO_8859_1)), atMs);
     }
 
     void hdel(int db, String key, String field) {
         Found at = look(db, key);
-        if (at.missing() || !ValueKind.isHash(Entry.kind(keyspace.allocator().address(at.ref)))) {
+        if (!open(at, hashes, ValueKind::isHash)) {
             return;
         }
-        hashes.open(at.database, at.slot, at.ref, at.hash);
         hashes.remove(fieldScratch, text(field, fieldScratch));
         if (hashes.count() == 0) {
             at.database.delete(at.slot, hashes.ref(), at.hash);
@@ -164,24 +175,16 @@ final class SnapshotBox implements AutoCloseable {
     }
 
     void sadd(int db, String key, String member) {
-        Found at = look(db, key);
-        SetValue sets = values.sets();
-        if (at.missing()) {
-            sets.create(at.database, at.slot, at.address, at.bytes, at.hash, Database.NO_EXPIRY);
-        } else if (ValueKind.isSet(Entry.kind(keyspace.allocator().address(at.ref)))) {
-            sets.open(at.database, at.slot, at.ref, at.hash);
-        } else {
-            return;
+        if (openOrCreate(look(db, key), sets, ValueKind::isSet)) {
+            sets.add(values.member().ofText(fieldScratch, text(member, fieldScratch)));
         }
-        sets.add(values.member().ofText(fieldScratch, text(member, fieldScratch)));
     }
 
     void srem(int db, String key, String member) {
         Found at = look(db, key);
-        if (at.missing() || !ValueKind.isSet(Entry.kind(keyspace.allocator().address(at.ref)))) {
+        if (!open(at, sets, ValueKind::isSet)) {
             return;
         }
-        SetValue sets = values.sets().open(at.database, at.slot, at.ref, at.hash);
         sets.remove(values.member().ofText(fieldScratch, text(member, fieldScratch)));
         if (sets.count() == 0) {
             at.database.delete(at.slot, sets.ref(), at.hash);
@@ -189,12 +192,7 @@ final class SnapshotBox implements AutoCloseable {
     }
 
     void spop(int db, String key, int members, Random random) {
-        Found at = look(db, key);
-        if (at.missing() || !ValueKind.isSet(Entry.kind(keyspace.allocator().address(at.ref)))) {
-            return;
-        }
-        SetValue sets = values.sets().open(at.database, at.slot, at.ref, at.hash);
-        if (members < sets.count()) {
+        if (open(look(db, key), sets, ValueKind::isSet) && members < sets.count()) {
             sets.pop(members, random, _ -> {}, member -> {});
         }
     }
@@ -203,14 +201,11 @@ final class SnapshotBox implements AutoCloseable {
     private void withList(int db, String key, boolean create, Consumer<ListValue> change) {
         Found at = look(db, key);
         ListValue list = values.lists();
-        if (at.missing()) {
-            if (!create) {
-                return;
-            }
-            list.create(at.database, at.slot, at.address, at.bytes, at.hash, Database.NO_EXPIRY);
-        } else if (ValueKind.isList(Entry.kind(keyspace.allocator().address(at.ref)))) {
-            list.open(at.database, at.slot, at.ref, at.hash);
-        } else {
+        boolean opened =
+                create
+                        ? openOrCreate(at, list, ValueKind::isList)
+                        : open(at, list, ValueKind::isList);
+        if (!opened) {
             return;
         }
         change.accept(list);
@@ -273,145 +268,109 @@ final class SnapshotBox implements AutoCloseable {
     }
 
     void zadd(int db, String key, String member, double score) {
-        Found at = look(db, key);
-        if (at.missing()) {
-            sortedSets.create(
-                    at.database, at.slot, at.address, at.bytes, at.hash, Database.NO_EXPIRY);
-        } else if (isSortedSet(at)) {
-            sortedSets.open(at.database, at.slot, at.ref, at.hash);
-        } else {
-            return;
+        if (openOrCreate(look(db, key), sortedSets, ValueKind::isSortedSet)) {
+            sortedSets.put(fieldScratch, text(member, fieldScratch), score);
         }
-        sortedSets.put(fieldScratch, text(member, fieldScratch), score);
     }
 
     void zrem(int db, String key, String member) {
         Found at = look(db, key);
-        if (at.missing() || !isSortedSet(at)) {
+        if (!open(at, sortedSets, ValueKind::isSortedSet)) {
             return;
         }
-        sortedSets.open(at.database, at.slot, at.ref, at.hash);
         sortedSets.remove(fieldScratch, text(member, fieldScratch));
         if (sortedSets.count() == 0) {
             at.database.delete(at.slot, sortedSets.ref(), at.hash);
         }
     }
 
-    private boolean isSortedSet(Found at) {
-        return ValueKind.isSortedSet(Entry.kind(keyspace.allocator().address(at.ref)));
-    }
-
-    /// Changes a stream.
-    private void withStream(int db, String key, boolean create, Consumer<StreamValue> change) {
-        Found at = look(db, key);
-        StreamValue stream = values.streams();
-        if (at.missing()) {
-            if (!create) {
-                return;
-            }
-            stream.create(at.database, at.slot, at.address, at.bytes, at.hash, Database.NO_EXPIRY);
-        } else if (ValueKind.isStream(Entry.kind(keyspace.allocator().address(at.ref)))) {
-            stream.open(at.database, at.slot, at.ref, at.hash);
-        } else {
-            return;
-        }
-        change.accept(stream);
+    private boolean openStream(int db, String key) {
+        return open(look(db, key), streams, ValueKind::isStream);
     }
 
     /// Adds an entry after the last, and creates the group `g` together with the first.
     void xadd(int db, String key, String field, String value) {
-        withStream(
-                db,
-                key,
-                true,
-                stream -> {
-                    int fieldBytes = text(field, fieldScratch);
-                    int valueBytes = text(value, valueScratch);
-                    var texts =
-                            new Texts() {
-                                @Override
-                                public long address(int number) {
-                                    return number == 0 ? fieldScratch : valueScratch;
-                                }
-
-                                @Override
-                                public int bytes(int number) {
-                                    return number == 0 ? fieldBytes : valueBytes;
-                                }
-                            };
-                    StreamId id = stream.lastId(new StreamId());
-                    id.set(1 + stream.entriesAdded() / 7, id.seq() + 1);
-                    stream.append(id, texts, 0, 1);
-                    if (stream.groups().count() == 0) {
-                        int bytes = text("g", fieldScratch);
-                        stream.groups().create(fieldScratch, bytes, new StreamId(), 0);
+        if (!openOrCreate(look(db, key), streams, ValueKind::isStream)) {
+            return;
+        }
+        int fieldBytes = text(field, fieldScratch);
+        int valueBytes = text(value, valueScratch);
+        var texts =
+                new Texts() {
+                    @Override
+                    public long address(int number) {
+                        return number == 0 ? fieldScratch : valueScratch;
                     }
-                });
+
+                    @Override
+                    public int bytes(int number) {
+                        return number == 0 ? fieldBytes : valueBytes;
+                    }
+                };
+        StreamId id = streams.lastId(new StreamId());
+        id.set(1 + streams.entriesAdded() / 7, id.seq() + 1);
+        streams.append(id, texts, 0, 1);
+        if (streams.groups().count() == 0) {
+            int bytes = text("g", fieldScratch);
+            streams.groups().create(fieldScratch, bytes, new StreamId(), 0);
+        }
     }
 
     /// Deletes the entry with this number, counted from the first.
     void xdel(int db, String key, int index) {
-        withStream(
-                db,
-                key,
-                false,
-                stream -> {
-                    StreamCursor at = all(stream);
-                    boolean there = at.next();
-                    for (int i = 0; i < index && there; i++) {
-                        there = at.next();
-                    }
-                    if (there && stream.delete(at.ms(), at.seq())) {
-                        stream.findFirstId();
-                    }
-                });
+        if (!openStream(db, key)) {
+            return;
+        }
+        StreamCursor at = all(streams);
+        boolean there = at.next();
+        for (int i = 0; i < index && there; i++) {
+            there = at.next();
+        }
+        if (there && streams.delete(at.ms(), at.seq())) {
+            streams.findFirstId();
+        }
     }
 
     void xtrim(int db, String key, int entries) {
-        withStream(
-                db,
-                key,
-                false,
-                stream -> stream.trimToLength(Math.max(0, stream.length() - entries), true, 0));
+        if (openStream(db, key)) {
+            streams.trimToLength(Math.max(0, streams.length() - entries), true, 0);
+        }
     }
 
     /// Delivers the entry with this number to a consumer, or acknowledges it.
     void deliver(int db, String key, int index, String consumerName) {
-        withStream(
-                db,
-                key,
-                false,
-                stream -> {
-                    StreamGroups groups = stream.groups();
-                    int group = groups.find(fieldScratch, text("g", fieldScratch));
-                    if (group == StreamGroups.MISSING) {
-                        return;
-                    }
-                    int bytes = text(consumerName, fieldScratch);
-                    int consumer = groups.findConsumer(group, fieldScratch, bytes);
-                    if (consumer == StreamGroups.MISSING) {
-                        consumer = groups.createConsumer(group, fieldScratch, bytes, 7, 8);
-                    }
-                    int known = groups.findDelivery(group, 1, index);
-                    if (known == StreamGroups.MISSING) {
-                        groups.deliver(group, consumer, 1, index, 5, 6);
-                    } else if (index % 2 == 0) {
-                        groups.acknowledge(group, known, 1, index);
-                    } else {
-                        groups.deliverAgain(
-                                group,
-                                known,
-                                consumer,
-                                new StreamId().set(1, index),
-                                9,
-                                groups.deliveries(known) + 1);
-                    }
-                    if (index % 30 == 0) {
-                        groups.removeConsumer(group, consumer);
-                    } else if (index % 50 == 1) {
-                        groups.remove(group);
-                    }
-                });
+        if (!openStream(db, key)) {
+            return;
+        }
+        StreamGroups groups = streams.groups();
+        int group = groups.find(fieldScratch, text("g", fieldScratch));
+        if (group == StreamGroups.MISSING) {
+            return;
+        }
+        int bytes = text(consumerName, fieldScratch);
+        int consumer = groups.findConsumer(group, fieldScratch, bytes);
+        if (consumer == StreamGroups.MISSING) {
+            consumer = groups.createConsumer(group, fieldScratch, bytes, 7, 8);
+        }
+        int known = groups.findDelivery(group, 1, index);
+        if (known == StreamGroups.MISSING) {
+            groups.deliver(group, consumer, 1, index, 5, 6);
+        } else if (index % 2 == 0) {
+            groups.acknowledge(group, known, 1, index);
+        } else {
+            groups.deliverAgain(
+                    group,
+                    known,
+                    consumer,
+                    new StreamId().set(1, index),
+                    9,
+                    groups.deliveries(known) + 1);
+        }
+        if (index % 30 == 0) {
+            groups.removeConsumer(group, consumer);
+        } else if (index % 50 == 1) {
+            groups.remove(group);
+        }
     }
 
     private StreamCursor all(StreamValue stream) {
@@ -487,57 +446,35 @@ final class SnapshotBox implements AutoCloseable {
     /// COPY of a large value.
     void copy(int db, String key, int toDb, String toKey) {
         Found from = look(db, key);
-        if (from.missing() || (db == toDb && key.equals(toKey)) || !isLarge(from.ref)) {
+        if (from.missing() || (db == toDb && key.equals(toKey)) || !isLarge(kind(from))) {
             return;
         }
         del(toDb, toKey);
-        if (Entry.kind(keyspace.allocator().address(from.ref)) == ValueKind.LIST_QUICKLIST) {
-            Found at = look(toDb, toKey);
-            int ref =
-                    at.database.insert(
-                            at.slot,
-                            at.address,
-                            at.bytes,
-                            at.hash,
-                            ValueKind.LIST_QUICKLIST,
-                            Entry.valueBytes(keyspace.allocator().address(from.ref)),
-                            Database.NO_EXPIRY);
-            values.lists().open(from.ref).copyTo(ref);
+        int kind = kind(from);
+        if (kind == ValueKind.LIST_QUICKLIST || kind == ValueKind.STREAM) {
+            int valueBytes = Entry.valueBytes(keyspace.allocator().address(from.ref));
+            int ref = insert(toDb, toKey, kind, valueBytes);
+            if (kind == ValueKind.STREAM) {
+                streams.open(from.ref).copyTo(ref);
+            } else {
+                values.lists().open(from.ref).copyTo(ref);
+            }
             return;
         }
-        if (Entry.kind(keyspace.allocator().address(from.ref)) == ValueKind.STREAM) {
-            Found at = look(toDb, toKey);
-            int ref =
-                    at.database.insert(
-                            at.slot,
-                            at.address,
-                            at.bytes,
-                            at.hash,
-                            ValueKind.STREAM,
-                            Entry.valueBytes(keyspace.allocator().address(from.ref)),
-                            Database.NO_EXPIRY);
-            values.streams().open(from.ref).copyTo(ref);
-            return;
-        }
-        int kind = Entry.kind(keyspace.allocator().address(from.ref));
         boolean sorted = kind == ValueKind.ZSET_TREE;
         if (sorted) {
             sortedSets.open(from.ref).copyTo(valueScratch);
         } else if (kind == ValueKind.SET_TABLE) {
-            Memory.putInt(valueScratch, values.sets().open(from.ref).copyTable());
+            Memory.putInt(valueScratch, sets.open(from.ref).copyTable());
         } else {
             Memory.putInt(valueScratch, hashes.open(from.ref).copyTable());
         }
         int bytes = sorted ? 2 * Integer.BYTES : Integer.BYTES;
-        Found at = look(toDb, toKey);
-        int ref =
-                at.database.insert(
-                        at.slot, at.address, at.bytes, at.hash, kind, bytes, Database.NO_EXPIRY);
+        int ref = insert(toDb, toKey, kind, bytes);
         Memory.copy(valueScratch, Entry.value(keyspace.allocator().address(ref)), bytes);
     }
 
-    private boolean isLarge(int ref) {
-        int kind = Entry.kind(keyspace.allocator().address(ref));
+    private static boolean isLarge(int kind) {
         return kind == ValueKind.HASH_TABLE
                 || kind == ValueKind.SET_TABLE
                 || kind == ValueKind.ZSET_TREE
@@ -560,13 +497,7 @@ final class SnapshotBox implements AutoCloseable {
         snapshot =
                 KeyspaceSnapshot.begin(
                         keyspace,
-                        new SnapshotForm(
-                                null,
-                                true,
-                                fieldTtls ? DataFormat.REDIS : DataFormat.COMMON,
-                                false,
-                                RdbWriter.Trailer.CHECKSUM,
-                                List.of()),
+                        SnapshotFiles.form(fieldTtls ? DataFormat.REDIS : DataFormat.COMMON),
                         0,
                         () -> released = true,
                         heldBytesMax);
@@ -590,19 +521,13 @@ final class SnapshotBox implements AutoCloseable {
         assertThat(at.failure()).isEqualTo(failure);
         assertThat(at.visits() - before).isLessThanOrEqualTo(VISITS_OF_A_SLICE_MAX);
         if (slice != null) {
-            file.writeBytes(bytes(slice));
+            file.writeBytes(ByteBufUtil.getBytes(slice));
+            slice.release();
         }
     }
 
     static final long VISITS_OF_A_SLICE_MAX =
             KeyspaceSnapshot.VISITS_PER_SLICE + 3 * KeyspaceSnapshot.SMALL_ELEMENTS_MAX;
-
-    private static byte[] bytes(ByteBuf slice) {
-        byte[] bytes = new byte[slice.readableBytes()];
-        slice.readBytes(bytes);
-        slice.release();
-        return bytes;
-    }
 
     KeyspaceSnapshot running() {
         if (snapshot == null) {
@@ -627,19 +552,8 @@ final class SnapshotBox implements AutoCloseable {
     List<String> loaded() throws IOException {
         try (var target = new SnapshotBox(cluster)) {
             target.fieldTtls = fieldTtls;
-            var batches =
-                    new LoadBatches(
-                            new RdbReader(
-                                    RdbSource.of(new ByteArrayInputStream(file.toByteArray())),
-                                    RdbLimits.DEFAULT),
-                            1 << 20,
-                            1000);
             var loader = new KeyspaceLoader(target.keyspace, target.values);
-            LoadBatch batch;
-            do {
-                batch = batches.next();
-                assertThat(loader.apply(batch)).isNull();
-            } while (!batch.last());
+            SnapshotFiles.load(file.toByteArray(), loader, RdbLimits.DEFAULT, 1 << 20, 1000);
             return target.content();
         }
     }
@@ -647,22 +561,21 @@ final class SnapshotBox implements AutoCloseable {
     /// {@return every key with its expiry and value, sorted; a key that is there twice comes twice}
     List<String> content() {
         List<String> lines = new ArrayList<>();
-        var reader = hashes;
         for (int db = 0; db < keyspace.databases(); db++) {
             String prefix = db + " ";
-            keyspace.database(db).forEach(ref -> lines.add(prefix + describe(reader, ref)));
+            keyspace.database(db).forEach(ref -> lines.add(prefix + describe(ref)));
         }
         Collections.sort(lines);
         return lines;
     }
 
-    private String describe(HashValue reader, int ref) {
+    private String describe(int ref) {
         long entry = keyspace.allocator().address(ref);
         String key = string(Entry.key(entry), Entry.keyBytes(entry));
         String head = key + " " + (Entry.expires(entry) ? Entry.expireAtMs(entry) : -1) + " ";
         if (ValueKind.isSet(Entry.kind(entry))) {
             var members = new TreeSet<String>();
-            SetValue set = values.sets().open(ref);
+            SetValue set = sets.open(ref);
             set.forEach(member -> members.add(string(member.address(), member.bytes())));
             assertThat(members).hasSize(set.count());
             return head + members;
@@ -688,14 +601,14 @@ final class SnapshotBox implements AutoCloseable {
             return head + elements;
         }
         if (ValueKind.isStream(Entry.kind(entry))) {
-            return head + describe(values.streams().open(ref));
+            return head + describe(streams.open(ref));
         }
         if (!ValueKind.isHash(Entry.kind(entry))) {
             return head + string(Entry.value(entry), Entry.valueBytes(entry));
         }
         var pairs = new TreeMap<String, String>();
-        reader.open(ref);
-        reader.forEach(pair -> {
+        hashes.open(ref);
+        hashes.forEach(pair -> {
             String field = string(pair.fieldAddress(), pair.fieldBytes());
             String value = string(pair.valueAddress(), pair.valueBytes());
             boolean timed = fieldTtls && pair.timeMs() != HashValue.NO_TIME;
