@@ -8,7 +8,6 @@ import dev.dunlin.node.server.ServerProcess.Kind;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,12 +48,8 @@ class CompilerThreadsTest {
         }
     }
 
-    private static boolean compilersAre(ServerProcess node, int niceness) {
-        try {
-            var compilers = node.nicenessOf("C1 Compiler");
-            return !compilers.isEmpty() && compilers.stream().allMatch(nice -> nice == niceness);
-        } catch (IOException gone) {
-            throw new UncheckedIOException(gone);
-        }
+    private static boolean compilersAre(ServerProcess node, int niceness) throws IOException {
+        var compilers = node.nicenessOf("C1 Compiler");
+        return !compilers.isEmpty() && compilers.stream().allMatch(nice -> nice == niceness);
     }
 }

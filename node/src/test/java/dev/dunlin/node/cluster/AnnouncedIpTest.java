@@ -70,12 +70,10 @@ class AnnouncedIpTest {
                     .isEqualTo("+OK");
             Await.until(
                     "the other is announced",
-                    10_000,
                     () -> ask(node, "CLUSTER", "NODES").contains(" 127.0.0.9:"));
             ask(node, "CONFIG", "SET", "cluster-announce-ip", "localhost");
             Await.until(
                     "the name's address is announced",
-                    10_000,
                     () -> ask(node, "CLUSTER", "NODES").contains(" 127.0.0.1:"));
         }
     }

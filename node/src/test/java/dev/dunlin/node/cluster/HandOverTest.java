@@ -1,88 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.cluster;
 
+import static dev.dunlin.node.testkit.ClusterViews.MYSELF;
+import static dev.dunlin.node.testkit.ClusterViews.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
-import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClusterHealth;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.InSyncView;
-import dev.dunlin.clusterbus.model.MessageCounts;
-import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.clusterbus.model.SlotOwners;
-import dev.dunlin.clusterbus.model.WriteLeaseView;
 import dev.dunlin.node.replication.ReplicaProgress;
 import dev.dunlin.node.replication.ReplicaState;
+import dev.dunlin.node.testkit.ClusterViews;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /// The rules of a hand-over, without nodes and without waiting. `PlannedEndTest` tests it with nodes.
 class HandOverTest {
-    private static final NodeId MYSELF = id('a');
-    private static final NodeId FIRST = id('b');
-    private static final NodeId SECOND = id('c');
+    private static final NodeId FIRST = new NodeId("b".repeat(40));
+    private static final NodeId SECOND = new NodeId("c".repeat(40));
     private static final long OFFSET = 1000;
     private static final long DEADLINE_MS = 10_000;
 
     private final HandOver rules = new HandOver();
-
-    private static NodeId id(char digit) {
-        return Objects.requireNonNull(NodeId.parse(String.valueOf(digit).repeat(40)));
-    }
-
-    private static NodeView node(NodeId id, String ip, int flags, long offset) {
-        boolean primary = (flags & NodeFlags.PRIMARY) != 0;
-        return new NodeView(
-                id,
-                NodeAddress.of(ip, 6379, 16379),
-                null,
-                null,
-                NodeFlags.of(flags),
-                primary ? null : MYSELF,
-                0,
-                0,
-                1,
-                primary ? SlotSet.builder().add(7).build() : SlotSet.EMPTY,
-                offset,
-                0,
-                1,
-                1,
-                null,
-                ClientEndpoints.NONE,
-                null,
-                0);
-    }
 
     private static NodeView replica(NodeId id, String ip, long offset) {
         return node(id, ip, NodeFlags.REPLICA, offset);
     }
 
     private static ClusterView view(int myFlags, NodeView... replicas) {
-        var nodes = new TreeMap<NodeId, NodeView>();
-        nodes.put(MYSELF, node(MYSELF, "10.0.0.1", NodeFlags.MYSELF | myFlags, 0));
-        for (NodeView replica : replicas) {
-            nodes.put(replica.id(), replica);
-        }
-        return new ClusterView(
-                0,
-                MYSELF,
-                nodes,
-                SlotOwners.NONE,
-                Map.of(),
-                Map.of(),
-                ClusterHealth.STARTING,
-                1,
-                WriteLeaseView.NONE,
-                0,
-                MessageCounts.ZERO,
-                InSyncView.ASYNC);
+        NodeView me = node(MYSELF, "10.0.0.1", NodeFlags.MYSELF | myFlags, 0);
+        return ClusterViews.of(0, ClusterHealth.STARTING, me, replicas);
+    }
+
+    private static ClusterView withTwoReplicas(long firstOffset, long secondOffset) {
+        return view(
+                NodeFlags.PRIMARY,
+                replica(FIRST, "10.0.0.2", firstOffset),
+                replica(SECOND, "10.0.0.3", secondOffset));
     }
 
     private static ReplicaProgress link(String ip, ReplicaState state, long acknowledged) {
@@ -102,11 +59,7 @@ class HandOverTest {
 
     @Test
     void givenTwoReplicasInSync_whenAsked_thenTheOneWithMoreTakesOver() {
-        ClusterView view =
-                view(
-                        NodeFlags.PRIMARY,
-                        replica(FIRST, "10.0.0.2", 0),
-                        replica(SECOND, "10.0.0.3", 0));
+        ClusterView view = withTwoReplicas(0, 0);
         rules.begin(OFFSET, 0, DEADLINE_MS);
 
         assertThat(next(view, 0, online("10.0.0.2", 999), online("10.0.0.3", 999)))
@@ -122,11 +75,7 @@ class HandOverTest {
 
     @Test
     void givenAReplicaThatRefuses_whenAsked_thenTheOtherIsAskedAndThenNobody() {
-        ClusterView view =
-                view(
-                        NodeFlags.PRIMARY,
-                        replica(FIRST, "10.0.0.2", 0),
-                        replica(SECOND, "10.0.0.3", 0));
+        ClusterView view = withTwoReplicas(0, 0);
         ReplicaProgress[] links = {online("10.0.0.2", 1000), online("10.0.0.3", 1001)};
         rules.begin(OFFSET, 0, DEADLINE_MS);
 
@@ -183,11 +132,7 @@ class HandOverTest {
 
     @Test
     void givenReplicasBehindServices_whenTheirLinksCannotBeTold_thenTheBusSaysWhoIsInSync() {
-        ClusterView view =
-                view(
-                        NodeFlags.PRIMARY,
-                        replica(FIRST, "10.0.0.2", 1040),
-                        replica(SECOND, "10.0.0.3", 10));
+        ClusterView view = withTwoReplicas(1040, 10);
         rules.begin(OFFSET, 0, DEADLINE_MS);
 
         assertThat(next(view, 0, online("172.16.0.8", 10), online("172.16.0.9", 1040)))

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
-import dev.dunlin.testkit.Io;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -20,13 +19,8 @@ class HumanNodenameTest {
             assertThat(name(node, "rack-7")).isEqualTo("+OK");
             Await.until(
                     "the name is saved",
-                    10_000,
-                    () -> read(dir.resolve("nodes.conf")).contains("nodename=rack-7"));
+                    () -> Files.readString(dir.resolve("nodes.conf")).contains("nodename=rack-7"));
         }
-    }
-
-    private static String read(Path file) {
-        return Io.get(() -> Files.readString(file));
     }
 
     private static String name(Node node, String name) {

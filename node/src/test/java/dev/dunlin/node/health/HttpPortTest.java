@@ -11,7 +11,6 @@ import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -38,19 +37,17 @@ class HttpPortTest {
     }
 
     /// {@return the first line of the answer and its text}
-    private String get(String path) {
+    private String get(String path) throws IOException {
         return send("GET " + path + " HTTP/1.1\r\nHost: node\r\n\r\n");
     }
 
-    private String send(String request) {
+    private String send(String request) throws IOException {
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
             String answer =
                     new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             int head = answer.indexOf("\r\n\r\n");
             return answer.lines().findFirst().orElse("") + " | " + answer.substring(head + 4);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
@@ -59,7 +56,7 @@ class HttpPortTest {
     void givenANodeAlone_whenAsked_thenItIsAliveAndReady(String transport) throws Exception {
         try (Node _ = start("io-transport", transport)) {
             assertThat(get("/live")).isEqualTo(OK + " | alive\n");
-            Await.until("ready", 10_000, () -> get("/ready").equals(OK + " | ready\n"));
+            Await.until("ready", () -> get("/ready").equals(OK + " | ready\n"));
         }
     }
 
@@ -76,7 +73,7 @@ class HttpPortTest {
                 var only = new RawConnection(node.port())) {
             assertThat(only.call("AUTH", "secret")).isEqualTo("+OK");
             assertThat(ask(node, "PING")).startsWith("-ERR max number of clients");
-            Await.until("ready", 10_000, () -> get("/ready").startsWith(OK));
+            Await.until("ready", () -> get("/ready").startsWith(OK));
             assertThat(get("/live")).startsWith(OK);
         }
     }
@@ -86,7 +83,6 @@ class HttpPortTest {
         try (Node node = start("cluster-enabled", "yes")) {
             Await.until(
                     "it says why",
-                    10_000,
                     () -> get("/ready").equals(UNAVAILABLE + " | the node is in no cluster yet\n"));
             assertThat(get("/live")).startsWith(OK);
 

@@ -8,28 +8,23 @@ import dev.dunlin.testkit.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
-import java.util.function.Predicate;
 
 /// A page of metrics as Prometheus gets it.
 record Scrape(String text) {
-    /// {@return the first page for which a condition holds}
-    static Scrape when(int port, Predicate<Scrape> condition) {
+    /// {@return the first page on which a series has this value}
+    static Scrape with(int port, String series, double value) {
         Scrape[] last = {new Scrape("")};
         try {
             Await.until(
                     "the page that was expected",
                     () -> {
                         last[0] = of(port);
-                        return condition.test(last[0]);
+                        return last[0].value(series) == value;
                     });
         } catch (AssertionError e) {
             throw new AssertionError("the last page was:\n" + last[0].text, e);
         }
         return last[0];
-    }
-
-    static Scrape with(int port, String series, double value) {
-        return when(port, page -> page.value(series) == value);
     }
 
     private static Scrape of(int port) {

@@ -10,7 +10,6 @@ import dev.dunlin.testkit.NodeProgram;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,13 +46,7 @@ final class Started implements AutoCloseable {
     static String ask(int port, String... words) {
         Await.until(
                 "the node serves",
-                () -> {
-                    try (var client = new RawConnection(port)) {
-                        return !client.call("DBSIZE").startsWith("-LOADING");
-                    } catch (UncheckedIOException notYet) {
-                        return false;
-                    }
-                });
+                () -> !RawConnection.once(port, "DBSIZE").startsWith("-LOADING"));
         return RawConnection.once(port, words);
     }
 

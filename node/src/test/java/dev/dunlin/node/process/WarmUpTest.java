@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -99,14 +98,12 @@ class WarmUpTest {
     }
 
     /// {@return how often the threads that have the program's name have gone to sleep}
-    private static long wakeUps(Started node) {
+    private static long wakeUps(Started node) throws IOException {
         try (var threads = Files.list(Path.of("/proc/" + node.process.pid() + "/task"))) {
             return threads.map(thread -> MAIN_THREAD.matcher(statusOf(thread)))
                     .filter(Matcher::lookingAt)
                     .mapToLong(found -> Long.parseLong(found.group(1)))
                     .sum();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 

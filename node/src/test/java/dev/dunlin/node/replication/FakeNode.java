@@ -64,6 +64,10 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
     private int openSnapshots;
     private boolean mayOpenSnapshot = true;
 
+    FakeNode(Path directory) throws Exception {
+        this(directory, config());
+    }
+
     FakeNode(Path directory, ReplicationConfig config) throws Exception {
         this.directory = directory;
         server =
@@ -119,6 +123,11 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
             task.accept(replication);
             return true;
         });
+    }
+
+    /// Begins to replicate the server on this port of the loopback.
+    void follow(int port) throws Exception {
+        run(replicating -> replicating.follow("127.0.0.1", port));
     }
 
     void set(int db, String key, String value) throws Exception {
@@ -204,6 +213,14 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
 
     long fullSyncs() throws Exception {
         return on(() -> replication.stats().fullSyncs());
+    }
+
+    long partialSyncs() throws Exception {
+        return on(() -> replication.stats().partialSyncs());
+    }
+
+    int replicas() throws Exception {
+        return on(() -> replication.asPrimary().acks().replicas().size());
     }
 
     int openSnapshots() throws Exception {

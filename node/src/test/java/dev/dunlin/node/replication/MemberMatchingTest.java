@@ -1,28 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import static dev.dunlin.node.testkit.ClusterViews.MYSELF;
+import static dev.dunlin.node.testkit.ClusterViews.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
-import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClusterHealth;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.InSyncView;
-import dev.dunlin.clusterbus.model.MessageCounts;
-import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.clusterbus.model.SlotOwners;
-import dev.dunlin.clusterbus.model.WriteLeaseView;
-import java.util.Map;
+import dev.dunlin.node.testkit.ClusterViews;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class MemberMatchingTest {
-    private static final NodeId MYSELF = Objects.requireNonNull(NodeId.parse("a".repeat(40)));
     private static final NodeId REPLICA = Objects.requireNonNull(NodeId.parse("b".repeat(40)));
     private static final String ITS_IP = "10.0.0.2";
     private static final long END = 1000;
@@ -30,47 +23,9 @@ class MemberMatchingTest {
     private final MemberMatching matching =
             new MemberMatching((host, address) -> host.equals(address.ip()));
 
-    private static NodeView node(NodeId id, String ip, int flags, long offset) {
-        return new NodeView(
-                id,
-                NodeAddress.of(ip, 6379, 16379),
-                null,
-                null,
-                NodeFlags.of(flags),
-                id.equals(MYSELF) ? null : MYSELF,
-                0,
-                0,
-                1,
-                SlotSet.EMPTY,
-                offset,
-                0,
-                1,
-                1,
-                null,
-                ClientEndpoints.NONE,
-                null,
-                0);
-    }
-
     private static ClusterView view(NodeView... others) {
-        var nodes = new TreeMap<NodeId, NodeView>();
-        nodes.put(MYSELF, node(MYSELF, "10.0.0.1", NodeFlags.MYSELF | NodeFlags.PRIMARY, END));
-        for (NodeView other : others) {
-            nodes.put(other.id(), other);
-        }
-        return new ClusterView(
-                0,
-                MYSELF,
-                nodes,
-                SlotOwners.NONE,
-                Map.of(),
-                Map.of(),
-                ClusterHealth.STARTING,
-                1,
-                WriteLeaseView.NONE,
-                0,
-                MessageCounts.ZERO,
-                InSyncView.ASYNC);
+        NodeView me = node(MYSELF, "10.0.0.1", NodeFlags.MYSELF | NodeFlags.PRIMARY, END);
+        return ClusterViews.of(0, ClusterHealth.STARTING, me, others);
     }
 
     private void matchWithReplicaAt(long offset) {

@@ -8,7 +8,6 @@ import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.RedisServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,15 +27,6 @@ class PrimaryFeedInteropTest {
         Await.until(
                 "same offset",
                 () -> redis.info("slave_repl_offset").equals(Long.toString(node.offset())));
-    }
-
-    private static long[] syncs(FakeNode node) throws Exception {
-        long[] counts = new long[2];
-        node.run(replication -> {
-            counts[0] = replication.stats().fullSyncs();
-            counts[1] = replication.stats().partialSyncs();
-        });
-        return counts;
     }
 
     private static int waitFor(FakeNode node, int replicas, long timeoutMs) throws Exception {
@@ -75,7 +65,7 @@ class PrimaryFeedInteropTest {
             node.holdSnapshots(1_000);
 
             redis.ask("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
-            Await.until("snapshot is cut", () -> syncs(node)[0] == 1);
+            Await.until("snapshot is cut", () -> node.fullSyncs() == 1);
             // The snapshot was taken before these writes. They belong to the stream, and must not
             // reach the replica before its ACK.
             for (int i = 0; i < 50; i++) {
@@ -100,7 +90,7 @@ class PrimaryFeedInteropTest {
 
     @Test
     void givenALinkThatIsCut_whenTheReplicaComesBack_thenItGetsOnlyTheRest() throws Exception {
-        try (var node = new FakeNode(directory, FakeNode.config());
+        try (var node = new FakeNode(directory);
                 var redis = RedisServer.below(directory)) {
             attach(redis, node);
             node.append(7, "k", "a");
@@ -108,20 +98,21 @@ class PrimaryFeedInteropTest {
 
             redis.ask("CLIENT", "KILL", "TYPE", "master");
             node.append(7, "k", "b");
-            Await.until("it is back", () -> syncs(node)[1] == 1);
+            Await.until("it is back", () -> node.partialSyncs() == 1);
             node.append(7, "k", "c");
 
             sameOffset(redis, node);
             redis.ask("SELECT", "7");
             assertThat(redis.ask("GET", "k")).isEqualTo("abc");
-            assertThat(syncs(node)).containsExactly(1, 1);
+            assertThat(node.fullSyncs()).isEqualTo(1);
+            assertThat(node.partialSyncs()).isEqualTo(1);
         }
     }
 
     @Test
     void givenMoreWritesThanTheBacklogHolds_whenTheReplicaComesBack_thenItGetsEverything()
             throws Exception {
-        try (var node = new FakeNode(directory, FakeNode.config());
+        try (var node = new FakeNode(directory);
                 var redis = RedisServer.below(directory)) {
             attach(redis, node);
             sameOffset(redis, node);
@@ -136,7 +127,8 @@ class PrimaryFeedInteropTest {
             node.set(0, "big", "last");
             attach(redis, node);
 
-            assertThat(syncs(node)).containsExactly(2, 0);
+            assertThat(node.fullSyncs()).isEqualTo(2);
+            assertThat(node.partialSyncs()).isEqualTo(0);
             assertThat(redis.ask("GET", "big")).isEqualTo("last");
             sameOffset(redis, node);
         }
@@ -176,7 +168,7 @@ class PrimaryFeedInteropTest {
                 var two = RedisServer.below(directory)) {
             node.set(0, "k", "v");
             one.ask("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
-            Await.until("the first waits", () -> syncs(node)[0] == 1);
+            Await.until("the first waits", () -> node.fullSyncs() == 1);
             two.ask("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
 
             Await.until("first is up", () -> one.info("master_link_status").equals("up"));
@@ -191,7 +183,7 @@ class PrimaryFeedInteropTest {
     @Test
     void givenAStreamInSomeDatabase_whenAnotherReplicaAttaches_thenTheNextWriteSelectsAgain()
             throws Exception {
-        try (var node = new FakeNode(directory, FakeNode.config());
+        try (var node = new FakeNode(directory);
                 var one = RedisServer.below(directory);
                 var two = RedisServer.below(directory)) {
             attach(one, node);
@@ -211,7 +203,7 @@ class PrimaryFeedInteropTest {
     @Test
     void givenARedisReplicaIsPromoted_whenWeFollowIt_thenItIsAPartialSyncAndBack()
             throws Exception {
-        try (var node = new FakeNode(directory, FakeNode.config());
+        try (var node = new FakeNode(directory);
                 var redis = RedisServer.below(directory)) {
             attach(redis, node);
             node.set(0, "a", "1");
@@ -219,7 +211,7 @@ class PrimaryFeedInteropTest {
 
             redis.ask("REPLICAOF", "NO", "ONE");
             redis.ask("SET", "b", "2");
-            node.run(replication -> replication.follow("127.0.0.1", redis.port()));
+            node.follow(redis.port());
             Await.until("we have its write", () -> node.get(0, "b").equals("2"));
             assertThat(redis.info("sync_partial_ok")).isEqualTo("1");
             assertThat(redis.info("sync_full")).isEqualTo("0");
@@ -230,43 +222,22 @@ class PrimaryFeedInteropTest {
             attach(redis, node);
             node.set(0, "c", "3");
             Await.until("it has ours", () -> redis.ask("GET", "c").equals("3"));
-            assertThat(syncs(node)).containsExactly(1, 1);
+            assertThat(node.fullSyncs()).isEqualTo(1);
+            assertThat(node.partialSyncs()).isEqualTo(1);
         }
     }
 
     @Test
     void givenRedisCli_whenItAsksForAnRdb_thenItGetsOneAndTheConnectionEnds() throws Exception {
-        try (var node = new FakeNode(directory, FakeNode.config())) {
+        try (var node = new FakeNode(directory)) {
             node.set(0, "k", "v");
             Path file = directory.resolve("got.file");
 
-            Process cli =
-                    Programs.builder(
-                                    "redis-cli",
-                                    "-p",
-                                    Integer.toString(node.port()),
-                                    "--rdb",
-                                    file.toString())
-                            .redirectErrorStream(true)
-                            .redirectOutput(directory.resolve("cli.log").toFile())
-                            .start();
-            try {
-                assertThat(cli.waitFor(20, TimeUnit.SECONDS)).isTrue();
-            } finally {
-                cli.destroyForcibly();
-            }
+            Programs.run("redis-cli", "-p", node.port(), "--rdb", file);
 
             assertThat(MiniRdb.read(Files.readAllBytes(file)).data().get(0))
                     .containsEntry("k", "v");
-            Await.until(
-                    "connection is closed",
-                    () -> node.on(() -> true) && attachedReplicas(node) == 0);
+            Await.until("connection is closed", () -> node.replicas() == 0);
         }
-    }
-
-    private static int attachedReplicas(FakeNode node) throws Exception {
-        int[] count = new int[1];
-        node.run(replication -> count[0] = replication.asPrimary().acks().replicas().size());
-        return count[0];
     }
 }

@@ -25,7 +25,7 @@ class ReplicaLinkInteropTest {
     }
 
     private static void follow(FakeNode node, RedisServer redis) throws Exception {
-        node.run(replication -> replication.follow("127.0.0.1", redis.port()));
+        node.follow(redis.port());
         Await.until("link is up", () -> node.linkState() == LinkState.CONNECTED);
     }
 
@@ -40,7 +40,7 @@ class ReplicaLinkInteropTest {
     void givenARealPrimary_whenFollowed_thenDataStreamAndOffsetAreItsOwn(String diskless)
             throws Exception {
         try (var redis = RedisServer.below(directory, "--repl-diskless-sync", diskless);
-                var node = new FakeNode(directory, FakeNode.config())) {
+                var node = new FakeNode(directory)) {
             fill(redis, 0, 3_000);
             fill(redis, 3, 10);
 
@@ -72,15 +72,13 @@ class ReplicaLinkInteropTest {
     }
 
     private static ReplicationHistory history(FakeNode node) throws Exception {
-        var holder = new ReplicationHistory[1];
-        node.run(replication -> holder[0] = replication.history());
-        return holder[0];
+        return node.on(node.replication()::history);
     }
 
     @Test
     void givenALinkThatIsCut_whenItComesBack_thenOnlyTheMissingBytesAreSent() throws Exception {
         try (var redis = RedisServer.below(directory);
-                var node = new FakeNode(directory, FakeNode.config())) {
+                var node = new FakeNode(directory)) {
             follow(node, redis);
             redis.ask("SELECT", "5");
             redis.ask("APPEND", "k", "a");
@@ -131,7 +129,7 @@ class ReplicaLinkInteropTest {
     @Test
     void givenAFullSyncInPieces_whenRedisPings_thenTheyAreCountedAndNotApplied() throws Exception {
         try (var redis = RedisServer.below(directory, "--repl-ping-replica-period", "1");
-                var node = new FakeNode(directory, FakeNode.config())) {
+                var node = new FakeNode(directory)) {
             follow(node, redis);
             long before = node.offset();
 
@@ -146,7 +144,7 @@ class ReplicaLinkInteropTest {
     void givenAReplicaOfOurReplica_whenThePrimaryWrites_thenTheBytesGoThroughUnchanged()
             throws Exception {
         try (var redis = RedisServer.below(directory);
-                var node = new FakeNode(directory, FakeNode.config());
+                var node = new FakeNode(directory);
                 var sub = RedisServer.below(directory)) {
             fill(redis, 2, 5);
             follow(node, redis);
@@ -177,7 +175,7 @@ class ReplicaLinkInteropTest {
     @Test
     void givenASibling_whenOurReplicaIsPromoted_thenItGoesOnUnderTheNewName() throws Exception {
         try (var redis = RedisServer.below(directory);
-                var node = new FakeNode(directory, FakeNode.config());
+                var node = new FakeNode(directory);
                 var sibling = RedisServer.below(directory)) {
             sibling.ask("REPLICAOF", "127.0.0.1", Integer.toString(redis.port()));
             follow(node, redis);
@@ -200,20 +198,16 @@ class ReplicaLinkInteropTest {
             Await.until("stream goes on", () -> sibling.ask("GET", "b").equals("2"));
 
             assertThat(node.on(() -> sibling.info("master_replid2"))).isEqualTo(oldId);
-            var counts = new long[2];
-            node.run(replication -> {
-                counts[0] = replication.stats().fullSyncs();
-                counts[1] = replication.stats().partialSyncs();
-            });
-            assertThat(counts).containsExactly(0, 1);
+            assertThat(node.fullSyncs()).isZero();
+            assertThat(node.partialSyncs()).isOne();
         }
     }
 
     @Test
     void givenAPrimaryThatIsDown_whenFollowed_thenTheLinkRetriesUntilItIsUp() throws Exception {
-        try (var node = new FakeNode(directory, FakeNode.config());
+        try (var node = new FakeNode(directory);
                 var redis = RedisServer.below(directory)) {
-            node.run(replication -> replication.follow("127.0.0.1", 1));
+            node.follow(1);
             Await.until("refused", () -> node.linkState() == LinkState.CONNECT);
             node.run(replication -> replication.follow("no-such-host.invalid", 1));
             Await.until("unknown", () -> node.linkState() == LinkState.CONNECT);

@@ -3,6 +3,7 @@ package dev.dunlin.node.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.RedisServer;
 import java.nio.file.Path;
 import java.util.List;
@@ -98,14 +99,9 @@ class ReplicaOptionsTest {
                             List.of("rdb-filter-only", "keys"),
                             List.of("ip-address", "h".repeat(300)),
                             List.of("capa", "eof", "foo", "1"))) {
-                String[] words = new String[wrong.size() + 1];
-                words[0] = "REPLCONF";
-                for (int i = 0; i < wrong.size(); i++) {
-                    words[i + 1] = wrong.get(i);
-                }
                 assertThat(options.accept(wrong).map(error -> "-" + error))
                         .as(wrong.toString())
-                        .contains(redis.ask(words));
+                        .contains(redis.ask(Programs.words("REPLCONF", wrong)));
             }
         }
     }

@@ -5,6 +5,7 @@ import static dev.dunlin.formats.replication.RespText.resp;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.formats.replication.RespText;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.Io;
@@ -18,6 +19,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What goes wrong on a link, on either side, and what is left afterwards.
 @ExpectedErrors({"full sync failed", "replica diverged"})
@@ -26,15 +29,11 @@ class ReplicationFaultTest {
 
     @TempDir private Path directory;
 
-    private static void follow(FakeNode replica, int port) throws Exception {
-        replica.run(replication -> replication.follow("127.0.0.1", port));
-    }
-
     private static String rdb(long offset) {
         byte[] file =
                 MiniRdb.write(
                         new SnapshotCut(A, offset, 0), Map.of(0, Map.of("k", "from the rdb")));
-        return "$" + file.length + "\r\n" + new String(file, ISO_8859_1);
+        return RespText.bulk(file);
     }
 
     private void noFileIsLeft() throws Exception {
@@ -53,20 +52,25 @@ class ReplicationFaultTest {
         return request;
     }
 
+    private static void sendFullSync(ScriptedPrimary.Connection connection) throws Exception {
+        firstRequest(connection);
+        connection.send("+FULLRESYNC " + A + " 100\r\n" + rdb(100));
+    }
+
     @AutoClose private final ScriptedPrimary primary = Io.get(ScriptedPrimary::new);
     @AutoClose private final Opened<FakeNode> nodes = new Opened<>();
 
     /// {@return a node that has begun to connect to the scripted primary}
     private FakeNode following() throws Exception {
-        follow(nodes.keep(new FakeNode(directory, FakeNode.config())), primary.port());
+        nodes.keep(new FakeNode(directory)).follow(primary.port());
         return nodes.getLast();
     }
 
     @Test
     void givenATransferThatBreaks_whenTheReplicaComesBack_thenItsOldDataStood() throws Exception {
-        try (var node = new FakeNode(directory, FakeNode.config())) {
+        try (var node = new FakeNode(directory)) {
             node.set(0, "old", "stays");
-            follow(node, primary.port());
+            node.follow(primary.port());
             String first;
             try (var connection = primary.acceptPsync()) {
                 first = firstRequest(connection);
@@ -87,9 +91,9 @@ class ReplicationFaultTest {
 
     @Test
     void givenTheStreamRightBehindTheData_whenLoaded_thenNotAByteIsLost() throws Exception {
-        try (var node = new FakeNode(directory, FakeNode.config())) {
+        try (var node = new FakeNode(directory)) {
             node.holdLoads();
-            follow(node, primary.port());
+            node.follow(primary.port());
             try (var connection = primary.acceptPsync()) {
                 firstRequest(connection);
                 connection.send(
@@ -109,8 +113,7 @@ class ReplicationFaultTest {
     void givenARequestForTheOffset_whenAnswered_thenItIsTheOneBeforeTheRequest() throws Exception {
         following();
         try (var connection = primary.acceptPsync()) {
-            firstRequest(connection);
-            connection.send("+FULLRESYNC " + A + " 100\r\n" + rdb(100));
+            sendFullSync(connection);
             connection.expect("REPLCONF ACK 100");
             connection.send(resp("SET", "k", "1") + resp("REPLCONF", "GETACK", "*"));
 
@@ -126,12 +129,11 @@ class ReplicationFaultTest {
 
     @Test
     void givenALinkLostWhileLoading_whenLoaded_thenItGoesOnWithAPartialSync() throws Exception {
-        try (var node = new FakeNode(directory, FakeNode.config())) {
+        try (var node = new FakeNode(directory)) {
             node.holdLoads();
-            follow(node, primary.port());
+            node.follow(primary.port());
             try (var connection = primary.acceptPsync()) {
-                firstRequest(connection);
-                connection.send("+FULLRESYNC " + A + " 100\r\n" + rdb(100));
+                sendFullSync(connection);
                 Await.until("loading", () -> node.linkState() == LinkState.LOADING);
             }
             node.releaseLoad();
@@ -146,12 +148,11 @@ class ReplicationFaultTest {
 
     @Test
     void givenALoadThatFails_whenTheReplicaComesBack_thenItAsksForEverything() throws Exception {
-        try (var node = new FakeNode(directory, FakeNode.config())) {
+        try (var node = new FakeNode(directory)) {
             node.failLoads(1);
-            follow(node, primary.port());
+            node.follow(primary.port());
             try (var connection = primary.acceptPsync()) {
-                firstRequest(connection);
-                connection.send("+FULLRESYNC " + A + " 100\r\n" + rdb(100));
+                sendFullSync(connection);
             }
             try (var connection = primary.acceptPsync()) {
                 connection.expect("PSYNC ? -1");
@@ -164,13 +165,12 @@ class ReplicationFaultTest {
     @Test
     void givenAPromotionWhileLoading_whenAskedForTheOldHistory_thenItIsNotClaimed()
             throws Exception {
-        try (var node = new FakeNode(directory, FakeNode.config())) {
+        try (var node = new FakeNode(directory)) {
             node.set(0, "old", "1");
             node.holdLoads();
-            follow(node, primary.port());
+            node.follow(primary.port());
             try (var connection = primary.acceptPsync()) {
-                firstRequest(connection);
-                connection.send("+FULLRESYNC " + A + " 100\r\n" + rdb(100));
+                sendFullSync(connection);
                 Await.until("loading", node::loadIsHeld);
                 node.run(Replication::promote);
             }
@@ -202,8 +202,7 @@ class ReplicationFaultTest {
             throws Exception {
         FakeNode node = following();
         try (var connection = primary.acceptPsync()) {
-            firstRequest(connection);
-            connection.send("+FULLRESYNC " + A + " 100\r\n" + rdb(100));
+            sendFullSync(connection);
             connection.expect("REPLCONF ACK 100");
             connection.send(
                     resp("SET", "k", "1")
@@ -246,8 +245,7 @@ class ReplicationFaultTest {
                 firstRequest(connection);
                 connection.send("+FULLRESYNC " + A + " 100\r\n$500\r\nREDIS");
                 try (var next = primary.acceptPsync()) {
-                    firstRequest(next);
-                    next.send("+FULLRESYNC " + A + " 100\r\n" + rdb(100));
+                    sendFullSync(next);
                     next.expect("REPLCONF ACK 100");
                     try (var last = primary.acceptPsync()) {
                         last.expect("PSYNC " + A + " 101");
@@ -259,7 +257,7 @@ class ReplicationFaultTest {
 
     private static ScriptedPrimary.Connection primary(FakeNode node, ScriptedPrimary primary)
             throws Exception {
-        follow(node, primary.port());
+        node.follow(primary.port());
         return primary.accept();
     }
 
@@ -301,8 +299,8 @@ class ReplicationFaultTest {
         try (var node = new FakeNode(directory, tight);
                 var lazy = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
             lazy.getOutputStream().write(resp("PSYNC", "?", "-1").getBytes(ISO_8859_1));
-            Await.until("attached", () -> replicas(node) == 1);
-            for (int i = 0; i < 100_000 && replicas(node) == 1; i++) {
+            Await.until("attached", () -> node.replicas() == 1);
+            for (int i = 0; i < 100_000 && node.replicas() == 1; i++) {
                 node.run(replication -> {
                     for (int k = 0; k < 100; k++) {
                         node.propagate(0, "SET", "k", "v".repeat(1_000));
@@ -310,104 +308,87 @@ class ReplicationFaultTest {
                 });
             }
 
-            assertThat(replicas(node)).isZero();
-            long[] bytes = new long[1];
+            assertThat(node.replicas()).isZero();
             Await.until(
                     "memory is given back",
-                    () -> {
-                        node.run(replication -> bytes[0] = replication.log().memoryBytes());
-                        return bytes[0] < 100_000;
-                    });
+                    () -> node.on(() -> node.replication().log().memoryBytes()) < 100_000);
         }
     }
 
-    private static int replicas(FakeNode node) throws Exception {
-        int[] count = new int[1];
-        node.run(replication -> count[0] = replication.asPrimary().acks().replicas().size());
-        return count[0];
-    }
-
-    @Test
-    void givenReplicasThatLeaveAnywhere_whenASnapshotIsOnItsWay_thenItIsClosed() throws Exception {
-        for (boolean diskless : new boolean[] {true, false}) {
-            try (var node =
-                            new FakeNode(
-                                    directory, FakeNode.config().withSnapshots(diskless, 0, 0));
-                    var one = new Socket(InetAddress.getLoopbackAddress(), node.port());
-                    var two = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
-                node.set(0, "k", "v".repeat(10_000));
-                node.holdSnapshots(100);
-                byte[] words =
-                        (resp("REPLCONF", "capa", "eof") + resp("PSYNC", "?", "-1"))
-                                .getBytes(ISO_8859_1);
-                one.getOutputStream().write(words);
-                Await.until("snapshot is cut", () -> node.openSnapshots() == 1);
-                two.getOutputStream().write(words);
-                Await.until("both wait", () -> replicas(node) == 2);
-
-                one.shutdownOutput();
-                Await.until("one is gone", () -> replicas(node) == 1);
-                two.shutdownOutput();
-                Await.until("both are gone", () -> replicas(node) == 0);
-                Await.until("snapshot is closed", () -> node.openSnapshots() == 0);
-            }
-            noFileIsLeft();
-        }
-    }
-
-    @Test
-    void givenASnapshotThatFails_whenReplicasWait_thenTheyAreSentAwayAndTheNextOneWorks()
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void givenReplicasThatLeaveAnywhere_whenASnapshotIsOnItsWay_thenItIsClosed(boolean diskless)
             throws Exception {
-        for (boolean diskless : new boolean[] {true, false}) {
-            try (var node =
-                            new FakeNode(
-                                    directory, FakeNode.config().withSnapshots(diskless, 0, 0));
-                    var replica = new FakeNode(directory, FakeNode.config())) {
-                node.set(0, "k", "v".repeat(10_000));
-                node.failSnapshots(true);
-                follow(replica, node.port());
-                Await.until("refused", () -> replica.linkState() == LinkState.CONNECT);
-                assertThat(replica.loads()).isZero();
+        try (var node = new FakeNode(directory, FakeNode.config().withSnapshots(diskless, 0, 0));
+                var one = new Socket(InetAddress.getLoopbackAddress(), node.port());
+                var two = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
+            node.set(0, "k", "v".repeat(10_000));
+            node.holdSnapshots(100);
+            byte[] words =
+                    (resp("REPLCONF", "capa", "eof") + resp("PSYNC", "?", "-1"))
+                            .getBytes(ISO_8859_1);
+            one.getOutputStream().write(words);
+            Await.until("snapshot is cut", () -> node.openSnapshots() == 1);
+            two.getOutputStream().write(words);
+            Await.until("both wait", () -> node.replicas() == 2);
 
-                node.failSnapshots(false);
-                Await.until("link is up", () -> replica.linkState() == LinkState.CONNECTED);
-                node.append(0, "k", "!");
-                Await.until("same", () -> replica.get(0, "k").endsWith("v!"));
-                assertThat(replica.offset()).isEqualTo(node.offset());
-                assertThat(node.openSnapshots()).isZero();
-            }
-            noFileIsLeft();
+            one.shutdownOutput();
+            Await.until("one is gone", () -> node.replicas() == 1);
+            two.shutdownOutput();
+            Await.until("both are gone", () -> node.replicas() == 0);
+            Await.until("snapshot is closed", () -> node.openSnapshots() == 0);
         }
+        noFileIsLeft();
     }
 
-    @Test
-    void givenNoMemoryForASlice_whenThereIsSomeAgain_thenTheReplicaGetsItsData() throws Exception {
-        for (boolean diskless : new boolean[] {true, false}) {
-            try (var node =
-                            new FakeNode(
-                                    directory, FakeNode.config().withSnapshots(diskless, 0, 0));
-                    var replica = new FakeNode(directory, FakeNode.config())) {
-                node.set(0, "k", "v".repeat(10_000));
-                node.memoryIsShort(true);
-                follow(replica, node.port());
-                Await.until("refused", () -> node.fullSyncs() > 1);
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void givenASnapshotThatFails_whenReplicasWait_thenTheyAreSentAwayAndTheNextOneWorks(
+            boolean diskless) throws Exception {
+        try (var node = new FakeNode(directory, FakeNode.config().withSnapshots(diskless, 0, 0));
+                var replica = new FakeNode(directory)) {
+            node.set(0, "k", "v".repeat(10_000));
+            node.failSnapshots(true);
+            replica.follow(node.port());
+            Await.until("refused", () -> replica.linkState() == LinkState.CONNECT);
+            assertThat(replica.loads()).isZero();
 
-                node.memoryIsShort(false);
-                Await.until("link is up", () -> replica.linkState() == LinkState.CONNECTED);
-                assertThat(replica.get(0, "k")).hasSize(10_000);
-                assertThat(node.openSnapshots()).isZero();
-            }
+            node.failSnapshots(false);
+            Await.until("link is up", () -> replica.linkState() == LinkState.CONNECTED);
+            node.append(0, "k", "!");
+            Await.until("same", () -> replica.get(0, "k").endsWith("v!"));
+            assertThat(replica.offset()).isEqualTo(node.offset());
+            assertThat(node.openSnapshots()).isZero();
+        }
+        noFileIsLeft();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void givenNoMemoryForASlice_whenThereIsSomeAgain_thenTheReplicaGetsItsData(boolean diskless)
+            throws Exception {
+        try (var node = new FakeNode(directory, FakeNode.config().withSnapshots(diskless, 0, 0));
+                var replica = new FakeNode(directory)) {
+            node.set(0, "k", "v".repeat(10_000));
+            node.memoryIsShort(true);
+            replica.follow(node.port());
+            Await.until("refused", () -> node.fullSyncs() > 1);
+
+            node.memoryIsShort(false);
+            Await.until("link is up", () -> replica.linkState() == LinkState.CONNECTED);
+            assertThat(replica.get(0, "k")).hasSize(10_000);
+            assertThat(node.openSnapshots()).isZero();
         }
     }
 
     @Test
     void givenTracesOfAnEarlierSnapshot_whenAReplicaComes_thenItWaitsAndGetsWhatIsThereLater()
             throws Exception {
-        try (var node = new FakeNode(directory, FakeNode.config());
-                var replica = new FakeNode(directory, FakeNode.config())) {
+        try (var node = new FakeNode(directory);
+                var replica = new FakeNode(directory)) {
             node.set(0, "k", "v");
             node.mayOpenSnapshot(false);
-            follow(replica, node.port());
+            replica.follow(node.port());
             Await.until("asked for", () -> node.fullSyncs() == 1);
             node.append(0, "k", "1");
             assertThat(node.openSnapshots()).isZero();
@@ -423,9 +404,9 @@ class ReplicationFaultTest {
 
     @Test
     void givenAReplicaWithoutALink_whenSomebodyWantsToFollowIt_thenItSaysSo() throws Exception {
-        try (var node = new FakeNode(directory, FakeNode.config());
+        try (var node = new FakeNode(directory);
                 var client = new RespClient(node.port())) {
-            follow(node, primary.port());
+            node.follow(primary.port());
 
             assertThat(client.ask("PSYNC", "?", "-1"))
                     .isEqualTo("-NOMASTERLINK Can't SYNC while not connected with my master");

@@ -33,7 +33,7 @@ class ReplicationInfoTest {
 
     @Test
     void givenBothAsPrimary_whenAsked_thenTheFieldsAreTheSame() throws Exception {
-        try (var node = new FakeNode(directory, FakeNode.config());
+        try (var node = new FakeNode(directory);
                 var redis = RedisServer.below(directory)) {
             assertThat(names(info(node))).isEqualTo(names(redis.ask("INFO", "replication")));
         }
@@ -42,9 +42,9 @@ class ReplicationInfoTest {
     @Test
     void givenBothAsReplica_whenTheLinkIsUpOrDown_thenTheFieldsAreTheSame() throws Exception {
         try (var primary = RedisServer.below(directory);
-                var node = new FakeNode(directory, FakeNode.config());
+                var node = new FakeNode(directory);
                 var redis = RedisServer.below(directory)) {
-            node.run(replication -> replication.follow("127.0.0.1", primary.port()));
+            node.follow(primary.port());
             redis.ask("REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
             Await.until("redis is up", () -> redis.info("master_link_status").equals("up"));
             Await.until("node is up", () -> node.linkState() == LinkState.CONNECTED);
@@ -60,7 +60,7 @@ class ReplicationInfoTest {
 
     @Test
     void givenAReplica_whenAsked_thenItsLineIsRediss() throws Exception {
-        try (var node = new FakeNode(directory, FakeNode.config());
+        try (var node = new FakeNode(directory);
                 var redis = RedisServer.below(directory)) {
             redis.ask("REPLICAOF", "127.0.0.1", Integer.toString(node.port()));
             Await.until("it is online", () -> info(node).contains("state=online"));

@@ -10,18 +10,13 @@ import dev.dunlin.base.config.ConfigurationStamp;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClusterHealth;
-import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.InSyncView;
-import dev.dunlin.clusterbus.model.MessageCounts;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.clusterbus.model.SlotOwners;
-import dev.dunlin.clusterbus.model.WriteLeaseView;
 import dev.dunlin.node.stored.SyncRules.State;
+import dev.dunlin.node.testkit.ClusterViews;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -68,22 +63,7 @@ class SyncRulesTest {
 
     private State observe(NodeView... others) {
         NodeView me = unheard(0, NodeFlags.MYSELF);
-        var nodes = new TreeMap<>(Map.of(me.id(), me));
-        List.of(others).forEach(node -> nodes.put(node.id(), node));
-        var view =
-                new ClusterView(
-                        NOW_MS,
-                        me.id(),
-                        nodes,
-                        SlotOwners.NONE,
-                        Map.of(),
-                        Map.of(),
-                        new ClusterHealth(health, 0, 0, 0, 0, 0),
-                        1,
-                        WriteLeaseView.NONE,
-                        0,
-                        MessageCounts.ZERO,
-                        InSyncView.ASYNC);
+        var view = ClusterViews.of(NOW_MS, new ClusterHealth(health, 0, 0, 0, 0, 0), me, others);
         return rules.observe(view, OWN, frozenUntilMs, NODE_TIMEOUT_MS);
     }
 
