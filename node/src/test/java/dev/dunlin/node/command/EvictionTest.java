@@ -139,9 +139,15 @@ class EvictionTest {
     void givenPolicies_whenAccessesAreAskedFor_thenRepliesAreThoseOfRedis() throws Exception {
         for (String policy : List.of("allkeys-lru", "volatile-lfu", "noeviction", "allkeys-lfu")) {
             policy(policy);
-            same("SET", "k", "v");
+            // Idle times count whole seconds, and a second may end between the two questions.
+            Await.until(
+                    "a new value has the same idle time with " + policy,
+                    () -> {
+                        same("SET", "k", "v");
+                        return ours.call("OBJECT", "IDLETIME", "k")
+                                .equals(servers.theirs.call("OBJECT", "IDLETIME", "k"));
+                    });
             same("OBJECT", "FREQ", "k");
-            same("OBJECT", "IDLETIME", "k");
             same("OBJECT", "FREQ", "none");
             same("OBJECT", "IDLETIME", "none");
             String dump = ours.call("DUMP", "k").string();
@@ -366,15 +372,14 @@ class EvictionTest {
         ours.call("SET", "k", "v", "EX", "1000");
         String dump = ours.call("DUMP", "k").string();
         String option = policy.equals("allkeys-lfu") ? "FREQ" : "IDLETIME";
-        String question = policy.equals("allkeys-lfu") ? "FREQ" : "IDLETIME";
         ours.call("RESTORE", "r", "100000", dump, option, "200");
 
         servers.replicate(ours);
         servers.awaitSameData(ours, 0);
-        same("OBJECT", question, "list");
-        long theirs = servers.theirs.call("OBJECT", question, "r").integer();
+        same("OBJECT", option, "list");
+        long theirs = servers.theirs.call("OBJECT", option, "r").integer();
         assertThat(ours.call("DEBUG", "RELOAD").text()).isEqualTo("OK");
-        long reloaded = ours.call("OBJECT", question, "r").integer();
+        long reloaded = ours.call("OBJECT", option, "r").integer();
 
         // The file contains access times only if the policy needs them.
         long expected = policy.equals("noeviction") ? 0 : 200;

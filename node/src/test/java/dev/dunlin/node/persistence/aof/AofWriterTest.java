@@ -60,7 +60,8 @@ class AofWriterTest {
     void givenEverysec_whenTheLoopWritesByItself_thenItIsInTheFileAtOnceAndSoonOnDisk()
             throws Exception {
         try (AofWriter writer = start(FsyncPolicy.EVERYSEC)) {
-            Await.until("the batch is taken", () -> writer.appendNow(batch()));
+            AofBatch batch = batch();
+            Await.until("the batch is taken", () -> writer.appendNow(batch));
             assertThat(writer.progress().writtenOffset()).isEqualTo(offset);
             assertThat(disk.afterKill().size(HOME.resolve("d/a.1.incr.aof"))).isEqualTo(fileBytes);
             Await.until("it is on disk", () -> writer.progress().syncedOffset() == offset);
