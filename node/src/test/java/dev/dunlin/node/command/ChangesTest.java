@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.InfoField;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +25,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ChangesTest {
     private static final int COMMANDS = Repetition.of("differential.commands", 1000, 3000);
     private static final long SEED = Seeds.LONG_RUN;
-    private static final Pattern CHANGES = Pattern.compile("rdb_changes_since_last_save:(\\d+)");
 
     /// Commands that Redis counts differently. It counts fields that keep their value if the string has grown, and
     /// consumers that are created by reading or claiming; and it does not count a command that fails halfway,
@@ -77,8 +76,7 @@ class ChangesTest {
     }
 
     private static long changes(RespConnection server) throws IOException {
-        var matcher = CHANGES.matcher(server.call("INFO", "persistence").string());
-        assertThat(matcher.find()).isTrue();
-        return Long.parseLong(matcher.group(1));
+        String info = server.call("INFO", "persistence").string();
+        return Long.parseLong(InfoField.value(info, "rdb_changes_since_last_save"));
     }
 }

@@ -16,7 +16,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.assertj.core.api.SoftAssertions;
 import org.jspecify.annotations.Nullable;
@@ -82,15 +81,9 @@ class CommandReferenceTest {
         client.resp3(protocol == 3);
     }
 
-    private static Set<String> names(Reply list) {
-        var names = new TreeSet<String>();
-        list.elements().forEach(name -> names.add(name.string().toLowerCase(Locale.ROOT)));
-        return names;
-    }
-
     private Set<String> common() throws IOException {
-        Set<String> common = names(harness.call(client, "COMMAND", "LIST"));
-        common.retainAll(names(theirs.call("COMMAND", "LIST")));
+        Set<String> common = Peer.names(harness.call(client, "COMMAND", "LIST"));
+        common.retainAll(Peer.names(theirs.call("COMMAND", "LIST")));
         return common;
     }
 
@@ -112,7 +105,7 @@ class CommandReferenceTest {
         Set<String> names = common();
         try (RedisServer redis = Judge.REDIS_8_8.start(folder);
                 var connection = new RespConnection(redis.port())) {
-            names.removeAll(names(connection.call("COMMAND", "LIST")));
+            names.removeAll(Peer.names(connection.call("COMMAND", "LIST")));
         }
         for (String name : names) {
             compareRows(name, OTHER_THAN_VALKEY);
@@ -166,15 +159,15 @@ class CommandReferenceTest {
         addDocumented(harness.call(client, "COMMAND", "DOCS"), documented);
         assertThat(documented)
                 .as("add new commands to bin/lib/command-docs.own")
-                .isEqualTo(names(harness.call(client, "COMMAND", "LIST")));
+                .isEqualTo(Peer.names(harness.call(client, "COMMAND", "LIST")));
     }
 
     private static void addDocumented(Reply docs, Set<String> names) {
-        fields(docs)
+        docs.fields()
                 .forEach((name, entry) -> {
-                    assertThat(fields(entry)).as(name).containsKeys("summary", "since", "group");
+                    assertThat(entry.fields()).as(name).containsKeys("summary", "since", "group");
                     names.add(name);
-                    Reply subcommands = fields(entry).get("subcommands");
+                    Reply subcommands = entry.fields().get("subcommands");
                     if (subcommands != null) {
                         addDocumented(subcommands, names);
                     }
@@ -218,7 +211,7 @@ class CommandReferenceTest {
         if (arguments != null) {
             arguments
                     .elements()
-                    .forEach(argument -> options.addAll(options(command, fields(argument))));
+                    .forEach(argument -> options.addAll(options(command, argument.fields())));
         }
         return options;
     }
@@ -241,14 +234,6 @@ class CommandReferenceTest {
     }
 
     private static Map<String, Reply> entry(Reply docs) {
-        return fields(docs.elements().get(1));
-    }
-
-    private static Map<String, Reply> fields(Reply pairs) {
-        Map<String, Reply> fields = new TreeMap<>();
-        for (int i = 0; i < pairs.elements().size(); i += 2) {
-            fields.put(pairs.elements().get(i).string(), pairs.elements().get(i + 1));
-        }
-        return fields;
+        return docs.elements().get(1).fields();
     }
 }

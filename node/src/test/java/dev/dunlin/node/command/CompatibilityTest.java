@@ -223,9 +223,9 @@ class CompatibilityTest {
     }
 
     private static void addGroups(Reply docs, Map<String, String> groups) {
-        fields(docs)
+        docs.fields()
                 .forEach((name, doc) -> {
-                    Map<String, Reply> fields = fields(doc);
+                    Map<String, Reply> fields = doc.fields();
                     Reply subcommands = fields.get("subcommands");
                     if (subcommands == null) {
                         String group = Objects.requireNonNull(fields.get("group")).string();
@@ -237,14 +237,5 @@ class CompatibilityTest {
                         addGroups(subcommands, groups);
                     }
                 });
-    }
-
-    private static Map<String, Reply> fields(Reply pairs) {
-        Map<String, Reply> fields = new TreeMap<>();
-        List<Reply> elements = pairs.elements();
-        for (int i = 0; i < elements.size(); i += 2) {
-            fields.put(elements.get(i).string(), elements.get(i + 1));
-        }
-        return fields;
     }
 }

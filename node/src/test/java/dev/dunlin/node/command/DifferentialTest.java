@@ -3,11 +3,9 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.config.Directives;
-import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
+import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Judge;
-import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
@@ -20,7 +18,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,9 +55,10 @@ class DifferentialTest {
 
     @TempDir static Path folder;
 
-    private static Node node;
+    /// Closing it also checks that no block of native memory has leaked.
+    @AutoClose private static Node node;
+
     private static RedisServer redis;
-    private static int redisPort;
     private static Peer peer;
 
     @Parameter private Judge judge;
@@ -83,8 +82,7 @@ class DifferentialTest {
                 Judge.isNamed()
                         ? Judge.startOldest(folder, directives)
                         : judge.start(folder, directives);
-        redisPort = redis.port();
-        try (var client = new RespConnection(redisPort)) {
+        try (var client = new RespConnection(redis.port())) {
             peer = Peer.of(client);
         }
     }
@@ -100,32 +98,19 @@ class DifferentialTest {
     static void start() throws Exception {
         String before = System.setProperty("dunlin.debugAllocator", "true");
         try {
-            node = Node.start(settings(), () -> {});
+            // Without save points, like the other server.
+            node =
+                    TestNodes.start(
+                            folder,
+                            "save",
+                            "",
+                            "databases " + DATABASES,
+                            "io-transport nio",
+                            "enable-debug-command yes");
         } finally {
             if (before == null) {
                 System.clearProperty("dunlin.debugAllocator");
             }
-        }
-    }
-
-    private static Settings settings() throws IOException {
-        var settings = new Settings();
-        settings.set(Directives.PORT, Ports.free());
-        settings.set(Directives.BIND, List.of("127.0.0.1"));
-        settings.set(Directives.DIR, folder.toString());
-        // Without save points, like the other server.
-        settings.set(Directives.SAVE, List.of());
-        settings.set(Directives.DATABASES, DATABASES);
-        settings.set(Directives.IO_TRANSPORT, "nio");
-        settings.set(Directives.ENABLE_DEBUG_COMMAND, "yes");
-        return settings;
-    }
-
-    @AfterAll
-    static void stop() {
-        if (node != null) {
-            // Also checks that no block of native memory has leaked.
-            node.close();
         }
     }
 
@@ -142,7 +127,7 @@ class DifferentialTest {
     void givenResp2_whenRandomCommandsRunOnBothServers_thenRepliesAndKeysAreEqual(Family family)
             throws IOException {
         try (var ours = new RespConnection(node.port());
-                var theirs = new RespConnection(redisPort)) {
+                var theirs = new RespConnection(redis.port())) {
             compare(family, commands(), new Socket(ours), new Socket(theirs));
         }
     }
@@ -152,7 +137,7 @@ class DifferentialTest {
     void givenResp3_whenRandomCommandsRunOnBothServers_thenRepliesAndKeysAreEqual(Family family)
             throws IOException {
         try (var harness = new CommandHarness(false);
-                var theirs = new RespConnection(redisPort)) {
+                var theirs = new RespConnection(redis.port())) {
             Client client = harness.client();
             client.resp3(true);
             theirs.call("HELLO", "3");
@@ -169,7 +154,7 @@ class DifferentialTest {
     void givenScripts_whenTheySendRandomCommands_thenRepliesAndKeysAreEqual(Family family)
             throws IOException {
         try (var ours = new RespConnection(node.port());
-                var theirs = new RespConnection(redisPort)) {
+                var theirs = new RespConnection(redis.port())) {
             compare(
                     family,
                     commands() / SCRIPTS_PART,

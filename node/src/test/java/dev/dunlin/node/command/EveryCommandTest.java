@@ -7,9 +7,9 @@ import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.server.Families;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Words;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,13 +37,7 @@ class EveryCommandTest {
                                 "NOPERM User ann has no permissions to run the '"
                                         + row.name()
                                         + "' command");
-                assertThat(
-                                admin.call(
-                                                Stream.concat(
-                                                                Stream.of("ACL", "DRYRUN", "ann"),
-                                                                before.stream())
-                                                        .toList())
-                                        .text())
+                assertThat(admin.call(Words.of("ACL DRYRUN ann {}", before)).text())
                         .isEqualTo("OK");
                 before = command;
             }

@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,52 +26,34 @@ class HashExpiryReplicationTest {
     @Test
     void givenAReplicaOfOurs_whenSynced_thenItHasTheTimesAndLosesWhatThePrimaryExpires()
             throws Exception {
-        Node first = start("a");
-        Node second = start("b");
-        try (var primary = new RespConnection(first.port());
+        try (Node first = start("a");
+                Node second = start("b");
+                var primary = new RespConnection(first.port());
                 var replica = new RespConnection(second.port())) {
             fill(primary);
-            replica.call("REPLICAOF", "127.0.0.1", "" + first.port());
-            Await.until(
-                    "the link is up",
-                    () -> replica.call("INFO", "replication").string().contains("status:up"));
+            replica.follow(first.port());
             assertThat(times(replica)).isEqualTo(times(primary));
-            assertThat(digest(replica)).isEqualTo(digest(primary));
+            assertThat(replica.digest()).isEqualTo(primary.digest());
             streamed(primary);
 
-            Await.until("both have the same data", () -> digest(replica).equals(digest(primary)));
-            Await.until(
-                    "brief has expired on the primary",
-                    () -> primary.call("HLEN", "brief").integer() == 0);
-            Await.until(
-                    "brief is gone on the replica",
-                    () -> replica.call("EXISTS", "brief").integer() == 0);
-            Await.until(
-                    "fields of large have expired on the primary",
-                    () -> primary.call("HLEN", "large").integer() == 1998);
-            Await.until(
-                    "they are gone on the replica",
-                    () -> replica.call("HLEN", "large").integer() == 1998);
-            Await.until(
-                    "fields of streamed have expired on the primary",
-                    () -> primary.call("HLEN", "streamed").integer() == 1);
-            Await.until(
-                    "they are gone on the replica",
-                    () -> replica.call("HLEN", "streamed").integer() == 1);
+            Await.until("both have the same data", () -> replica.digest().equals(primary.digest()));
+            awaitReply(primary, "HLEN", "brief", 0);
+            awaitReply(replica, "EXISTS", "brief", 0);
+            awaitReply(primary, "HLEN", "large", 1998);
+            awaitReply(replica, "HLEN", "large", 1998);
+            awaitReply(primary, "HLEN", "streamed", 1);
+            awaitReply(replica, "HLEN", "streamed", 1);
             // Nothing expires any more while the two are asked.
             assertThat(times(replica)).isEqualTo(times(primary));
-            assertThat(digest(replica)).isEqualTo(digest(primary));
-        } finally {
-            second.close();
-            first.close();
+            assertThat(replica.digest()).isEqualTo(primary.digest());
         }
     }
 
     @Test
     void givenRedis70AsReplica_whenItAsksForAFullSync_thenItIsRefusedUnlessFieldTtlsMayBeDropped()
             throws Exception {
-        Node node = start("a");
-        try (var redis = Judge.startOldest(folder);
+        try (Node node = start("a");
+                var redis = Judge.startOldest(folder);
                 var primary = new RespConnection(node.port());
                 var replica = new RespConnection(redis.port())) {
             fill(primary);
@@ -82,10 +63,7 @@ class HashExpiryReplicationTest {
                         .startsWith("-ERR full sync refused: the data has field TTLs");
             }
             primary.call("CONFIG", "SET", "rdb-format", "common");
-            replica.call("REPLICAOF", "127.0.0.1", "" + node.port());
-            Await.until(
-                    "the link is up",
-                    () -> replica.call("INFO", "replication").string().contains("status:up"));
+            replica.follow(node.port());
             assertThat(pairs(replica, "small")).isEqualTo(pairs(primary, "small"));
             assertThat(pairs(replica, "large")).isEqualTo(pairs(primary, "large"));
             // Redis 7.0 refuses HSETEX with a TTL whole, because HPEXPIREAT is in its transaction.
@@ -98,24 +76,20 @@ class HashExpiryReplicationTest {
             Await.until(
                     "the late write is replicated",
                     () -> replica.call("HGET", "streamed", "late").string().equals("2"));
-            Await.until(
-                    "brief is gone on the replica",
-                    () -> replica.call("EXISTS", "brief").integer() == 0);
+            awaitReply(replica, "EXISTS", "brief", 0);
             Await.until(
                     "both have the same fields",
                     () -> pairs(replica, "streamed").equals(pairs(primary, "streamed")));
             assertThat(replica.call("HGETALL", "streamed").elements()).hasSize(2);
             assertThat(replica.call("EXISTS", "refused").integer()).isZero();
-        } finally {
-            node.close();
         }
     }
 
     @Test
     void givenADump_whenRedis70RestoresIt_thenItRefusesUnlessFieldTtlsMayBeDropped()
             throws Exception {
-        Node node = start("a");
-        try (var redis = Judge.startOldest(folder);
+        try (Node node = start("a");
+                var redis = Judge.startOldest(folder);
                 var ours = new RespConnection(node.port());
                 var theirs = new RespConnection(redis.port())) {
             fill(ours);
@@ -141,8 +115,6 @@ class HashExpiryReplicationTest {
                         .hasToString("+OK");
                 assertThat(pairs(theirs, key)).isEqualTo(pairs(ours, key));
             }
-        } finally {
-            node.close();
         }
     }
 
@@ -154,24 +126,19 @@ class HashExpiryReplicationTest {
                 var original = new RespConnection(node.port())) {
             fill(original);
 
-            Process cli =
-                    Programs.builder(
-                                    "redis-cli",
-                                    "-p",
-                                    "" + node.port(),
-                                    "--rdb",
-                                    copy.resolve("dump.rdb").toString())
-                            .redirectErrorStream(true)
-                            .redirectOutput(folder.resolve("cli.log").toFile())
-                            .start();
+            Programs.run("redis-cli", "-p", node.port(), "--rdb", copy.resolve("dump.rdb"));
 
-            assertThat(cli.waitFor()).isZero();
-            try (Node loaded = TestNodes.start(copy);
+            try (Node loaded = TestNodes.ready(copy);
                     var copied = new RespConnection(loaded.port())) {
-                loaded.ready().get(30, TimeUnit.SECONDS);
                 assertThat(times(copied)).isEqualTo(times(original));
             }
         }
+    }
+
+    private static void awaitReply(RespConnection server, String command, String key, long reply) {
+        Await.until(
+                command + " " + key + " is " + reply,
+                () -> server.call(command, key).integer() == reply);
     }
 
     /// One small and one large hash, with and without expiry times in the far future.
@@ -209,10 +176,6 @@ class HashExpiryReplicationTest {
 
     private static String pairs(RespConnection connection, String key) throws IOException {
         return connection.call("HGETALL", key).sorted(2).toString();
-    }
-
-    private static String digest(RespConnection connection) throws IOException {
-        return connection.call("DEBUG", "DIGEST").toString();
     }
 
     private Node start(String name) throws Exception {

@@ -163,12 +163,12 @@ class KeyWaitTest {
                 if (words.isEmpty()) {
                     heard.add(name + " gets " + client.read());
                 } else if (words.equals(List.of("!"))) {
-                    int before = blocked(control);
+                    long before = blocked(control);
                     client.close();
                     clients.remove(name);
                     awaitBlocked(control, before - 1);
                 } else if (words.getLast().equals("...")) {
-                    int before = blocked(control);
+                    long before = blocked(control);
                     client.send(words.subList(0, words.size() - 1));
                     awaitBlocked(control, before + 1);
                 } else if (words.getLast().equals("~")) {
@@ -208,18 +208,11 @@ class KeyWaitTest {
         return heard;
     }
 
-    private static int blocked(RespConnection control) throws IOException {
-        return Integer.parseInt(
-                control.call("INFO", "clients")
-                        .string()
-                        .lines()
-                        .filter(line -> line.startsWith("blocked_clients:"))
-                        .findFirst()
-                        .orElseThrow()
-                        .substring("blocked_clients:".length()));
+    private static long blocked(RespConnection control) throws IOException {
+        return control.info("blocked_clients");
     }
 
-    private static void awaitBlocked(RespConnection control, int clients) throws IOException {
+    private static void awaitBlocked(RespConnection control, long clients) {
         Await.until(clients + " clients wait", () -> blocked(control) == clients);
     }
 }

@@ -12,34 +12,42 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Random commands compared with a model of plain maps, on the allocator that detects damage and leaks.
+@ParameterizedClass
+@CsvSource({"1, false", "2, false", "3, true", "4, true"})
 class KeyspaceModelTest {
     private static final int COMMANDS = Repetition.of("model.operations", 8_000, 30_000);
 
     private final Map<String, Object> model = new HashMap<>();
     private final Map<String, Long> expiry = new HashMap<>();
 
-    @ParameterizedTest
-    @CsvSource({"1, false", "2, false", "3, true", "4, true"})
-    void givenRandomCommands_whenComparedWithMaps_thenTheyAgreeAndNothingLeaks(
-            long seed, boolean cluster) {
-        var random = new Random(seed);
-        try (var harness = new CommandHarness(cluster)) {
-            Client client = harness.client();
-            for (int i = 0; i < COMMANDS; i++) {
-                harness.nowMs += random.nextInt(3);
-                expireModel(harness.nowMs);
-                step(harness, client, random);
-                if (i % 1000 == 0) {
-                    harness.runner.removals().expire(harness.nowMs, 1_000_000);
-                    compare(harness, client, random);
-                }
+    private final Random random;
+    @AutoClose private final CommandHarness harness;
+    private final Client client;
+
+    KeyspaceModelTest(long seed, boolean cluster) {
+        random = new Random(seed);
+        harness = new CommandHarness(cluster);
+        client = harness.client();
+    }
+
+    @Test
+    void givenRandomCommands_whenComparedWithMaps_thenTheyAgreeAndNothingLeaks() {
+        for (int i = 0; i < COMMANDS; i++) {
+            harness.nowMs += random.nextInt(3);
+            expireModel(harness.nowMs);
+            step();
+            if (i % 1000 == 0) {
+                harness.runner.removals().expire(harness.nowMs, 1_000_000);
+                compare();
             }
-            compare(harness, client, random);
         }
+        compare();
     }
 
     private void expireModel(long nowMs) {
@@ -67,7 +75,7 @@ class KeyspaceModelTest {
         expiry.remove(key);
     }
 
-    private void step(CommandHarness harness, Client client, Random random) {
+    private void step() {
         // One tag, so that two keys of a command are in one slot.
         String tag = "{" + random.nextInt(3) + "}";
         String key = tag + random.nextInt(12);
@@ -81,15 +89,13 @@ class KeyspaceModelTest {
                 forget(key);
                 model.put(key, value);
             }
-            case 1, 2, 3, 4 -> putFields(harness, client, key, random);
-            case 5, 6 -> removeFields(harness, client, key, random);
+            case 1, 2, 3, 4 -> putFields(key);
+            case 5, 6 -> removeFields(key);
             case 7 -> {
                 long deleted = harness.call(client, "DEL", key).integer();
                 assertThat(deleted).isEqualTo(model.containsKey(key) ? 1 : 0);
-                if (random.nextBoolean()) {
-                    forget(key);
-                } else {
-                    forget(key);
+                forget(key);
+                if (!random.nextBoolean()) {
                     harness.call(client, "SET", key, value, "PX", "50");
                     model.put(key, value);
                     expiry.put(key, harness.nowMs + 50);
@@ -115,11 +121,11 @@ class KeyspaceModelTest {
                     expiry.put(key, harness.nowMs + 30);
                 }
             }
-            default -> append(harness, client, key, value, random);
+            default -> append(key, value);
         }
     }
 
-    private void putFields(CommandHarness harness, Client client, String key, Random random) {
+    private void putFields(String key) {
         if (holdsString(key)) {
             return;
         }
@@ -138,7 +144,7 @@ class KeyspaceModelTest {
         harness.call(client, command);
     }
 
-    private void removeFields(CommandHarness harness, Client client, String key, Random random) {
+    private void removeFields(String key) {
         if (holdsString(key) || !model.containsKey(key)) {
             return;
         }
@@ -178,8 +184,7 @@ class KeyspaceModelTest {
         }
     }
 
-    private void append(
-            CommandHarness harness, Client client, String key, String value, Random random) {
+    private void append(String key, String value) {
         if (model.containsKey(key) && !holdsString(key)) {
             return;
         }
@@ -197,28 +202,27 @@ class KeyspaceModelTest {
         }
     }
 
-    private void compare(CommandHarness harness, Client client, Random random) {
-        assertThat(scanAll(harness, client, random)).isEqualTo(model.keySet());
+    private void compare() {
+        assertThat(scanAll()).isEqualTo(model.keySet());
         for (Map.Entry<String, Object> entry : model.entrySet()) {
             String key = entry.getKey();
             if (entry.getValue() instanceof String text) {
                 assertThat(harness.call(client, "GET", key).string()).isEqualTo(text);
             } else {
                 Map<String, String> fields = new TreeMap<>();
-                List<Reply> reply = harness.call(client, "HGETALL", key).elements();
-                for (int i = 0; i < reply.size(); i += 2) {
-                    fields.put(reply.get(i).string(), reply.get(i + 1).string());
-                }
+                harness.call(client, "HGETALL", key)
+                        .fields()
+                        .forEach((name, value) -> fields.put(name, value.string()));
                 assertThat(fields).isEqualTo(entry.getValue());
-                assertThat(scanHash(harness, client, key, random)).isEqualTo(fields.keySet());
-                checkSample(harness, client, key, fields.keySet(), random);
+                assertThat(scanHash(key)).isEqualTo(fields.keySet());
+                checkSample(key, fields.keySet());
             }
             assertThat(harness.call(client, "PEXPIRETIME", key).integer())
                     .isEqualTo(expiry.getOrDefault(key, -1L));
         }
     }
 
-    private static Set<String> scanAll(CommandHarness harness, Client client, Random random) {
+    private Set<String> scanAll() {
         Set<String> seen = new HashSet<>();
         String cursor = "0";
         do {
@@ -230,8 +234,7 @@ class KeyspaceModelTest {
         return seen;
     }
 
-    private static Set<String> scanHash(
-            CommandHarness harness, Client client, String key, Random random) {
+    private Set<String> scanHash(String key) {
         Set<String> seen = new HashSet<>();
         String cursor = "0";
         do {
@@ -239,21 +242,14 @@ class KeyspaceModelTest {
                     harness.call(
                             client, "HSCAN", key, cursor, "COUNT", "" + (1 + random.nextInt(20)));
             cursor = reply.elements().getFirst().string();
-            List<Reply> pairs = reply.elements().get(1).elements();
-            for (int i = 0; i < pairs.size(); i += 2) {
-                seen.add(pairs.get(i).string());
-            }
+            seen.addAll(reply.elements().get(1).fields().keySet());
         } while (!cursor.equals("0"));
         return seen;
     }
 
-    private static void checkSample(
-            CommandHarness harness, Client client, String key, Set<String> fields, Random random) {
+    private void checkSample(String key, Set<String> fields) {
         int wanted = 1 + random.nextInt(fields.size() + 3);
-        List<String> sample =
-                harness.call(client, "HRANDFIELD", key, "" + wanted).elements().stream()
-                        .map(Reply::string)
-                        .toList();
+        List<String> sample = harness.call(client, "HRANDFIELD", key, "" + wanted).strings();
         assertThat(sample).doesNotHaveDuplicates().hasSize(Math.min(wanted, fields.size()));
         assertThat(fields).containsAll(sample);
     }

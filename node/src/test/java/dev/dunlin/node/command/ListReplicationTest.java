@@ -4,51 +4,21 @@ package dev.dunlin.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Repetition;
-import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Lists on a node and on a real server, with either as the other's replica; and lists copied with DUMP and RESTORE.
 @Tag("long-run")
-class ListReplicationTest {
-    private static final long SEED = Seeds.LONG_RUN;
+class ListReplicationTest extends ReplicationContract {
     private static final int COMMANDS = Repetition.of(1000, 3000);
     private static final int LONG_LIST = 30_000;
 
-    @TempDir Path folder;
-
-    @AutoClose private NodeAndRedis both;
-    private RespConnection ours;
-    private RespConnection theirs;
-
-    @BeforeEach
-    void start() throws Exception {
-        both = NodeAndRedis.start(folder);
-        ours = both.ours;
-        theirs = both.theirs;
-    }
-
-    @Test
-    void givenRandomListsOnANode_whenARealServerReplicatesIt_thenBothHoldTheSame()
-            throws IOException {
-        replicate(ours);
-    }
-
-    @Test
-    void givenRandomListsOnARealServer_whenANodeReplicatesIt_thenBothHoldTheSame()
-            throws IOException {
-        replicate(theirs);
-    }
-
-    private void replicate(RespConnection primary) throws IOException {
+    @Override
+    void replicate(RespConnection primary) throws IOException {
         RespConnection replica = both.other(primary);
         var random = new Random(SEED);
         for (int i = 0; i < LONG_LIST; i += 100) {
@@ -89,13 +59,7 @@ class ListReplicationTest {
                 load(from, random);
                 for (String key : List.of("l0", "l1", "l2", "l3", "l4", "large", "plain")) {
                     if (from.call("TYPE", key).text().equals("list")) {
-                        from.call("PERSIST", key);
-                        String payload = from.call("DUMP", key).string();
-                        assertThat(to.call("RESTORE", key, "0", payload, "REPLACE").text())
-                                .isEqualTo("OK");
-                        assertThat(to.call("DEBUG", "DIGEST-VALUE", key))
-                                .as("-Dseed=%d", SEED)
-                                .isEqualTo(from.call("DEBUG", "DIGEST-VALUE", key));
+                        copy(key, from, to);
                     }
                 }
             }

@@ -179,11 +179,7 @@ final class LogCuts implements AutoCloseable {
     }
 
     private static String fieldTtls(CommandHarness node, Client reader, String key) {
-        List<String> fields =
-                node.call(reader, "HKEYS", key).elements().stream()
-                        .map(Reply::string)
-                        .sorted()
-                        .toList();
+        List<String> fields = node.call(reader, "HKEYS", key).strings().stream().sorted().toList();
         var command = new ArrayList<>(List.of("HPEXPIRETIME", key, "FIELDS", "" + fields.size()));
         command.addAll(fields);
         return node.call(reader, command).toString();

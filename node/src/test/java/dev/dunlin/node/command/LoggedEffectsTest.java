@@ -288,7 +288,7 @@ public class LoggedEffectsTest {
         try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
             while (true) {
                 skipAnnotations(in);
-                List<String> words = Reply.read(in).elements().stream().map(Reply::string).toList();
+                List<String> words = Reply.read(in).strings();
                 switch (words.getFirst()) {
                     case "SELECT" -> database = words.get(1);
                     case "MULTI", "EXEC" -> commands.add(words.getFirst());

@@ -2,9 +2,9 @@
 package dev.dunlin.node.command;
 
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -24,8 +24,9 @@ record Peer(int redis, int valkey, Set<String> commands, Set<String> writes) {
                 names(server.call("COMMAND", "LIST", "FILTERBY", "ACLCAT", "write")));
     }
 
-    private static Set<String> names(Reply list) {
-        Set<String> names = new HashSet<>();
+    /// {@return the names in a reply to COMMAND LIST, in lower case and sorted}
+    static Set<String> names(Reply list) {
+        Set<String> names = new TreeSet<>();
         list.elements().forEach(name -> names.add(name.string().toLowerCase(Locale.ROOT)));
         return names;
     }

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// One reply as it came over the wire: its type byte, its text, and for a collection its elements.
 public record Reply(char type, String text, List<Reply> elements) {
@@ -66,6 +67,20 @@ public record Reply(char type, String text, List<Reply> elements) {
     /// {@return the bytes of a string, one per char}
     public String string() {
         return text.startsWith("\"") ? text.substring(1, text.length() - 1) : text;
+    }
+
+    /// {@return the elements as strings}
+    public List<String> strings() {
+        return elements.stream().map(Reply::string).toList();
+    }
+
+    /// {@return the elements of a map, or of an array of pairs, by name}
+    Map<String, Reply> fields() {
+        Map<String, Reply> fields = new TreeMap<>();
+        for (int i = 0; i < elements.size(); i += 2) {
+            fields.put(elements.get(i).string(), elements.get(i + 1));
+        }
+        return fields;
     }
 
     /// {@return the same reply with its elements sorted, so that their order does not depend on the server}

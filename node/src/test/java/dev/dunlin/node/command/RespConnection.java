@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.InfoField;
 import dev.dunlin.testkit.RespClient;
 import java.io.DataInputStream;
@@ -43,6 +44,24 @@ public final class RespConnection implements AutoCloseable {
     /// {@return a number of INFO}
     long info(String field) throws IOException {
         return Long.parseLong(InfoField.value(call("INFO", "everything").string(), field));
+    }
+
+    /// {@return the digest of the whole data set}
+    public String digest() throws IOException {
+        return call("DEBUG", "DIGEST").string();
+    }
+
+    /// Makes the server a replica of the one on this port, and waits until its link is up.
+    void follow(int port) throws IOException {
+        call("REPLICAOF", "127.0.0.1", "" + port);
+        awaitLink();
+    }
+
+    /// Waits until the server's link to its primary is up.
+    public void awaitLink() {
+        Await.until(
+                "the link is up",
+                () -> call("INFO", "replication").string().contains("master_link_status:up"));
     }
 
     /// {@return the next reply}

@@ -163,10 +163,10 @@ class RoundTripTest {
                 RedisServer target = Judge.REDIS_8_8.start(targetFolder);
                 var ours = new RespConnection(node.port());
                 var theirs = new RespConnection(target.port())) {
-            follow(ours, source.port());
+            ours.follow(source.port());
             check("the node", ours);
             ours.call("REPLICAOF", "NO", "ONE");
-            follow(theirs, node.port());
+            theirs.follow(node.port());
             check("the target", theirs);
         }
     }
@@ -197,16 +197,6 @@ class RoundTripTest {
                     .isEqualTo("OK");
         }
         to.call("FUNCTION", "RESTORE", from.call("FUNCTION", "DUMP").string());
-    }
-
-    private static void follow(RespConnection replica, int port) throws IOException {
-        replica.call("REPLICAOF", "127.0.0.1", "" + port);
-        Await.until(
-                "the replica is in sync",
-                () ->
-                        replica.call("INFO", "replication")
-                                .string()
-                                .contains("master_link_status:up"));
     }
 
     private static void copyAppendOnly(Path from, Path to) throws IOException {

@@ -11,31 +11,39 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Random set commands compared with a model of plain sets, on the allocator that detects damage and leaks. The limits of the
 /// small encodings change in the meantime.
+@ParameterizedClass
+@CsvSource({"1, false", "2, false", "3, true", "4, true"})
 class SetModelTest {
     private static final int COMMANDS = Repetition.of("model.operations", 1_500, 5_000);
 
     private final Map<String, Set<String>> model = new HashMap<>();
 
-    @ParameterizedTest
-    @CsvSource({"1, false", "2, false", "3, true", "4, true"})
-    void givenRandomCommands_whenComparedWithSets_thenTheyAgreeAndNothingLeaks(
-            long seed, boolean cluster) {
-        var random = new Random(seed);
-        try (var harness = new CommandHarness(cluster)) {
-            Client client = harness.client();
-            for (int i = 0; i < COMMANDS; i++) {
-                step(harness, client, random);
-                if (i % 500 == 0) {
-                    compare(harness, client, random);
-                }
+    private final Random random;
+    @AutoClose private final CommandHarness harness;
+    private final Client client;
+
+    SetModelTest(long seed, boolean cluster) {
+        random = new Random(seed);
+        harness = new CommandHarness(cluster);
+        client = harness.client();
+    }
+
+    @Test
+    void givenRandomCommands_whenComparedWithSets_thenTheyAgreeAndNothingLeaks() {
+        for (int i = 0; i < COMMANDS; i++) {
+            step();
+            if (i % 500 == 0) {
+                compare();
             }
-            compare(harness, client, random);
         }
+        compare();
     }
 
     private Set<String> members(String key) {
@@ -50,7 +58,7 @@ class SetModelTest {
         }
     }
 
-    private static String member(Random random) {
+    private String member() {
         return switch (random.nextInt(4)) {
             case 0 -> "" + (random.nextInt(100) - 50);
             case 1 -> "" + random.nextLong(-100_000, 100_000);
@@ -58,16 +66,16 @@ class SetModelTest {
         };
     }
 
-    private static List<String> anyMembers(Random random) {
+    private List<String> anyMembers() {
         List<String> members = new ArrayList<>();
         boolean integers = random.nextInt(3) == 0;
         for (int i = 1 + random.nextInt(random.nextInt(8) == 0 ? 200 : 12); i > 0; i--) {
-            members.add(integers ? "" + (random.nextInt(3000) - 1000) : member(random));
+            members.add(integers ? "" + (random.nextInt(3000) - 1000) : member());
         }
         return members;
     }
 
-    private void step(CommandHarness harness, Client client, Random random) {
+    private void step() {
         // One tag, so that the keys of a command are in one slot.
         String tag = "{" + random.nextInt(2) + "}";
         String key = tag + random.nextInt(7);
@@ -75,40 +83,38 @@ class SetModelTest {
         String third = tag + random.nextInt(7);
         switch (random.nextInt(16)) {
             case 0, 1, 2, 3 -> {
-                List<String> members = anyMembers(random);
+                List<String> members = anyMembers();
                 Set<String> now = new HashSet<>(members(key));
                 int before = now.size();
                 now.addAll(members);
                 put(key, now);
-                assertThat(call(harness, client, "SADD", key, members))
-                        .isEqualTo(now.size() - before);
+                assertThat(call("SADD", key, members)).isEqualTo(now.size() - before);
             }
             case 4, 5 -> {
-                List<String> members = anyMembers(random);
+                List<String> members = anyMembers();
                 Set<String> now = new HashSet<>(members(key));
                 int before = now.size();
                 now.removeAll(new HashSet<>(members));
                 put(key, now);
-                assertThat(call(harness, client, "SREM", key, members))
-                        .isEqualTo(before - now.size());
+                assertThat(call("SREM", key, members)).isEqualTo(before - now.size());
             }
-            case 6 -> pop(harness, client, key, random);
-            case 7 -> move(harness, client, key, other, member(random));
+            case 6 -> pop(key);
+            case 7 -> move(key, other, member());
             case 8 -> {
                 Set<String> result = new HashSet<>(members(other));
                 result.retainAll(members(third));
-                store(harness, client, "SINTERSTORE", result, key, other, third);
+                store("SINTERSTORE", result, key, other, third);
             }
             case 9 -> {
                 Set<String> result = new HashSet<>(members(other));
                 result.addAll(members(third));
-                store(harness, client, "SUNIONSTORE", result, key, other, third);
+                store("SUNIONSTORE", result, key, other, third);
             }
             case 10 -> {
                 Set<String> result = new HashSet<>(members(other));
                 result.removeAll(members(third));
                 result.removeAll(members(key));
-                store(harness, client, "SDIFFSTORE", result, key, other, third, key);
+                store("SDIFFSTORE", result, key, other, third, key);
             }
             case 11 -> {
                 harness.call(client, "DEL", key);
@@ -137,28 +143,22 @@ class SetModelTest {
                                 .get(random.nextInt(3));
                 harness.call(client, "CONFIG", "SET", limit, "" + (1 << random.nextInt(9)));
             }
-            default -> sample(harness, client, key, random);
+            default -> sample(key);
         }
     }
 
-    private static long call(
-            CommandHarness harness, Client client, String name, String key, List<String> members) {
+    private long call(String name, String key, List<String> members) {
         List<String> command = new ArrayList<>(List.of(name, key));
         command.addAll(members);
         return harness.call(client, command).integer();
     }
 
-    private void store(
-            CommandHarness harness,
-            Client client,
-            String name,
-            Set<String> result,
-            String... keys) {
+    private void store(String name, Set<String> result, String... keys) {
         List<String> command = new ArrayList<>(List.of(name));
         command.addAll(List.of(keys));
         List<String> query = new ArrayList<>(command.subList(2, command.size()));
         query.addFirst(name.replace("STORE", ""));
-        List<String> replied = strings(harness.call(client, query));
+        List<String> replied = harness.call(client, query).strings();
         assertThat(replied).doesNotHaveDuplicates();
         assertThat(new HashSet<>(replied)).isEqualTo(result);
         if (name.equals("SINTERSTORE")) {
@@ -171,7 +171,7 @@ class SetModelTest {
         put(keys[0], result);
     }
 
-    private void pop(CommandHarness harness, Client client, String key, Random random) {
+    private void pop(String key) {
         Set<String> now = new HashSet<>(members(key));
         if (random.nextInt(3) == 0) {
             Reply one = harness.call(client, "SPOP", key);
@@ -179,7 +179,7 @@ class SetModelTest {
                     .isTrue();
         } else {
             int wanted = random.nextInt(now.size() + 3);
-            List<String> popped = strings(harness.call(client, "SPOP", key, "" + wanted));
+            List<String> popped = harness.call(client, "SPOP", key, "" + wanted).strings();
             assertThat(popped).doesNotHaveDuplicates().hasSize(Math.min(wanted, now.size()));
             assertThat(now.containsAll(popped)).isTrue();
             popped.forEach(now::remove);
@@ -187,8 +187,7 @@ class SetModelTest {
         put(key, now);
     }
 
-    private void move(
-            CommandHarness harness, Client client, String key, String other, String member) {
+    private void move(String key, String other, String member) {
         Set<String> from = new HashSet<>(members(key));
         boolean there = from.contains(member);
         assertThat(harness.call(client, "SMOVE", key, other, member).integer())
@@ -202,41 +201,36 @@ class SetModelTest {
         }
     }
 
-    private void sample(CommandHarness harness, Client client, String key, Random random) {
+    private void sample(String key) {
         Set<String> now = members(key);
         int wanted = 1 + random.nextInt(now.size() + 3);
-        List<String> some = strings(harness.call(client, "SRANDMEMBER", key, "" + wanted));
+        List<String> some = harness.call(client, "SRANDMEMBER", key, "" + wanted).strings();
         assertThat(some).doesNotHaveDuplicates().hasSize(Math.min(wanted, now.size()));
         assertThat(now.containsAll(some)).isTrue();
-        String member = member(random);
+        String member = member();
         assertThat(harness.call(client, "SISMEMBER", key, member).integer())
                 .isEqualTo(now.contains(member) ? 1 : 0);
         assertThat(harness.call(client, "SCARD", key).integer()).isEqualTo(now.size());
     }
 
-    private static List<String> strings(Reply reply) {
-        return reply.elements().stream().map(Reply::string).toList();
-    }
-
-    private void compare(CommandHarness harness, Client client, Random random) {
+    private void compare() {
         assertThat(harness.call(client, "DBSIZE").integer()).isEqualTo(model.size());
         model.forEach((key, members) -> {
-            List<String> replied = strings(harness.call(client, "SMEMBERS", key));
+            List<String> replied = harness.call(client, "SMEMBERS", key).strings();
             assertThat(replied).doesNotHaveDuplicates();
             assertThat(new HashSet<>(replied)).isEqualTo(members);
-            assertThat(scan(harness, client, key, random)).isEqualTo(members);
+            assertThat(scan(key)).isEqualTo(members);
         });
     }
 
-    private static Set<String> scan(
-            CommandHarness harness, Client client, String key, Random random) {
+    private Set<String> scan(String key) {
         Set<String> seen = new HashSet<>();
         String cursor = "0";
         do {
             String count = "" + (1 + random.nextInt(20));
             Reply reply = harness.call(client, "SSCAN", key, cursor, "COUNT", count);
             cursor = reply.elements().getFirst().string();
-            seen.addAll(strings(reply.elements().get(1)));
+            seen.addAll(reply.elements().get(1).strings());
         } while (!cursor.equals("0"));
         return seen;
     }

@@ -11,53 +11,23 @@ import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbValue;
 import dev.dunlin.formats.rdb.StreamPart;
 import dev.dunlin.testkit.Repetition;
-import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Streams on a node and on a real server, with either as the other's replica; and streams copied with DUMP and RESTORE.
 @Tag("long-run")
-class StreamReplicationTest {
-    private static final long SEED = Seeds.LONG_RUN;
+class StreamReplicationTest extends ReplicationContract {
     private static final int COMMANDS = Repetition.of(1000, 3000);
     private static final int LONG_STREAM = 30_000;
     private static final List<String> KEYS = List.of("s0", "s1", "s2", "long", "future", "counted");
 
-    @TempDir Path folder;
-
-    @AutoClose private NodeAndRedis both;
-    private RespConnection ours;
-    private RespConnection theirs;
-
-    @BeforeEach
-    void start() throws Exception {
-        both = NodeAndRedis.start(folder);
-        ours = both.ours;
-        theirs = both.theirs;
-    }
-
-    @Test
-    void givenRandomStreamsOnANode_whenARealServerReplicatesIt_thenBothHoldTheSame()
-            throws IOException {
-        replicate(ours);
-    }
-
-    @Test
-    void givenRandomStreamsOnARealServer_whenANodeReplicatesIt_thenBothHoldTheSame()
-            throws IOException {
-        replicate(theirs);
-    }
-
-    private void replicate(RespConnection primary) throws IOException {
+    @Override
+    void replicate(RespConnection primary) throws IOException {
         RespConnection replica = both.other(primary);
         var random = new Random(SEED);
         for (int i = 1; i <= LONG_STREAM; i++) {
@@ -122,13 +92,7 @@ class StreamReplicationTest {
                 load(from, random);
                 for (String key : KEYS) {
                     if (from.call("TYPE", key).text().equals("stream")) {
-                        from.call("PERSIST", key);
-                        String payload = from.call("DUMP", key).string();
-                        assertThat(to.call("RESTORE", key, "0", payload, "REPLACE").text())
-                                .isEqualTo("OK");
-                        assertThat(to.call("DEBUG", "DIGEST-VALUE", key))
-                                .as("-Dseed=%d", SEED)
-                                .isEqualTo(from.call("DEBUG", "DIGEST-VALUE", key));
+                        copy(key, from, to);
                         assertSameInfo(key, from, to);
                         String back = to.call("DUMP", key).string();
                         assertThat(from.call("RESTORE", "back", "0", back, "REPLACE").text())

@@ -30,9 +30,7 @@ class HashExpiryCommandsTest {
     /// {@return the reply in words separated by spaces}
     private String said(String line) {
         Reply reply = harness.call(client, line.split(" ", -1));
-        return reply.type() == '*'
-                ? String.join(" ", reply.elements().stream().map(Reply::string).toList())
-                : reply.string();
+        return reply.type() == '*' ? String.join(" ", reply.strings()) : reply.string();
     }
 
     private List<String> logOf(String line) {

@@ -1,17 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sketch;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.dunlin.formats.codec.Crc64;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Damaged DUMP payloads, and commands that read and change sketches.
 public final class Payloads {
+    /// Version and checksum.
+    static final int FOOTER_BYTES = 10;
+
     private Payloads() {}
 
+    /// {@return copies of a payload, each with a bit changed in another byte and with the right checksum}
+    ///
+    /// @param step the distance between the changed bytes
+    public static List<String> damaged(String payload, int step) {
+        List<String> copies = new ArrayList<>();
+        for (int i = 1; i < payload.length() - FOOTER_BYTES; i += step) {
+            byte[] changed = payload.getBytes(ISO_8859_1);
+            changed[i] ^= (byte) (1 << i % 8);
+            seal(changed);
+            copies.add(new String(changed, ISO_8859_1));
+        }
+        return copies;
+    }
+
     /// Makes the checksum of a payload right again.
-    public static void seal(byte[] payload) {
+    private static void seal(byte[] payload) {
         int end = payload.length - Crc64.BYTES;
         ByteBuffer.wrap(payload)
                 .order(ByteOrder.LITTLE_ENDIAN)

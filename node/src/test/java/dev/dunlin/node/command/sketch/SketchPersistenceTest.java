@@ -7,7 +7,6 @@ import dev.dunlin.node.command.Reply;
 import dev.dunlin.node.command.RespConnection;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
-import dev.dunlin.testkit.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,9 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// a `-` in its place if the payload depends on chance.
 class SketchPersistenceTest {
     private static final Path EXAMPLES = Path.of("src/test/resources/sketches.txt");
-
-    /// Version and checksum, which differ because nodes write an older version that more servers can read.
-    private static final int FOOTER_BYTES = 10;
 
     @TempDir private Path folder;
 
@@ -57,17 +53,18 @@ class SketchPersistenceTest {
         }
     }
 
+    /// The footers differ, because nodes write an older version that more servers can read.
     private static String withoutFooter(String payload) {
-        return payload.substring(0, payload.length() - FOOTER_BYTES);
+        return payload.substring(0, payload.length() - Payloads.FOOTER_BYTES);
     }
 
-    private static String digest(RespConnection client) throws IOException {
-        return client.call("DEBUG", "DIGEST").string();
+    private Node start(String name, String... directives) throws Exception {
+        return TestNodes.ready(folder.resolve(name), "enable-debug-command yes", directives);
     }
 
     @Test
     void givenPayloadsOfRedis_whenRestored_thenTheyAreWhatOurCommandsMake() throws Exception {
-        try (Node node = TestNodes.start(folder, "enable-debug-command", "yes");
+        try (Node node = start("node");
                 var client = new RespConnection(node.port())) {
             for (Example example : create(client)) {
                 String key = example.key();
@@ -85,20 +82,11 @@ class SketchPersistenceTest {
 
     @Test
     void givenPayloadsWithOneByteChanged_whenRestored_thenTheNodeStaysWell() throws Exception {
-        try (Node node = TestNodes.start(folder, "enable-debug-command", "yes");
+        try (Node node = start("node");
                 var client = new RespConnection(node.port())) {
             for (Example example : create(client)) {
-                byte[] payload = example.payload().getBytes(StandardCharsets.ISO_8859_1);
-                for (int i = 1; i < payload.length - FOOTER_BYTES; i++) {
-                    byte[] changed = payload.clone();
-                    changed[i] ^= (byte) (1 << i % 8);
-                    Payloads.seal(changed);
-                    client.call(
-                            "RESTORE",
-                            "changed",
-                            "0",
-                            new String(changed, StandardCharsets.ISO_8859_1),
-                            "REPLACE");
+                for (String changed : Payloads.damaged(example.payload(), 1)) {
+                    client.call("RESTORE", "changed", "0", changed, "REPLACE");
                     for (List<String> command : Payloads.uses("changed")) {
                         client.call(command);
                     }
@@ -110,51 +98,41 @@ class SketchPersistenceTest {
 
     @Test
     void givenSketches_whenSavedAndLoaded_thenTheyAreTheSame() throws Exception {
-        try (Node node =
-                        TestNodes.start(
-                                folder,
-                                "enable-debug-command yes",
-                                "appendonly yes",
-                                "aof-use-rdb-preamble no");
+        try (Node node = start("node", "appendonly yes", "aof-use-rdb-preamble no");
                 var client = new RespConnection(node.port())) {
-            Await.until("the log is open", () -> TestNodes.info(node, "loading").equals("0"));
             create(client);
-            String before = digest(client);
+            String before = client.digest();
             assertThat(client.call("DEBUG", "RELOAD")).hasToString("+OK");
-            assertThat(digest(client)).isEqualTo(before);
+            assertThat(client.digest()).isEqualTo(before);
             client.call("BGREWRITEAOF");
             TestNodes.awaitRewritten(node);
             assertThat(client.call("DEBUG", "LOADAOF")).hasToString("+OK");
-            assertThat(digest(client)).isEqualTo(before);
+            assertThat(client.digest()).isEqualTo(before);
         }
     }
 
     @Test
     void givenAReplica_whenItSyncsAndFollows_thenItHasTheSameSketches() throws Exception {
-        try (Node primary =
-                        TestNodes.start(folder.resolve("primary"), "enable-debug-command", "yes");
-                Node replica =
-                        TestNodes.start(folder.resolve("replica"), "enable-debug-command", "yes");
+        try (Node primary = start("primary");
+                Node replica = start("replica");
                 var client = new RespConnection(primary.port());
                 var other = new RespConnection(replica.port())) {
             create(client);
             other.call("REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
-            Await.until(
-                    "the replica is in sync",
-                    () -> TestNodes.info(replica, "master_link_status").equals("up"));
+            other.awaitLink();
             for (int i = 0; i < 300; i++) {
                 for (List<String> command : Payloads.changes(i)) {
                     client.call(command);
                 }
             }
             assertThat(client.call("WAIT", "1", "10000").integer()).isEqualTo(1);
-            assertThat(digest(other)).isEqualTo(digest(client));
+            assertThat(other.digest()).isEqualTo(client.digest());
         }
     }
 
     @Test
     void givenACopy_whenTheOriginalChanges_thenTheCopyDoesNot() throws Exception {
-        try (Node node = TestNodes.start(folder, "enable-debug-command", "yes");
+        try (Node node = start("node");
                 var client = new RespConnection(node.port())) {
             for (Example example : create(client)) {
                 client.call("COPY", example.key(), "copy", "REPLACE");

@@ -8,7 +8,6 @@ import dev.dunlin.node.command.RespConnection;
 import dev.dunlin.node.command.sketch.Payloads;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
-import dev.dunlin.testkit.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// `vector-sets.txt` has commands that create a key each, followed by what DEBUG DIGEST-VALUE and DUMP returned for it on Redis 8.2.
 class VectorSetPersistenceTest {
     private static final Path EXAMPLES = Path.of("src/test/resources/vector-sets.txt");
-    private static final int FOOTER_BYTES = 10;
 
     @TempDir private Path folder;
 
@@ -55,8 +53,8 @@ class VectorSetPersistenceTest {
         return reply.replaceAll("[^0-9a-f]", "");
     }
 
-    private static String digest(RespConnection client) throws IOException {
-        return client.call("DEBUG", "DIGEST").string();
+    private Node start(String name, String... directives) throws Exception {
+        return TestNodes.ready(folder.resolve(name), "enable-debug-command yes", directives);
     }
 
     private static void assertWellLinked(RespConnection client, String key) throws IOException {
@@ -67,7 +65,7 @@ class VectorSetPersistenceTest {
 
     @Test
     void givenPayloadsOfRedis_whenRestored_thenTheyAreWhatOurCommandsMake() throws Exception {
-        try (Node node = TestNodes.start(folder, "enable-debug-command", "yes");
+        try (Node node = start("node");
                 var client = new RespConnection(node.port())) {
             for (Example example : create(client)) {
                 String key = example.key();
@@ -86,16 +84,11 @@ class VectorSetPersistenceTest {
 
     @Test
     void givenPayloadsWithOneByteChanged_whenRestored_thenTheNodeStaysWell() throws Exception {
-        try (Node node = TestNodes.start(folder, "enable-debug-command", "yes");
+        try (Node node = start("node");
                 var client = new RespConnection(node.port())) {
             for (Example example : create(client)) {
-                byte[] payload = example.payload().getBytes(StandardCharsets.ISO_8859_1);
-                for (int i = 1; i < payload.length - FOOTER_BYTES; i += 3) {
-                    byte[] changed = payload.clone();
-                    changed[i] ^= (byte) (1 << i % 8);
-                    Payloads.seal(changed);
-                    String text = new String(changed, StandardCharsets.ISO_8859_1);
-                    client.call("RESTORE", "changed", "0", text, "REPLACE");
+                for (String changed : Payloads.damaged(example.payload(), 3)) {
+                    client.call("RESTORE", "changed", "0", changed, "REPLACE");
                     client.call("VSIM", "changed", "ELE", "e1", "EF", "3", "COUNT", "2");
                     client.call("VADD", "changed", "VALUES", "4", "1", "2", "3", "4", "new");
                     client.call("VREM", "changed", "e1");
@@ -109,48 +102,38 @@ class VectorSetPersistenceTest {
 
     @Test
     void givenVectorSets_whenSavedAndLoaded_thenTheyAreTheSame() throws Exception {
-        try (Node node =
-                        TestNodes.start(
-                                folder,
-                                "enable-debug-command yes",
-                                "appendonly yes",
-                                "aof-use-rdb-preamble no");
+        try (Node node = start("node", "appendonly yes", "aof-use-rdb-preamble no");
                 var client = new RespConnection(node.port())) {
-            Await.until("the log is open", () -> TestNodes.info(node, "loading").equals("0"));
             create(client);
             add(client, "large", 700, new Random(1));
-            String before = digest(client);
+            String before = client.digest();
             assertThat(client.call("DEBUG", "RELOAD")).hasToString("+OK");
-            assertThat(digest(client)).isEqualTo(before);
+            assertThat(client.digest()).isEqualTo(before);
             client.call("BGREWRITEAOF");
             // The snapshot must show the sets as they were, while their elements and links change.
             change(client, "large", 300, new Random(2));
-            String after = digest(client);
+            String after = client.digest();
             TestNodes.awaitRewritten(node);
             assertThat(client.call("DEBUG", "LOADAOF")).hasToString("+OK");
-            assertThat(digest(client)).isEqualTo(after);
+            assertThat(client.digest()).isEqualTo(after);
         }
     }
 
     @Test
     void givenAReplica_whenItSyncsAndFollows_thenItHasTheSameSets() throws Exception {
-        try (Node primary =
-                        TestNodes.start(folder.resolve("primary"), "enable-debug-command", "yes");
-                Node replica =
-                        TestNodes.start(folder.resolve("replica"), "enable-debug-command", "yes");
+        try (Node primary = start("primary");
+                Node replica = start("replica");
                 var client = new RespConnection(primary.port());
                 var other = new RespConnection(replica.port())) {
             create(client);
             add(client, "large", 700, new Random(1));
             other.call("REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
             change(client, "large", 300, new Random(2));
-            Await.until(
-                    "the replica is in sync",
-                    () -> TestNodes.info(replica, "master_link_status").equals("up"));
+            other.awaitLink();
             change(client, "large", 100, new Random(3));
             add(client, "new", 100, new Random(4));
             assertThat(client.call("WAIT", "1", "10000").integer()).isEqualTo(1);
-            assertThat(digest(other)).isEqualTo(digest(client));
+            assertThat(other.digest()).isEqualTo(client.digest());
             // What was built from the same commands has the same graph.
             assertThat(other.call("VLINKS", "new", "e7"))
                     .hasToString(client.call("VLINKS", "new", "e7").toString());
@@ -159,7 +142,7 @@ class VectorSetPersistenceTest {
 
     @Test
     void givenACopy_whenTheOriginalChanges_thenTheCopyDoesNot() throws Exception {
-        try (Node node = TestNodes.start(folder, "enable-debug-command", "yes");
+        try (Node node = start("node");
                 var client = new RespConnection(node.port())) {
             for (Example example : create(client)) {
                 client.call("COPY", example.key(), "copy", "REPLACE");
