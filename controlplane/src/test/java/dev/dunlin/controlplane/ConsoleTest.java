@@ -15,6 +15,7 @@ import dev.dunlin.controlplane.v1.NodeServiceGrpc;
 import dev.dunlin.controlplane.v1.PlanServiceGrpc;
 import dev.dunlin.controlplane.v1.WorkflowServiceGrpc;
 import dev.dunlin.testkit.Authority;
+import dev.dunlin.testkit.Words;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -22,7 +23,6 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The console's port over a real loopback socket, without any node.
 class ConsoleTest {
     private static final String VIEWER = "viewer-token-0123456789";
+    private static final String AS_VIEWER = "Authorization: Bearer " + VIEWER;
     private static final String JSON = "Content-Type: application/json";
     private static final String LIST = "POST /api/v1/WorkflowService/List";
     private static final String LOCAL = "Host: localhost:1";
@@ -48,26 +49,17 @@ class ConsoleTest {
 
     private SocketFactory sockets = SocketFactory.getDefault();
 
-    private void start(String... options) throws IOException {
-        var args =
-                new ArrayList<>(
-                        List.of(
-                                "--listen",
-                                "127.0.0.1:0",
-                                "--console-listen",
-                                "127.0.0.1:0",
-                                "--data-dir",
-                                temp.resolve("data").toString()));
-        args.addAll(List.of(options));
-        controlPlane =
-                ControlPlane.listen(
-                        Options.parse(Map.of(), args.toArray(String[]::new)), Optional.empty());
+    private void start(Object... options) throws IOException {
+        String[] args =
+                Words.of(
+                        "--listen 127.0.0.1:0 --console-listen 127.0.0.1:0 --data-dir {} {}",
+                        temp.resolve("data"),
+                        options);
+        controlPlane = ControlPlane.listen(Options.parse(Map.of(), args), Optional.empty());
     }
 
     private void startWithViewer() throws IOException {
-        start(
-                "--token-file",
-                Files.writeString(temp.resolve("tokens"), "viewer vera " + VIEWER).toString());
+        start("--token-file", Files.writeString(temp.resolve("tokens"), "viewer vera " + VIEWER));
     }
 
     private Socket open(String line, String body, String... headers) throws IOException {
@@ -142,8 +134,7 @@ class ConsoleTest {
         startWithViewer();
 
         assertThat(send(LIST, "", LOCAL, JSON)).startsWith("HTTP/1.1 401");
-        assertThat(send(LIST, "", LOCAL, JSON, "Authorization: Bearer " + VIEWER))
-                .startsWith("HTTP/1.1 200");
+        assertThat(send(LIST, "", LOCAL, JSON, AS_VIEWER)).startsWith("HTTP/1.1 200");
         var changing =
                 Stream.of(
                                 ClusterServiceGrpc.getServiceDescriptor(),
@@ -161,13 +152,7 @@ class ConsoleTest {
                         .toList();
         assertThat(changing).hasSizeGreaterThan(20);
         for (String name : changing) {
-            assertThat(
-                            send(
-                                    "POST /api/v1/" + name,
-                                    "{}",
-                                    LOCAL,
-                                    JSON,
-                                    "Authorization: Bearer " + VIEWER))
+            assertThat(send("POST /api/v1/" + name, "{}", LOCAL, JSON, AS_VIEWER))
                     .as(name)
                     .startsWith("HTTP/1.1 403")
                     .contains("vera has the role viewer");
@@ -179,12 +164,7 @@ class ConsoleTest {
         startWithViewer();
 
         try (Socket socket =
-                open(
-                        "POST /api/v1/ConsoleService/Watch",
-                        "",
-                        LOCAL,
-                        JSON,
-                        "Authorization: Bearer " + VIEWER)) {
+                open("POST /api/v1/ConsoleService/Watch", "", LOCAL, JSON, AS_VIEWER)) {
             var reader = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
             assertThat(reader.readLine()).startsWith("HTTP/1.1 200");
             Files.writeString(temp.resolve("tokens"), "viewer other another-token-0123456789");
@@ -199,11 +179,11 @@ class ConsoleTest {
         var issued = new Authority(Files.createDirectory(temp.resolve("ca"))).issue("console");
         start(
                 "--tls-cert",
-                issued.certificate().toString(),
+                issued.certificate(),
                 "--tls-key",
-                issued.key().toString(),
+                issued.key(),
                 "--tls-client-ca",
-                issued.ca().toString());
+                issued.ca());
 
         sockets =
                 new TlsFiles(issued.certificate(), issued.key(), "", issued.ca(), null)

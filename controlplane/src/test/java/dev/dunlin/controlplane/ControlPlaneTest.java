@@ -4,7 +4,6 @@ package dev.dunlin.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.v1.ClusterServiceGrpc;
 import dev.dunlin.controlplane.v1.CreateClusterRequest;
 import dev.dunlin.controlplane.v1.ErrorDetail;
@@ -14,6 +13,7 @@ import dev.dunlin.controlplane.v1.PlanServiceGrpc;
 import dev.dunlin.controlplane.v1.ProposePlanRequest;
 import dev.dunlin.controlplane.v1.StartWorkflowRequest;
 import dev.dunlin.controlplane.v1.WorkflowServiceGrpc;
+import dev.dunlin.testkit.Words;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -29,12 +29,10 @@ import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,24 +51,16 @@ class ControlPlaneTest {
 
     @BeforeEach
     void start() throws IOException {
-        controlPlane = listen(List.of());
+        controlPlane = listen();
         channel =
                 NettyChannelBuilder.forAddress("127.0.0.1", controlPlane.port())
                         .usePlaintext()
                         .build();
     }
 
-    private ControlPlane listen(List<HostPort> seeds) throws IOException {
-        return ControlPlane.listen(
-                Options.parse(
-                        Map.of(),
-                        "--listen",
-                        "127.0.0.1:0",
-                        "--data-dir",
-                        temp.toString(),
-                        "--seeds",
-                        seeds.stream().map(HostPort::toString).collect(Collectors.joining(","))),
-                Optional.empty());
+    private ControlPlane listen() throws IOException {
+        String[] args = Words.of("--listen 127.0.0.1:0 --data-dir {} --seeds {}", temp, "");
+        return ControlPlane.listen(Options.parse(Map.of(), args), Optional.empty());
     }
 
     @AfterEach
@@ -172,7 +162,7 @@ class ControlPlaneTest {
 
     @Test
     void givenTheDirectoryIsInUse_whenASecondOneStarts_thenItIsRefused() {
-        var error = catchThrowableOfType(IOException.class, () -> listen(List.of()));
+        var error = catchThrowableOfType(IOException.class, this::listen);
 
         assertThat(error).hasMessageContaining("another control plane uses");
     }

@@ -133,13 +133,10 @@ class OptionsTest {
 
     private static void keep(String seeds, String shards, String replicas) {
         parse(
-                "--data-dir",
-                "x",
-                "--seeds",
-                seeds,
-                "--ensure-shards",
-                shards,
-                "--ensure-replicas",
-                replicas);
+                Words.of(
+                        "--data-dir x --seeds {} --ensure-shards {} --ensure-replicas {}",
+                        seeds,
+                        shards,
+                        replicas));
     }
 }

@@ -137,7 +137,6 @@ class KubernetesPlatformTest {
                 CORE + "persistentvolumeclaims/" + name,
                 "v1",
                 "PersistentVolumeClaim",
-                name,
                 "",
                 """
                 ,"spec":{"resources":{"requests":{"storage":"%s"}}},"status":{"phase":"%s"}
@@ -218,10 +217,10 @@ class KubernetesPlatformTest {
     void givenAShardWithoutPods_whenDropped_thenAllThatBelongsToItDependsOnItsStatefulSetFirst()
             throws IOException {
         set(3, "new", 0, 0, 0);
-        object(CORE + "services/orders-shard-3-0", "v1", "Service", "orders-shard-3-0", "", "");
-        object(CORE + "services/orders-shard-3-1", "v1", "Service", "orders-shard-3-1", "", "");
+        object(CORE + "services/orders-shard-3-0", "v1", "Service", "", "");
+        object(CORE + "services/orders-shard-3-1", "v1", "Service", "", "");
         String budget = "/apis/policy/v1/namespaces/shop/poddisruptionbudgets/orders-shard-3";
-        object(budget, "policy/v1", "PodDisruptionBudget", "orders-shard-3", "", "");
+        object(budget, "policy/v1", "PodDisruptionBudget", "", "");
 
         drop();
         nowNs += 10_000_000_000L;
@@ -295,7 +294,6 @@ class KubernetesPlatformTest {
                 path,
                 "v1",
                 "Pod",
-                "orders-shard-2-1",
                 "",
                 """
                 ,"status":{"conditions":[{"type":"Ready","status":"True"}]}
@@ -305,7 +303,7 @@ class KubernetesPlatformTest {
 
     @Test
     void givenANotice_whenTold_thenItIsAnEventOfTheControlPlane() throws IOException {
-        object(SETS + "orders-control", "apps/v1", "StatefulSet", "orders-control", "", "");
+        object(SETS + "orders-control", "apps/v1", "StatefulSet", "", "");
 
         platform.report(new Notice(true, "Waiting", "shard 1 is down"));
 
@@ -337,7 +335,6 @@ class KubernetesPlatformTest {
                 SETS + name,
                 "apps/v1",
                 "StatefulSet",
-                name,
                 "\"generation\":4,\"annotations\":{\"dunlin.io/update-strategy\":\""
                         + strategy
                         + "\",\"dunlin.io/volume-size\":\"2Gi\"}",
@@ -355,7 +352,6 @@ class KubernetesPlatformTest {
                 CORE + "pods/" + name,
                 "v1",
                 "Pod",
-                name,
                 "\"labels\":{\"controller-revision-hash\":\""
                         + revision
                         + "\"}"
@@ -363,22 +359,20 @@ class KubernetesPlatformTest {
                 "");
     }
 
-    private void object(
-            String path, String version, String kind, String name, String metadata, String rest) {
+    /// The last part of `path` is the object's name.
+    private void object(String path, String version, String kind, String metadata, String rest) {
+        String name = path.substring(path.lastIndexOf('/') + 1);
         api.objects.put(
                 path,
-                "{\"apiVersion\":\""
-                        + version
-                        + "\",\"kind\":\""
-                        + kind
-                        + "\",\"metadata\":{\"name\":\""
-                        + name
-                        + "\",\"namespace\":\"shop\",\"uid\":\"uid-"
-                        + name
-                        + "\""
-                        + (metadata.isEmpty() ? "" : "," + metadata)
-                        + "}"
-                        + rest
-                        + "}");
+                """
+                {"apiVersion":"%s","kind":"%s","metadata":{"name":"%s","namespace":"shop","uid":"uid-%s"%s}%s}
+                """
+                        .formatted(
+                                version,
+                                kind,
+                                name,
+                                name,
+                                metadata.isEmpty() ? "" : "," + metadata,
+                                rest));
     }
 }

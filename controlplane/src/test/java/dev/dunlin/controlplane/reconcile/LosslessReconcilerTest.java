@@ -9,7 +9,6 @@ import dev.dunlin.controlplane.workflow.FakeCluster;
 import dev.dunlin.controlplane.workflow.FakeNodeClient;
 import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import dev.dunlin.controlplane.workflow.Harness;
-import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Strength;
 import dev.dunlin.testkit.Repetition;
@@ -168,9 +167,9 @@ class LosslessReconcilerTest {
     void givenAStrengthThatAnOperatorStored_whenTheNodesOwnDiffers_thenItStays() throws Exception {
         appendfsync = "everysec";
         keep(3, LOSSLESS);
-        try (var harness = new Harness(journal(), cluster, client())) {
+        try (var harness = new Harness(journal(), cluster)) {
             Plan plan = harness.changes.lossless(0, Strength.DISK);
-            harness.await(harness.changes.start(plan, "", "", 0));
+            harness.run(plan);
         }
 
         assertThat(keep(3, LOSSLESS)).isEqualTo(CONVERGED);
@@ -205,9 +204,9 @@ class LosslessReconcilerTest {
                 .endsWith("clusterctl accept-loss 127.0.0.1:7010 --in-place-of " + lost.id);
         assertThat(node(7010).slots.isEmpty()).isTrue();
 
-        try (var harness = new Harness(journal(), cluster, client())) {
+        try (var harness = new Harness(journal(), cluster)) {
             Plan plan = harness.changes.acceptLoss(lost.address, lost.id.value());
-            harness.await(harness.changes.start(plan, "", "", 0));
+            harness.run(plan);
         }
         assertThat(keep(3, LOSSLESS)).isEqualTo(CONVERGED);
         assertThat(node(7010).slots.isEmpty()).isFalse();
@@ -245,11 +244,7 @@ class LosslessReconcilerTest {
     }
 
     private FakeCluster.Node node(int port) {
-        return cluster.at(new HostPort("127.0.0.1", port));
-    }
-
-    private FakeNodeClient client() {
-        return new FakeNodeClient(cluster, 1, Fault.NONE, 0);
+        return cluster.at(port);
     }
 
     /// Starts the nodes that are missing. {@return all their addresses}
@@ -278,7 +273,7 @@ class LosslessReconcilerTest {
     }
 
     private String keep(int shards, @Nullable Durability durability) throws Exception {
-        return keep(shards, durability, client());
+        return keep(shards, durability, new FakeNodeClient(cluster));
     }
 
     /// {@return the reconciler's status once it no longer changes anything}
@@ -298,9 +293,7 @@ class LosslessReconcilerTest {
                             harness.pacer,
                             Harness.SameThread::new);
             for (int turn = 0; turn < TURNS_MAX && !reconciler.status().equals(CONVERGED); turn++) {
-                for (Workflow.Status running : harness.runner.running()) {
-                    harness.await(harness.runner.find(running.id()).orElseThrow());
-                }
+                harness.awaitRunning();
                 if (harness.crashed.getCount() == 0) {
                     break;
                 }

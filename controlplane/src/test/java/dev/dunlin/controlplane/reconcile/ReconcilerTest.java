@@ -9,7 +9,6 @@ import dev.dunlin.controlplane.workflow.FakeCluster;
 import dev.dunlin.controlplane.workflow.FakeNodeClient;
 import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import dev.dunlin.controlplane.workflow.Harness;
-import dev.dunlin.controlplane.workflow.journal.Workflow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,25 +32,25 @@ class ReconcilerTest {
 
     @Test
     void givenBlankNodes_whenKept_thenTheFirstOfEachShardLeadsIt() throws Exception {
-        keep(layout(3, 1), Fault.NONE, 0);
+        keep(layout(3, 1));
 
         assertShards(3, 1);
     }
 
     @Test
     void givenMoreShards_whenKept_thenEachHasItsShare() throws Exception {
-        keep(layout(3, 1), Fault.NONE, 0);
+        keep(layout(3, 1));
 
-        keep(layout(5, 1), Fault.NONE, 0);
+        keep(layout(5, 1));
 
         assertShards(5, 1);
     }
 
     @Test
     void givenFewerShards_whenKept_thenTheOthersAreEmptyAndForgotten() throws Exception {
-        keep(layout(5, 1), Fault.NONE, 0);
+        keep(layout(5, 1));
 
-        keep(layout(3, 1), Fault.NONE, 0);
+        keep(layout(3, 1));
 
         assertShards(3, 1);
         assertThat(node(3, 0).slots.isEmpty()).isTrue();
@@ -61,7 +60,7 @@ class ReconcilerTest {
     @Test
     void givenAScaleInThatDoesNotFit_whenKept_thenItWaitsUntilRestartsHaveRaisedTheLimits()
             throws Exception {
-        keep(layout(4, 1), Fault.NONE, 0);
+        keep(layout(4, 1));
         Layout smaller = layout(3, 1);
         smaller.places().forEach(place -> cluster.at(place).maxMemory = 1000);
         var slots = node(3, 0).slots;
@@ -73,38 +72,38 @@ class ReconcilerTest {
         assertThat(node(3, 0).slots).isEqualTo(slots);
 
         platform.outdated.addAll(smaller.places());
-        keep(smaller, Fault.NONE, 0);
+        keep(smaller);
         assertShards(3, 1);
     }
 
     @Test
     void givenMoreAndFewerReplicas_whenKept_thenTheyJoinAndLeave() throws Exception {
-        keep(layout(3, 1), Fault.NONE, 0);
+        keep(layout(3, 1));
 
-        keep(layout(3, 2), Fault.NONE, 0);
+        keep(layout(3, 2));
         assertShards(3, 2);
 
-        keep(layout(3, 1), Fault.NONE, 0);
+        keep(layout(3, 1));
         assertShards(3, 1);
         assertThat(members()).hasSize(6);
     }
 
     @Test
     void givenAReplicaThatMovedByItself_whenKept_thenItComesBack() throws Exception {
-        keep(layout(3, 1), Fault.NONE, 0);
+        keep(layout(3, 1));
         node(1, 1).primary = node(0, 0).id;
 
-        keep(layout(3, 1), Fault.NONE, 0);
+        keep(layout(3, 1));
 
         assertShards(3, 1);
     }
 
     @Test
     void givenAPrimaryWithoutItsVolume_whenKept_thenItIsAReplicaOfItsShard() throws Exception {
-        keep(layout(3, 1), Fault.NONE, 0);
+        keep(layout(3, 1));
         cluster.loseVolume(node(1, 0));
 
-        keep(layout(3, 1), Fault.NONE, 0);
+        keep(layout(3, 1));
 
         assertThat(node(1, 1).isPrimary()).isTrue();
         assertThat(node(1, 0).primary).isEqualTo(node(1, 1).id);
@@ -115,11 +114,11 @@ class ReconcilerTest {
     @Test
     void givenAScaleInTakenBackHalfway_whenKept_thenNothingIsLostAndAllShardsServe()
             throws Exception {
-        keep(layout(5, 1), Fault.NONE, 0);
+        keep(layout(5, 1));
         for (int turns = 1; turns < 12; turns += 2) {
             keepFor(layout(3, 1), turns);
 
-            keep(layout(5, 1), Fault.NONE, 0);
+            keep(layout(5, 1));
 
             assertShards(5, 1);
         }
@@ -130,11 +129,11 @@ class ReconcilerTest {
         for (int call = 5; call < 4_000; call += 997) {
             for (Fault fault : List.of(Fault.CRASH_BEFORE, Fault.CRASH_AFTER)) {
                 keep(layout(5, 1), fault, call);
-                keep(layout(5, 1), Fault.NONE, 0);
+                keep(layout(5, 1));
                 assertShards(5, 1);
 
                 keep(layout(3, 1), fault, call);
-                keep(layout(3, 1), Fault.NONE, 0);
+                keep(layout(3, 1));
                 assertShards(3, 1);
             }
         }
@@ -143,14 +142,14 @@ class ReconcilerTest {
     @Test
     void givenAShardWithoutAnyOfItsVolumes_whenKept_thenItServesAgainWithoutData()
             throws Exception {
-        keep(layout(3, 1), Fault.NONE, 0);
+        keep(layout(3, 1));
         var slots = node(1, 0).slots;
         node(1, 1).up = false;
         cluster.loseVolume(node(1, 0));
         cluster.loseVolume(node(1, 1));
         cluster.forgetWritesTo(slots);
 
-        keep(layout(3, 1), Fault.NONE, 0);
+        keep(layout(3, 1));
 
         assertShards(3, 1);
         assertThat(members()).hasSize(6);
@@ -159,7 +158,7 @@ class ReconcilerTest {
     @Test
     void givenOneCopyThatIsOnlyAway_whenTheOthersVolumeIsLost_thenNothingIsGivenUp()
             throws Exception {
-        keep(layout(3, 1), Fault.NONE, 0);
+        keep(layout(3, 1));
         node(1, 1).up = false;
         cluster.loseVolume(node(1, 0));
 
@@ -175,12 +174,12 @@ class ReconcilerTest {
     @Test
     void givenANewVersion_whenKept_thenReplicasRestartFirstAndPrimariesHandOverBefore()
             throws Exception {
-        keep(layout(3, 1), Fault.NONE, 0);
+        keep(layout(3, 1));
         var layout = layout(3, 1);
         platform.outdated.addAll(layout.places());
         platform.surplus = Optional.of(new Platform.Surplus(3, Set.of("gone")));
 
-        keep(layout, Fault.NONE, 0);
+        keep(layout);
 
         assertThat(platform.restarted.subList(0, 3))
                 .extracting(HostPort::port)
@@ -195,7 +194,7 @@ class ReconcilerTest {
     @Test
     void givenARestartThatThePlatformDefers_whenKept_thenItWaitsWithoutBackingOff()
             throws Exception {
-        keep(layout(3, 1), Fault.NONE, 0);
+        keep(layout(3, 1));
         platform.outdated.add(node(0, 1).address);
         platform.budgetUsedUp = true;
 
@@ -208,7 +207,7 @@ class ReconcilerTest {
     @Test
     void givenANodeThatCannotStart_whenItsSettingsAreMended_thenItIsRestartedWhateverElseIsMissing()
             throws Exception {
-        keep(layout(3, 1), Fault.NONE, 0);
+        keep(layout(3, 1));
         node(0, 1).up = false;
         platform.outdated.add(node(0, 1).address);
 
@@ -271,7 +270,11 @@ class ReconcilerTest {
     }
 
     private FakeCluster.Node node(int shard, int pod) {
-        return cluster.at(new HostPort("127.0.0.1", 7000 + 10 * shard + pod));
+        return cluster.at(7000 + 10 * shard + pod);
+    }
+
+    private void keep(Layout layout) throws Exception {
+        keep(layout, Fault.NONE, 0);
     }
 
     private void keep(Layout layout, Fault fault, int faultAtCall) throws Exception {
@@ -348,9 +351,7 @@ class ReconcilerTest {
         void turn() throws Exception {
             try {
                 reconciler.turn();
-                for (Workflow.Status running : harness.runner.running()) {
-                    harness.await(harness.runner.find(running.id()).orElseThrow());
-                }
+                harness.awaitRunning();
             } catch (FakeNodeClient.Crash _) {
                 crashed = true;
             }

@@ -4,7 +4,6 @@ package dev.dunlin.controlplane.workflow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.config.ConfigItem.Kind;
 import dev.dunlin.controlplane.health.Finding;
@@ -55,10 +54,6 @@ class ConfigurationChangesTest {
         return new ConfigItem(Kind.SETTING, name);
     }
 
-    private FakeCluster.Node node(int port) {
-        return cluster.at(new HostPort("127.0.0.1", port));
-    }
-
     private void live(ConfigItem item, String value) {
         cluster.nodes.values().forEach(node -> node.configuration.put(item, value));
     }
@@ -66,15 +61,6 @@ class ConfigurationChangesTest {
     private void declare(ConfigItem item, String value) {
         live(item, value);
         cluster.nodes.values().forEach(node -> node.ownFiles.put(item, value));
-    }
-
-    private Workflow.Status start(Plan plan) throws Exception {
-        return harness.await(harness.changes.start(plan, "", "", 0));
-    }
-
-    private void run(Plan plan) throws Exception {
-        Workflow.Status status = start(plan);
-        assertThat(status.state()).as("%s", status).isEqualTo(Workflow.State.SUCCEEDED);
     }
 
     private Plan deleteApp() throws Refused {
@@ -91,7 +77,7 @@ class ConfigurationChangesTest {
     @Test
     void givenLiveValues_whenChangesArePlanned_thenTheyShowOldAndNewButNoHash() throws Exception {
         live(HZ, "10");
-        node(7006).configuration.put(HZ, "50");
+        cluster.at(7006).configuration.put(HZ, "50");
         live(APP, RULES);
 
         assertThat(configuration.setSettings(Map.of("hz", "20")).steps().getFirst().text())
@@ -123,7 +109,7 @@ class ConfigurationChangesTest {
             String name, String safe, String value, String warning) throws Exception {
         declare(setting("maxmemory-policy"), "allkeys-lru");
         declare(setting(name), value);
-        run(configuration.setSettings(Map.of(name, safe)));
+        harness.complete(configuration.setSettings(Map.of(name, safe)));
 
         for (Plan plan :
                 List.of(
@@ -145,7 +131,7 @@ class ConfigurationChangesTest {
     })
     void givenAUser_whenRulesLockClientsOutOrMissIt_thenThePlanWarns(
             String name, String rules, String warning) throws Exception {
-        run(configuration.setUser("app", List.of(RULES)));
+        harness.complete(configuration.setUser("app", List.of(RULES)));
 
         assertThat(configuration.setUser(name, List.of(rules)).warnings())
                 .singleElement()
@@ -161,15 +147,15 @@ class ConfigurationChangesTest {
         live(HZ, "15");
         live(APP, RULES);
         live(BILLING, CODE);
-        Map<ConfigItem, String> before = Map.copyOf(node(7001).configuration);
-        run(configuration.setSettings(Map.of("hz", "20", "timeout", "400")));
-        run(configuration.setLibrary(CODE + " -- new"));
-        run(configuration.setUser("app", List.of("+get")));
-        run(configuration.setUser("added", List.of(RULES)));
-        run(deleteApp());
+        Map<ConfigItem, String> before = Map.copyOf(cluster.at(7001).configuration);
+        harness.complete(configuration.setSettings(Map.of("hz", "20", "timeout", "400")));
+        harness.complete(configuration.setLibrary(CODE + " -- new"));
+        harness.complete(configuration.setUser("app", List.of("+get")));
+        harness.complete(configuration.setUser("added", List.of(RULES)));
+        harness.complete(deleteApp());
 
         Plan plan = configuration.rollBack(ALL, 0L);
-        run(plan);
+        harness.complete(plan);
 
         assertThat(plan.warnings())
                 .contains("the user app was deleted, and this change brings it back");
@@ -181,8 +167,8 @@ class ConfigurationChangesTest {
     @Test
     void givenAUserThatWasCreatedAndDeleted_whenBothAreRolledBack_thenNoFileBringsItBack()
             throws Exception {
-        run(configuration.setUser("app", List.of(RULES)));
-        run(deleteApp());
+        harness.complete(configuration.setUser("app", List.of(RULES)));
+        harness.complete(deleteApp());
         cluster.nodes.values().forEach(node -> node.ownFiles.put(APP, RULES));
 
         assertThat(configuration.rollBack(ALL, 0L).steps()).isEmpty();
@@ -192,48 +178,48 @@ class ConfigurationChangesTest {
     void givenLosslessMode_whenARollbackOrUnsetWouldTurnTheAofOff_thenItIsRefused()
             throws Exception {
         declare(setting("appendonly"), "no");
-        run(configuration.setSettings(Map.of("appendonly", "yes")));
+        harness.complete(configuration.setSettings(Map.of("appendonly", "yes")));
         Plan early = configuration.setSettings(Map.of("appendonly", "no"));
-        run(harness.changes.lossless(0, Strength.DEFAULT));
+        harness.complete(harness.changes.lossless(0, Strength.DEFAULT));
 
         assertThatThrownBy(() -> configuration.rollBack(ALL, 0L))
                 .hasMessageContaining("lossless mode needs appendonly yes");
         assertThatThrownBy(() -> configuration.remove(Kind.SETTING, List.of("appendonly")))
                 .hasMessageContaining("lossless mode needs appendonly yes");
-        assertThat(start(early).state()).isEqualTo(Workflow.State.FAILED);
-        assertThat(node(7001).configuration).containsEntry(setting("appendonly"), "yes");
+        assertThat(harness.run(early).state()).isEqualTo(Workflow.State.FAILED);
+        assertThat(cluster.at(7001).configuration).containsEntry(setting("appendonly"), "yes");
     }
 
     @Test
     void givenAVersionOfAnotherControlPlane_whenARollbackWouldCrossIt_thenItIsRefused()
             throws Exception {
-        run(configuration.setUser("app", List.of(RULES)));
+        harness.complete(configuration.setUser("app", List.of(RULES)));
         try (var other = controlPlane("other")) {
             Plan plan = new ConfigurationChanges(other.changes).remove(Kind.USER, List.of("app"));
-            var _ = other.await(other.changes.start(plan, "", "", 0));
+            other.run(plan);
         }
 
         assertThatThrownBy(() -> configuration.rollBack(Set.of(Kind.USER), null))
                 .hasMessageContaining("has no version 2");
-        run(configuration.setSettings(Map.of("hz", "20")));
+        harness.complete(configuration.setSettings(Map.of("hz", "20")));
         assertThatThrownBy(() -> configuration.rollBack(ALL, 1L))
                 .hasMessageContaining("has no version 2");
-        run(configuration.rollBack(ALL, null));
+        harness.complete(configuration.rollBack(ALL, null));
         assertThat(portsWithApp()).isEmpty();
     }
 
     @Test
     void givenAChangeThatWasTakenBack_whenRolledBack_thenTheChangeBeforeItIsUndone()
             throws Exception {
-        run(configuration.setUser("app", List.of(RULES)));
-        node(7004).diskFull = true;
-        Workflow.Status failed = start(configuration.setUser("app", List.of("off")));
-        node(7004).diskFull = false;
+        harness.complete(configuration.setUser("app", List.of(RULES)));
+        cluster.at(7004).diskFull = true;
+        Workflow.Status failed = harness.run(configuration.setUser("app", List.of("off")));
+        cluster.at(7004).diskFull = false;
 
-        run(configuration.rollBack(ALL, null));
+        harness.complete(configuration.rollBack(ALL, null));
 
         assertThat(portsWithApp()).isEmpty();
-        assertThat(harness.await(harness.runner.retry(failed.id())).failure())
+        assertThat(harness.retry(failed.id()).failure())
                 .asString()
                 .contains("has changed since the plan was made");
         assertThat(portsWithApp()).isEmpty();
@@ -242,12 +228,12 @@ class ConfigurationChangesTest {
     @Test
     void givenNodesThatAreDownOrDieAfterThePlan_whenAUserIsDeleted_thenAllOthersLoseIt()
             throws Exception {
-        run(configuration.setUser("app", List.of(RULES)));
-        node(7005).up = false;
+        harness.complete(configuration.setUser("app", List.of(RULES)));
+        cluster.at(7005).up = false;
         Plan plan = deleteApp();
-        node(7002).up = false;
+        cluster.at(7002).up = false;
 
-        run(plan);
+        harness.complete(plan);
 
         assertThat(plan.warnings()).last().asString().contains("no answer from 127.0.0.1:7005");
         assertThat(portsWithApp()).containsExactly(7002, 7005);
@@ -257,9 +243,9 @@ class ConfigurationChangesTest {
     void givenANodeWithAFullDisk_whenAUserIsDeleted_thenTheOthersDoNotTakeItBack()
             throws Exception {
         declare(APP, RULES);
-        node(7002).diskFull = true;
+        cluster.at(7002).diskFull = true;
 
-        run(deleteApp());
+        harness.complete(deleteApp());
 
         assertThat(portsWithApp()).containsExactly(7002);
     }
@@ -267,8 +253,8 @@ class ConfigurationChangesTest {
     @Test
     void givenHalfOfTheNodes_whenAChangeIsPlanned_thenOnlyTheHalfWithMostPrimariesMayMakeIt()
             throws Exception {
-        List.of(7004, 7005, 7006).forEach(port -> node(port).up = false);
-        run(configuration.setSettings(Map.of("hz", "20")));
+        List.of(7004, 7005, 7006).forEach(port -> cluster.at(port).up = false);
+        harness.complete(configuration.setSettings(Map.of("hz", "20")));
 
         cluster.nodes.values().forEach(node -> node.up = !node.up);
 
@@ -279,7 +265,7 @@ class ConfigurationChangesTest {
     @Test
     void givenAPausedWorkflow_whenAUserIsDeleted_thenThatRunsAndOtherChangesStillWait()
             throws Exception {
-        run(configuration.setUser("app", List.of(RULES)));
+        harness.complete(configuration.setUser("app", List.of(RULES)));
         Plan failover = harness.changes.failover("127.0.0.1:7004", false);
         harness.store.append(
                 "wf-000002", new WorkflowStore.Entry.Started(failover, "", "", 0, 1, null, null));
@@ -288,7 +274,7 @@ class ConfigurationChangesTest {
         start();
         Workflow paused = harness.runner.find("wf-000002").orElseThrow();
 
-        run(deleteApp());
+        harness.complete(deleteApp());
 
         assertThat(portsWithApp()).isEmpty();
         assertThat(paused.status().paused()).isTrue();
@@ -298,11 +284,11 @@ class ConfigurationChangesTest {
     @Test
     void givenAWorkflowThatStoresSettings_whenAUserIsDeletedBeforeThatStep_thenBothChangesHold()
             throws Exception {
-        run(configuration.setUser("app", List.of(RULES)));
+        harness.complete(configuration.setUser("app", List.of(RULES)));
         Plan lossless = harness.changes.lossless(0, Strength.DEFAULT);
-        run(deleteApp());
+        harness.complete(deleteApp());
 
-        run(lossless);
+        harness.complete(lossless);
 
         assertThat(portsWithApp()).isEmpty();
         assertThat(configuration.read(harness.changes.snapshot()).stored().values())
@@ -312,10 +298,10 @@ class ConfigurationChangesTest {
     @Test
     void givenAllNodesDifferFromTheStoredValues_whenChecked_thenEachItemIsReportedUntilSync()
             throws Exception {
-        run(configuration.setSettings(Map.of("hz", "20")));
-        run(configuration.setLibrary(CODE));
-        run(configuration.setUser("app", List.of(RULES)));
-        run(deleteApp());
+        harness.complete(configuration.setSettings(Map.of("hz", "20")));
+        harness.complete(configuration.setLibrary(CODE));
+        harness.complete(configuration.setUser("app", List.of(RULES)));
+        harness.complete(deleteApp());
         live(HZ, "10");
         live(APP, RULES);
         cluster.nodes.values().forEach(node -> node.configuration.remove(BILLING));
@@ -326,7 +312,7 @@ class ConfigurationChangesTest {
                 .extracting(Finding::object)
                 .containsExactly("setting hz", "user app", "function library billing");
         assertThat(findings.toString()).contains("clusterctl config sync").doesNotContain(HASH);
-        run(configuration.sync());
+        harness.complete(configuration.sync());
         assertThat(configuration.findings(harness.changes.snapshot())).isEmpty();
     }
 }

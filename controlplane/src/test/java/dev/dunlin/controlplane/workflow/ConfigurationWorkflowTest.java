@@ -5,7 +5,6 @@ import static dev.dunlin.controlplane.workflow.WorkflowFaultTest.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.config.ConfigItem;
-import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,10 +31,6 @@ class ConfigurationWorkflowTest {
         return cluster;
     }
 
-    private static FakeNodeClient client(FakeCluster cluster) {
-        return new FakeNodeClient(cluster, 1, Fault.NONE, 0);
-    }
-
     @Test
     void
             givenACrashAtEachRecordOfTheJournal_whenResumed_thenTheNewNodeHasUsersAndLibrariesAndTheJournalNoHash()
@@ -52,26 +47,18 @@ class ConfigurationWorkflowTest {
                         }
                     };
             String id;
-            try (var harness = new Harness(directory, cluster, client(cluster), crash, () -> {})) {
-                id =
-                        harness.await(
-                                        harness.changes.start(
-                                                harness.changes.addNode(at(7007), false, "", false),
-                                                "",
-                                                "",
-                                                0))
-                                .id();
+            try (var harness =
+                    new Harness(directory, cluster, new FakeNodeClient(cluster), crash, () -> {})) {
+                id = harness.run(harness.changes.addNode(at(7007), false, "", false)).id();
                 assertThat(harness.crashed.getCount()).isZero();
             }
 
-            try (var harness = new Harness(directory, cluster, client(cluster))) {
+            try (var harness = new Harness(directory, cluster)) {
                 harness.runner.resume();
-                assertThat(harness.await(harness.runner.find(id).orElseThrow()).state())
-                        .isEqualTo(Workflow.State.SUCCEEDED);
+                assertThat(harness.await(id).state()).isEqualTo(Workflow.State.SUCCEEDED);
             }
 
-            assertThat(cluster.at(at(7007)).configuration)
-                    .isEqualTo(cluster.at(at(7001)).configuration);
+            assertThat(cluster.at(7007).configuration).isEqualTo(cluster.at(7001).configuration);
             assertThat(Files.readString(directory.resolve(id + ".journal")))
                     .contains("user app")
                     .doesNotContain(HASH);
@@ -82,34 +69,22 @@ class ConfigurationWorkflowTest {
     void givenAUserThatTheNewNodeRefuses_whenItIsAdded_thenItDoesNotJoinAndNoHashIsShown()
             throws Exception {
         var cluster = cluster("invalid #" + HASH);
-        try (var harness = new Harness(temp, cluster, client(cluster))) {
-            var status =
-                    harness.await(
-                            harness.changes.start(
-                                    harness.changes.addNode(at(7007), false, "", false),
-                                    "",
-                                    "",
-                                    0));
+        try (var harness = new Harness(temp, cluster)) {
+            var status = harness.run(harness.changes.addNode(at(7007), false, "", false));
 
             assertThat(status.failure())
                     .asString()
                     .contains("cannot copy the user app", "--no-copy")
                     .doesNotContain(HASH);
-            assertThat(cluster.at(at(7007)).known).isEmpty();
+            assertThat(cluster.at(7007).known).isEmpty();
         }
     }
 
     @Test
     void givenANodeThatWasAddedWithoutACopy_whenItIsToGetSlots_thenThePlanWarns() throws Exception {
         var cluster = cluster("on");
-        try (var harness = new Harness(temp, cluster, client(cluster))) {
-            var _ =
-                    harness.await(
-                            harness.changes.start(
-                                    harness.changes.addNode(at(7007), false, "", false, false),
-                                    "",
-                                    "",
-                                    0));
+        try (var harness = new Harness(temp, cluster)) {
+            harness.run(harness.changes.addNode(at(7007), false, "", false, false));
 
             assertThat(harness.changes.rebalance(Map.of(), 0, false).warnings())
                     .containsExactly(
@@ -121,17 +96,10 @@ class ConfigurationWorkflowTest {
     void givenAPlatformThatConfiguresItsNodes_whenANewShardJoins_thenItGetsOnlyTheLibraries()
             throws Exception {
         var cluster = cluster("on");
-        try (var harness = new Harness(temp, cluster, client(cluster))) {
-            var _ =
-                    harness.await(
-                            harness.changes.start(
-                                    harness.changes.fillPlace(
-                                            at(7007), Optional.empty(), List.of()),
-                                    "",
-                                    "",
-                                    0));
+        try (var harness = new Harness(temp, cluster)) {
+            harness.run(harness.changes.fillPlace(at(7007), Optional.empty(), List.of()));
 
-            assertThat(cluster.at(at(7007)).configuration).containsOnlyKeys(LIBRARY);
+            assertThat(cluster.at(7007).configuration).containsOnlyKeys(LIBRARY);
         }
     }
 }

@@ -207,6 +207,10 @@ public final class FakeCluster {
         return Objects.requireNonNull(nodes.get(address));
     }
 
+    public Node at(int port) {
+        return at(new HostPort("127.0.0.1", port));
+    }
+
     public Node byId(NodeId id) {
         return find(id).orElseThrow();
     }
@@ -347,17 +351,17 @@ public final class FakeCluster {
                 .filter(node -> dead.id.equals(node.primary) && node.up)
                 .filter(node -> !dead.record().lossless || dead.record().members.contains(node.id))
                 .min(Comparator.comparing(node -> node.id))
-                .ifPresent(heir -> {
-                    heir.primary = null;
-                    heir.epoch = greatestEpoch() + 1;
-                    heir.slots = dead.slots;
+                .ifPresent(successor -> {
+                    successor.primary = null;
+                    successor.epoch = greatestEpoch() + 1;
+                    successor.slots = dead.slots;
                     for (Node node : nodes.values()) {
                         if (dead.id.equals(node.primary)) {
-                            node.primary = heir.id;
+                            node.primary = successor.id;
                         }
                     }
                     dead.slots = SlotSet.EMPTY;
-                    dead.primary = heir.id;
+                    dead.primary = successor.id;
                 });
     }
 

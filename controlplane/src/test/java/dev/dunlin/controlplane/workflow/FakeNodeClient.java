@@ -62,6 +62,11 @@ public final class FakeNodeClient implements NodeClient {
     /// Happens once, after the next MIGRATE.
     Runnable afterMigrate = () -> {};
 
+    /// A client whose calls all succeed.
+    public FakeNodeClient(FakeCluster cluster) {
+        this(cluster, 1, Fault.NONE, 0);
+    }
+
     public FakeNodeClient(FakeCluster cluster, long seed, Fault fault, int faultAtCall) {
         this.cluster = cluster;
         this.random = new Random(seed);
@@ -86,6 +91,21 @@ public final class FakeNodeClient implements NodeClient {
     @FunctionalInterface
     private interface Command<T> {
         T run(FakeCluster.Node node) throws NodeException;
+    }
+
+    @FunctionalInterface
+    private interface Action {
+        void run(FakeCluster.Node node) throws NodeException;
+    }
+
+    /// Calls a command whose only answer is OK or an error.
+    private void send(HostPort address, Action action) throws NodeException {
+        call(
+                address,
+                node -> {
+                    action.run(node);
+                    return true;
+                });
     }
 
     private synchronized <T> T call(HostPort address, Command<T> command) throws NodeException {
@@ -182,7 +202,7 @@ public final class FakeNodeClient implements NodeClient {
 
     @Override
     public void addSlots(HostPort address, SlotSet slots) throws NodeException {
-        call(
+        send(
                 address,
                 node -> {
                     if (node.slots.intersects(slots)) {
@@ -194,13 +214,12 @@ public final class FakeNodeClient implements NodeClient {
                             node,
                             "In lossless mode, slots change their owner only by CLUSTER MIGRATESLOTS");
                     node.slots = node.slots.union(slots);
-                    return true;
                 });
     }
 
     @Override
     public void setConfigEpoch(HostPort address, long epoch) throws NodeException {
-        call(
+        send(
                 address,
                 node -> {
                     if (!node.known.isEmpty() || node.epoch != 0) {
@@ -210,23 +229,17 @@ public final class FakeNodeClient implements NodeClient {
                                         + " know any other node.");
                     }
                     node.epoch = epoch;
-                    return true;
                 });
     }
 
     @Override
     public void meet(HostPort address, HostPort peer, int busPort) throws NodeException {
-        call(
-                address,
-                node -> {
-                    node.handshakes.add(cluster.at(peer).id);
-                    return true;
-                });
+        send(address, node -> node.handshakes.add(cluster.at(peer).id));
     }
 
     @Override
     public void forget(HostPort address, NodeId forgotten) throws NodeException {
-        call(
+        send(
                 address,
                 node -> {
                     if (!node.known.contains(forgotten)) {
@@ -238,13 +251,12 @@ public final class FakeNodeClient implements NodeClient {
                     cluster.records.requireReleased(node, forgotten);
                     node.known.remove(forgotten);
                     node.forgotten.put(forgotten, FakeCluster.BAN_ROUNDS);
-                    return true;
                 });
     }
 
     @Override
     public void replicate(HostPort address, NodeId primary) throws NodeException {
-        call(
+        send(
                 address,
                 node -> {
                     if (!node.known.contains(primary)) {
@@ -264,13 +276,12 @@ public final class FakeNodeClient implements NodeClient {
                     }
                     node.primary = primary;
                     node.data = cluster.byId(primary).data;
-                    return true;
                 });
     }
 
     @Override
     public void resetSoft(HostPort address) throws NodeException {
-        call(
+        send(
                 address,
                 node -> {
                     boolean hasKeys =
@@ -289,7 +300,6 @@ public final class FakeNodeClient implements NodeClient {
                     node.primary = null;
                     node.data = new FakeCluster.Data();
                     node.slots = SlotSet.EMPTY;
-                    return true;
                 });
     }
 
@@ -303,7 +313,7 @@ public final class FakeNodeClient implements NodeClient {
 
     @Override
     public void failover(HostPort address, FailoverMode mode) throws NodeException {
-        call(
+        send(
                 address,
                 node -> {
                     if (node.isPrimary() || node.primary == null) {
@@ -322,13 +332,12 @@ public final class FakeNodeClient implements NodeClient {
                     cluster.nodes.values().stream()
                             .filter(other -> old.id.equals(other.primary))
                             .forEach(other -> other.primary = node.id);
-                    return true;
                 });
     }
 
     @Override
     public void setSlot(HostPort address, int slot, SlotState state) throws NodeException {
-        call(
+        send(
                 address,
                 node -> {
                     if (!node.isPrimary()) {
@@ -367,7 +376,6 @@ public final class FakeNodeClient implements NodeClient {
                             node.migrating.remove(slot);
                         }
                     }
-                    return true;
                 });
     }
 
@@ -379,7 +387,7 @@ public final class FakeNodeClient implements NodeClient {
 
     @Override
     public void migrateSlots(HostPort address, SlotSet slots, NodeId target) throws NodeException {
-        call(
+        send(
                 address,
                 node -> {
                     requireWholeSlots(node, "MIGRATESLOTS");
@@ -401,7 +409,6 @@ public final class FakeNodeClient implements NodeClient {
                             node.record().undecidedRounds > 0, node, "A migration is unfinished");
                     node.slotMigrations.addFirst(
                             new MigrationStatus(slots, target, MigrationStatus.State.RUNNING, ""));
-                    return true;
                 });
     }
 
@@ -425,7 +432,7 @@ public final class FakeNodeClient implements NodeClient {
 
     @Override
     public void cancelSlotMigrations(HostPort address) throws NodeException {
-        call(
+        send(
                 address,
                 node -> {
                     requireWholeSlots(node, "CANCELSLOTMIGRATIONS");
@@ -436,7 +443,6 @@ public final class FakeNodeClient implements NodeClient {
                             each.state() == MigrationStatus.State.RUNNING
                                     ? FakeCluster.ended(each, false)
                                     : each);
-                    return true;
                 });
     }
 
@@ -538,7 +544,7 @@ public final class FakeNodeClient implements NodeClient {
             boolean replace,
             Duration timeout)
             throws NodeException {
-        call(
+        send(
                 address,
                 node -> {
                     FakeCluster.Node to = cluster.nodes.get(target);
@@ -555,7 +561,6 @@ public final class FakeNodeClient implements NodeClient {
                     Runnable then = afterMigrate;
                     afterMigrate = () -> {};
                     then.run();
-                    return true;
                 });
     }
 
@@ -567,10 +572,7 @@ public final class FakeNodeClient implements NodeClient {
             return;
         }
         String failure = "ERR Target instance replied with error: ";
-        if (!to.isPrimary()) {
-            throw error(from, failure + "MOVED " + slot + " elsewhere");
-        }
-        if (!to.importing.containsKey(slot) && !to.slots.contains(slot)) {
+        if (!to.isPrimary() || (!to.importing.containsKey(slot) && !to.slots.contains(slot))) {
             throw error(from, failure + "MOVED " + slot + " elsewhere");
         }
         if (to.data.keys(slot).containsKey(key) && !replace) {
@@ -622,38 +624,28 @@ public final class FakeNodeClient implements NodeClient {
 
     @Override
     public void setDurability(HostPort address, Durability durability) throws NodeException {
-        call(
-                address,
-                node -> {
-                    cluster.records.set(node, durability);
-                    return true;
-                });
+        send(address, node -> cluster.records.set(node, durability));
     }
 
     @Override
     public void release(HostPort address, NodeId released) throws NodeException {
-        call(
+        send(
                 address,
                 node -> {
                     FakeRecords.refuseIf(
                             !node.known.contains(released), node, "Unknown node " + released);
-                    return node.record().released.add(released);
+                    node.record().released.add(released);
                 });
     }
 
     @Override
     public void acceptLoss(HostPort address) throws NodeException {
-        call(
-                address,
-                node -> {
-                    cluster.records.acceptLoss(node);
-                    return true;
-                });
+        send(address, cluster.records::acceptLoss);
     }
 
     @Override
     public void setDirective(HostPort address, String name, String value) throws NodeException {
-        call(
+        send(
                 address,
                 node -> {
                     switch (name) {
@@ -663,7 +655,6 @@ public final class FakeNodeClient implements NodeClient {
                                 node.configuration.put(
                                         new ConfigItem(ConfigItem.Kind.SETTING, name), value);
                     }
-                    return true;
                 });
     }
 
@@ -674,14 +665,13 @@ public final class FakeNodeClient implements NodeClient {
 
     @Override
     public void configure(HostPort address, ConfigItem item, String value) throws NodeException {
-        call(
+        send(
                 address,
                 node -> {
                     if (value.contains("invalid")) {
                         throw error(node, "ERR Error in modifier '" + value + "'");
                     }
                     node.configuration.put(item, value);
-                    return true;
                 });
     }
 

@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.nodeclient.ClusterReader;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.workflow.journal.KnownNodes;
+import dev.dunlin.controlplane.workflow.journal.Order;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.journal.WorkflowStore;
+import dev.dunlin.controlplane.workflow.plan.Plan;
+import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.run.Pacer;
 import dev.dunlin.controlplane.workflow.run.RetryPolicy;
 import dev.dunlin.controlplane.workflow.run.WorkflowRunner;
@@ -41,7 +46,7 @@ public final class Harness implements AutoCloseable {
 
     /// A control plane whose calls all succeed.
     public Harness(Path directory, FakeCluster cluster) throws IOException {
-        this(directory, cluster, new FakeNodeClient(cluster, 1, FakeNodeClient.Fault.NONE, 0));
+        this(directory, cluster, new FakeNodeClient(cluster));
     }
 
     public Harness(Path directory, FakeCluster cluster, NodeClient client) throws IOException {
@@ -75,6 +80,36 @@ public final class Harness implements AutoCloseable {
                                         .uncaughtExceptionHandler((_, _) -> crashed.countDown())
                                         .unstarted(task));
         changes = new Changes(client, known, new PlanCache(), runner);
+    }
+
+    /// Starts a plan as a request does, and waits for its end.
+    public Workflow.Status run(Plan plan) throws Refused, InterruptedException {
+        return await(changes.start(plan, "", "", 0));
+    }
+
+    /// The same for a plan that must succeed.
+    void complete(Plan plan) throws Refused, InterruptedException {
+        Workflow.Status status = run(plan);
+        assertThat(status.state()).as("%s", status).isEqualTo(Workflow.State.SUCCEEDED);
+    }
+
+    /// Like a resumed workflow, this plan is not compared with the cluster first.
+    public Workflow.Status runUnchecked(Plan plan) throws Exception {
+        return await(runner.start(plan, Order.own("", "", 0)));
+    }
+
+    Workflow.Status retry(String id) throws Exception {
+        return await(runner.retry(id));
+    }
+
+    public void awaitRunning() throws InterruptedException {
+        for (Workflow.Status running : runner.running()) {
+            await(running.id());
+        }
+    }
+
+    Workflow.Status await(String id) throws InterruptedException {
+        return await(runner.find(id).orElseThrow());
     }
 
     /// {@return the workflow once it has ended, or as it was when the control plane crashed}

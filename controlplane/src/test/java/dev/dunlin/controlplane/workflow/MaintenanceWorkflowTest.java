@@ -15,7 +15,6 @@ import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.load.Metric;
 import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import dev.dunlin.controlplane.workflow.journal.JournalCodec;
-import dev.dunlin.controlplane.workflow.journal.Order;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Refused;
@@ -52,6 +51,9 @@ class MaintenanceWorkflowTest {
 
     @TempDir Path temp;
 
+    /// Tests with several rounds replace it for each.
+    private FakeCluster cluster = cluster();
+
     /// Each starts from three shards with a replica each. The nodes 7007 and 7008 are empty.
     enum Scenario {
         SET_USER,
@@ -70,8 +72,9 @@ class MaintenanceWorkflowTest {
                 case DRAIN_HOST -> locate(cluster, "/db-1", 7001, 7005);
                 case DRAIN_WHOLE_SHARD -> locate(cluster, "/db-1", 7001, 7004);
                 case UNCORDON ->
-                        run(harness, new Maintenance(harness.changes).drain("127.0.0.1:7001", 200));
-                case SCALE_IN -> run(harness, SCALE_OUT.plan(harness.changes));
+                        harness.complete(
+                                new Maintenance(harness.changes).drain("127.0.0.1:7001", 200));
+                case SCALE_IN -> harness.complete(SCALE_OUT.plan(harness.changes));
                 case SPREAD_REPLICAS -> {
                     locate(cluster, "a/", 7001, 7004, 7003);
                     locate(cluster, "b/", 7002, 7005, 7006);
@@ -162,11 +165,7 @@ class MaintenanceWorkflowTest {
     }
 
     private static void locate(FakeCluster cluster, String location, int... ports) {
-        IntStream.of(ports).forEach(port -> cluster.at(at(port)).location = location);
-    }
-
-    private static FakeNodeClient client(FakeCluster cluster) {
-        return new FakeNodeClient(cluster, 1, Fault.NONE, 0);
+        IntStream.of(ports).forEach(port -> cluster.at(port).location = location);
     }
 
     private static FakeCluster cluster() {
@@ -179,8 +178,7 @@ class MaintenanceWorkflowTest {
     }
 
     /// Restarts each node that the running workflow asks for, as clusterctl does. No owner of slots may be among them.
-    private static void restartOnRequest(
-            FakeCluster cluster, Harness harness, Consumer<FakeCluster.Node> effect) {
+    private void restartOnRequest(Harness harness, Consumer<FakeCluster.Node> effect) {
         cluster.beforeGossip =
                 () ->
                         harness.runner.running().stream()
@@ -195,15 +193,6 @@ class MaintenanceWorkflowTest {
                                 });
     }
 
-    private static Workflow.Status start(Harness harness, Plan plan) throws Exception {
-        return harness.await(harness.changes.start(plan, "", "", 0));
-    }
-
-    private static void run(Harness harness, Plan plan) throws Exception {
-        Workflow.Status status = start(harness, plan);
-        assertThat(status.state()).as("%s", status).isEqualTo(Workflow.State.SUCCEEDED);
-    }
-
     static Stream<Arguments> scenarios() {
         return Stream.of(Scenario.values())
                 .flatMap(scenario ->
@@ -215,15 +204,13 @@ class MaintenanceWorkflowTest {
     @MethodSource("scenarios")
     void givenACrashAtEveryRecordOfTheJournal_whenResumed_thenTheWorkflowFinishesAndNoWriteIsLost(
             Scenario scenario, boolean lossless) throws Exception {
-        var cluster = cluster();
         Workflow.Status status;
-        try (var harness = new Harness(temp, cluster, client(cluster))) {
-            run(
-                    harness,
+        try (var harness = new Harness(temp, cluster)) {
+            harness.complete(
                     new ConfigurationChanges(harness.changes)
                             .setUser("app", List.of("#" + HASH, "+@all")));
             if (lossless) {
-                run(harness, harness.changes.lossless(0, Strength.DEFAULT));
+                harness.complete(harness.changes.lossless(0, Strength.DEFAULT));
             }
             scenario.prepare(cluster, harness);
         }
@@ -234,9 +221,10 @@ class MaintenanceWorkflowTest {
                 () -> {
                     throw new FakeNodeClient.Crash();
                 };
-        try (var harness = new Harness(temp, cluster, client(cluster), () -> {}, crash)) {
+        try (var harness =
+                new Harness(temp, cluster, new FakeNodeClient(cluster), () -> {}, crash)) {
             Plan plan = scenario.plan(harness.changes);
-            assertThatThrownBy(() -> start(harness, plan)).isInstanceOf(FakeNodeClient.Crash.class);
+            assertThatThrownBy(() -> harness.run(plan)).isInstanceOf(FakeNodeClient.Crash.class);
         }
         do {
             boolean before = runs++ % 2 == 0;
@@ -244,16 +232,12 @@ class MaintenanceWorkflowTest {
                     new Harness(
                             temp,
                             cluster,
-                            client(cluster),
+                            new FakeNodeClient(cluster),
                             before ? crash : () -> {},
                             before ? () -> {} : crash)) {
-                restartOnRequest(cluster, harness, _ -> {});
+                restartOnRequest(harness, _ -> {});
                 harness.runner.resume();
-                status =
-                        harness.await(
-                                harness.runner
-                                        .find(harness.runner.list(1).getFirst().id())
-                                        .orElseThrow());
+                status = harness.await(harness.runner.list(1).getFirst().id());
             }
         } while (!status.state().ended());
 
@@ -264,7 +248,7 @@ class MaintenanceWorkflowTest {
                 .filteredOn(node -> !node.slots.isEmpty())
                 .allMatch(node -> node.record().lossless == lossless);
         assertThat(Files.readString(temp.resolve(status.id() + ".journal"))).doesNotContain(HASH);
-        try (var harness = new Harness(temp, cluster, client(cluster))) {
+        try (var harness = new Harness(temp, cluster)) {
             scenario.verify(cluster, harness.changes);
         }
     }
@@ -276,11 +260,11 @@ class MaintenanceWorkflowTest {
                     boolean oneRefuses) throws Exception {
         int call = 1;
         for (boolean crashed = true; crashed; call++) {
-            var cluster = cluster();
+            cluster = cluster();
             Path directory = temp.resolve("call-" + call);
-            cluster.at(at(7004)).diskFull = oneRefuses;
+            cluster.at(7004).diskFull = oneRefuses;
             Plan plan;
-            try (var harness = new Harness(directory, cluster, client(cluster))) {
+            try (var harness = new Harness(directory, cluster)) {
                 plan = new ConfigurationChanges(harness.changes).setUser("app", List.of("nopass"));
             }
             try (var harness =
@@ -288,12 +272,12 @@ class MaintenanceWorkflowTest {
                             directory,
                             cluster,
                             new FakeNodeClient(cluster, 1, Fault.CRASH_AFTER, call))) {
-                var _ = harness.await(harness.runner.start(plan, Order.own("", "", 0)));
+                harness.runUnchecked(plan);
                 crashed = harness.crashed.getCount() == 0;
             }
-            try (var harness = new Harness(directory, cluster, client(cluster))) {
+            try (var harness = new Harness(directory, cluster)) {
                 harness.runner.resume();
-                var status = harness.await(harness.runner.find("wf-000001").orElseThrow());
+                var status = harness.await("wf-000001");
 
                 assertThat(status.state())
                         .as("call %d: %s", call, status)
@@ -317,13 +301,12 @@ class MaintenanceWorkflowTest {
     void
             givenChangesOfSeveralKinds_whenOneKindIsRolledBack_thenTheOthersStayAndTheHistoryHasNoHash()
                     throws Exception {
-        var cluster = cluster();
-        try (var harness = new Harness(temp, cluster, client(cluster))) {
+        try (var harness = new Harness(temp, cluster)) {
             var configuration = new ConfigurationChanges(harness.changes);
-            run(harness, configuration.setSettings(Map.of("hz", "20")));
-            run(harness, configuration.setSettings(Map.of("HZ", "30", "timeout", "5")));
-            run(harness, configuration.setUser("app", List.of("#" + HASH)));
-            run(harness, configuration.rollBack(Set.of(ConfigItem.Kind.SETTING), null));
+            harness.complete(configuration.setSettings(Map.of("hz", "20")));
+            harness.complete(configuration.setSettings(Map.of("HZ", "30", "timeout", "5")));
+            harness.complete(configuration.setUser("app", List.of("#" + HASH)));
+            harness.complete(configuration.rollBack(Set.of(ConfigItem.Kind.SETTING), null));
 
             assertThat(configuration.read(harness.changes.snapshot()).stored().values())
                     .isEqualTo(
@@ -338,8 +321,8 @@ class MaintenanceWorkflowTest {
                     .contains("user app = on (password)")
                     .doesNotContain(HASH);
 
-            run(harness, configuration.rollBack(EnumSet.allOf(ConfigItem.Kind.class), 0L));
-            assertThat(cluster.at(at(7006)).configuration).containsOnlyKeys(MIGRATION);
+            harness.complete(configuration.rollBack(EnumSet.allOf(ConfigItem.Kind.class), 0L));
+            assertThat(cluster.at(7006).configuration).containsOnlyKeys(MIGRATION);
             assertThatThrownBy(() -> configuration.rollBack(Set.of(ConfigItem.Kind.USER), 9L))
                     .hasMessageContaining("no version 9");
         }
@@ -348,8 +331,7 @@ class MaintenanceWorkflowTest {
     @Test
     void givenANodeThatIsOlderOrRefuses_whenAChangeIsPlanned_thenItIsRefusedBeforeAnyNodeChanges()
             throws Exception {
-        var cluster = cluster();
-        try (var harness = new Harness(temp, cluster, client(cluster))) {
+        try (var harness = new Harness(temp, cluster)) {
             var configuration = new ConfigurationChanges(harness.changes);
             assertThatThrownBy(() -> configuration.setSettings(Map.of("hz", "invalid")))
                     .hasMessageContaining("refused by 127.0.0.1:7001");
@@ -358,7 +340,7 @@ class MaintenanceWorkflowTest {
             assertThatThrownBy(() -> configuration.setUser("app", List.of("on", ">hunter2")))
                     .hasMessageContaining("SHA-256")
                     .hasMessageNotContaining("hunter2");
-            cluster.at(at(7006)).stored = null;
+            cluster.at(7006).stored = null;
             assertThatThrownBy(configuration::sync)
                     .hasMessageContaining("127.0.0.1:7006 is a redis-server or an older Dunlin");
         }
@@ -367,29 +349,26 @@ class MaintenanceWorkflowTest {
     @Test
     void givenAUserThatIsDeletedAfterThePlan_whenNodesRestartWithoutIt_thenTheRestartGoesOn()
             throws Exception {
-        var cluster = cluster();
         cluster.nodes.values().forEach(node -> node.configuration.put(APP, "on"));
-        try (var harness = new Harness(temp, cluster, client(cluster))) {
-            restartOnRequest(cluster, harness, _ -> {});
+        try (var harness = new Harness(temp, cluster)) {
+            restartOnRequest(harness, _ -> {});
             Plan restart = Scenario.RESTART_ALL.plan(harness.changes);
-            run(
-                    harness,
+            harness.complete(
                     new ConfigurationChanges(harness.changes)
                             .remove(ConfigItem.Kind.USER, List.of("app")));
 
-            assertThat(start(harness, restart).state()).isEqualTo(Workflow.State.SUCCEEDED);
+            assertThat(harness.run(restart).state()).isEqualTo(Workflow.State.SUCCEEDED);
         }
     }
 
     @Test
     void givenAUserThatIsNotStored_whenTheFirstReplicaLosesItInARestart_thenNoOtherNodeIsRestarted()
             throws Exception {
-        var cluster = cluster();
         cluster.nodes.values().forEach(node -> node.configuration.put(APP, "on"));
-        try (var harness = new Harness(temp, cluster, client(cluster))) {
-            restartOnRequest(cluster, harness, node -> node.configuration.remove(APP));
+        try (var harness = new Harness(temp, cluster)) {
+            restartOnRequest(harness, node -> node.configuration.remove(APP));
 
-            var status = start(harness, Scenario.RESTART_ALL.plan(harness.changes));
+            var status = harness.run(Scenario.RESTART_ALL.plan(harness.changes));
 
             assertThat(status.failure())
                     .asString()
@@ -403,11 +382,10 @@ class MaintenanceWorkflowTest {
     @Test
     void givenAnotherNodeDiesDuringARestart_whenTheNextNodeIsDue_thenTheWorkflowStops()
             throws Exception {
-        var cluster = cluster();
-        try (var harness = new Harness(temp, cluster, client(cluster))) {
-            restartOnRequest(cluster, harness, _ -> cluster.at(at(7006)).up = false);
+        try (var harness = new Harness(temp, cluster)) {
+            restartOnRequest(harness, _ -> cluster.at(7006).up = false);
 
-            var status = start(harness, Scenario.RESTART_ALL.plan(harness.changes));
+            var status = harness.run(Scenario.RESTART_ALL.plan(harness.changes));
 
             assertThat(status.failure())
                     .asString()
@@ -419,10 +397,9 @@ class MaintenanceWorkflowTest {
     @Test
     void givenAShardThatWouldRefuseWrites_whenARestartIsPlanned_thenItNeedsAllowDowntime()
             throws Exception {
-        var cluster = cluster();
-        try (var harness = new Harness(temp, cluster, client(cluster))) {
+        try (var harness = new Harness(temp, cluster)) {
             var maintenance = new Maintenance(harness.changes);
-            run(harness, harness.changes.removeNode("127.0.0.1:7006"));
+            harness.complete(harness.changes.removeNode("127.0.0.1:7006"));
 
             assertThatThrownBy(() -> maintenance.restart(List.of(), RESTART))
                     .hasMessageContaining("127.0.0.1:7003 has no replica");
@@ -434,7 +411,7 @@ class MaintenanceWorkflowTest {
                     .singleElement()
                     .asString()
                     .contains("loses the data");
-            cluster.at(at(7001))
+            cluster.at(7001)
                     .configuration
                     .put(new ConfigItem(ConfigItem.Kind.SETTING, "min-replicas-to-write"), "1");
             assertThatThrownBy(() -> maintenance.restart(List.of("127.0.0.1:7004"), RESTART))
@@ -445,14 +422,13 @@ class MaintenanceWorkflowTest {
     @Test
     void givenADrainedPrimaryWithoutSlots_whenRebalanced_thenItGetsSlotsOnlyAfterUncordon()
             throws Exception {
-        var cluster = cluster();
-        try (var harness = new Harness(temp, cluster, client(cluster))) {
+        try (var harness = new Harness(temp, cluster)) {
             Scenario.DRAIN_WHOLE_SHARD.prepare(cluster, harness);
             Plan drain = Scenario.DRAIN_WHOLE_SHARD.plan(harness.changes);
             assertThat(drain.steps().get(1).text())
                     .isEqualTo(
                             "set cluster-allow-replica-migration no at 127.0.0.1:7001, 127.0.0.1:7004");
-            run(harness, drain);
+            harness.complete(drain);
 
             assertThat(harness.changes.rebalance(Map.of(), 0.02, false).steps()).isEmpty();
             assertThat(
@@ -461,7 +437,7 @@ class MaintenanceWorkflowTest {
                                     .warnings())
                     .contains("127.0.0.1:7001 is drained, and gets slots");
 
-            run(harness, new Maintenance(harness.changes).uncordon("db-1"));
+            harness.complete(new Maintenance(harness.changes).uncordon("db-1"));
             assertThat(harness.changes.rebalance(Map.of(), 0.02, false).slotsToMove())
                     .isEqualTo(5461);
         }
@@ -470,12 +446,11 @@ class MaintenanceWorkflowTest {
     @Test
     void givenNewNodesInTwoZones_whenReplicasAreAdded_thenEachGoesToTheShardInTheOtherZone()
             throws Exception {
-        var cluster = cluster();
         cluster.addNode(7009);
         cluster.runDunlin();
         locate(cluster, "a/", 7001, 7004, 7002, 7005, 7007);
         locate(cluster, "b/", 7003, 7006, 7008, 7009);
-        try (var harness = new Harness(temp, cluster, client(cluster))) {
+        try (var harness = new Harness(temp, cluster)) {
             var maintenance = new Maintenance(harness.changes);
             var size = new Scale.Size(null, 2);
             assertThat(HealthChecks.run(harness.changes.snapshot(), false))
@@ -483,7 +458,7 @@ class MaintenanceWorkflowTest {
                     .hasSize(3);
             assertThat(maintenance.nodesNeeded(size)).isEqualTo(3);
 
-            run(harness, maintenance.scale(size, List.of(at(7007), at(7008), at(7009)), 0));
+            harness.complete(maintenance.scale(size, List.of(at(7007), at(7008), at(7009)), 0));
 
             assertThat(HealthChecks.run(harness.changes.snapshot(), false)).isEmpty();
             assertThat(maintenance.scale(size, List.of(), 0).steps()).isEmpty();
@@ -493,19 +468,18 @@ class MaintenanceWorkflowTest {
     @Test
     void givenOneSlotWithMostOfTheLoad_whenPlannedByOps_thenThePlanNamesItAndItCanBeIsolated()
             throws Exception {
-        var cluster = cluster();
         Arrays.fill(cluster.commandsOfSlot, 1);
         cluster.commandsOfSlot[100] = 20_000;
-        try (var harness = new Harness(temp, cluster, client(cluster))) {
+        try (var harness = new Harness(temp, cluster)) {
             var load = new LoadChanges(harness.changes);
             assertThat(load.rebalance(Metric.OPS, 1000, Map.of(), 0.05, false).warnings())
                     .singleElement()
                     .asString()
                     .contains("slot 100 has 100% of its load");
 
-            run(harness, load.isolate(100));
+            harness.complete(load.isolate(100));
 
-            assertThat(cluster.at(at(7001)).slots).isEqualTo(SlotSet.of(100));
+            assertThat(cluster.at(7001).slots).isEqualTo(SlotSet.of(100));
             assertThat(load.rebalance(Metric.OPS, 1000, Map.of(), 0.05, false).steps()).isEmpty();
             assertThat(cluster.verify()).isEmpty();
         }
@@ -513,8 +487,7 @@ class MaintenanceWorkflowTest {
 
     @Test
     void givenASmallImbalanceOrFewCommands_whenPlannedByOps_thenNothingMoves() throws Exception {
-        var cluster = cluster();
-        try (var harness = new Harness(temp, cluster, client(cluster))) {
+        try (var harness = new Harness(temp, cluster)) {
             var load = new LoadChanges(harness.changes);
             IntStream.of(1, 2, 3).forEach(slot -> cluster.commandsOfSlot[slot] = 100);
             Plan idle = load.rebalance(Metric.OPS, 1000, Map.of(), 0.05, false);
@@ -532,21 +505,16 @@ class MaintenanceWorkflowTest {
     void givenALaggingReplica_whenSlotsMove_thenTheMigrationPausesButEnds() throws Exception {
         var tookMs = new ArrayList<Long>();
         for (long lagBytes : List.of(0L, 100L << 20)) {
-            var cluster = cluster();
-            cluster.at(at(7005)).lagBytes = lagBytes;
-            try (var harness =
-                    new Harness(temp.resolve("lag-" + lagBytes), cluster, client(cluster))) {
+            cluster = cluster();
+            cluster.at(7005).lagBytes = lagBytes;
+            try (var harness = new Harness(temp.resolve("lag-" + lagBytes), cluster)) {
                 var status =
-                        harness.await(
-                                harness.changes.start(
-                                        harness.changes.reshard(
-                                                List.of(),
-                                                "127.0.0.1:7002",
-                                                0,
-                                                SlotSet.of(new SlotRange(0, 3000))),
-                                        "",
-                                        "",
-                                        0));
+                        harness.run(
+                                harness.changes.reshard(
+                                        List.of(),
+                                        "127.0.0.1:7002",
+                                        0,
+                                        SlotSet.of(new SlotRange(0, 3000))));
                 assertThat(status.state()).isEqualTo(Workflow.State.SUCCEEDED);
                 tookMs.add(status.endedMs() - status.createdMs());
             }

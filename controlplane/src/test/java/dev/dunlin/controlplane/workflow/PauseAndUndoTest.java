@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
-import static dev.dunlin.controlplane.workflow.WorkflowFaultTest.at;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Refused;
@@ -22,7 +20,7 @@ class PauseAndUndoTest {
     private static final String FIRST = "wf-000001";
 
     private final FakeCluster cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
-    private final FakeNodeClient client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
+    private final FakeNodeClient client = new FakeNodeClient(cluster);
 
     @TempDir Path temp;
 
@@ -52,7 +50,7 @@ class PauseAndUndoTest {
     }
 
     private SlotSet movedTo(int port) {
-        return cluster.at(at(port)).slots.intersect(MOVED);
+        return cluster.at(port).slots.intersect(MOVED);
     }
 
     @Test
@@ -85,7 +83,7 @@ class PauseAndUndoTest {
             Workflow _ = startAndPause(harness);
             var cancelled = harness.await(harness.runner.cancel(FIRST));
             Plan undo = harness.changes.undo(FIRST);
-            var _ = harness.await(harness.changes.start(undo, "", "", 0));
+            harness.run(undo);
 
             assertThat(cancelled.state()).isEqualTo(Workflow.State.CANCELLED);
             assertThat(cancelled.paused()).isFalse();
@@ -101,15 +99,12 @@ class PauseAndUndoTest {
             givenAFailoverAndALaterMigration_whenAMigrationIsUndone_thenTheNewPrimaryGetsTheSlotsThatStayed()
                     throws Exception {
         try (var harness = new Harness(temp, cluster, client)) {
-            var _ = harness.await(move(harness, 7002, MOVED));
-            var _ = harness.await(move(harness, 7003, SlotSet.of(103)));
-            var failover =
-                    harness.await(
-                            harness.changes.start(
-                                    harness.changes.failover("127.0.0.1:7001", false), "", "", 0));
+            harness.await(move(harness, 7002, MOVED));
+            harness.await(move(harness, 7003, SlotSet.of(103)));
+            var failover = harness.run(harness.changes.failover("127.0.0.1:7001", false));
 
             Plan undo = harness.changes.undo(FIRST);
-            var _ = harness.await(harness.changes.start(undo, "", "", 0));
+            harness.run(undo);
 
             assertThat(undo.warnings()).singleElement().asString().endsWith("slots 103");
             assertThat(harness.changes.undo(FIRST).steps()).isEmpty();

@@ -33,8 +33,8 @@ class PreconditionsTest {
             new RollingRestart.Options(200, false, false);
 
     private final FakeCluster cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
-    private final FakeCluster.Node primary = cluster.at(at(7001));
-    private final FakeCluster.Node replica = cluster.at(at(7004));
+    private final FakeCluster.Node primary = cluster.at(7001);
+    private final FakeCluster.Node replica = cluster.at(7004);
     private final FakeCluster.Node spare = cluster.addNode(7007);
 
     @TempDir Path temp;
@@ -48,23 +48,16 @@ class PreconditionsTest {
         maintenance = new Maintenance(harness.changes);
     }
 
-    /// Like a resumed workflow, it is not compared with the cluster first.
-    private Workflow.Status run(Plan plan) throws Exception {
-        return harness.await(harness.runner.start(plan, Order.own("", "", 0)));
-    }
-
     /// Runs the steps before the first of this type. {@return a plan of the others}
     private Plan runUntil(Class<? extends Step> type, Plan plan) throws Exception {
         List<Step> steps = plan.steps();
         int index = steps.indexOf(plan.stepsOf(type).getFirst());
-        assertThat(run(plan.withSteps(steps.subList(0, index))).state())
-                .isEqualTo(Workflow.State.SUCCEEDED);
+        assertSucceeds(plan.withSteps(steps.subList(0, index)));
         return plan.withSteps(steps.subList(index, steps.size()));
     }
 
     private void addSecondReplica() throws Exception {
-        assertThat(run(harness.changes.addNode(at(7007), true, "127.0.0.1:7001", false)).state())
-                .isEqualTo(Workflow.State.SUCCEEDED);
+        assertSucceeds(harness.changes.addNode(at(7007), true, "127.0.0.1:7001", false));
     }
 
     private static void kill(FakeCluster.Node node) {
@@ -72,8 +65,12 @@ class PreconditionsTest {
         node.failed = true;
     }
 
+    private void assertSucceeds(Plan plan) throws Exception {
+        assertThat(harness.runUnchecked(plan).state()).isEqualTo(Workflow.State.SUCCEEDED);
+    }
+
     private void assertNotSafe(Plan plan, String reason) throws Exception {
-        assertThat(run(plan).failure()).asString().contains("NOT_SAFE", reason);
+        assertThat(harness.runUnchecked(plan).failure()).asString().contains("NOT_SAFE", reason);
     }
 
     @Test
@@ -114,7 +111,7 @@ class PreconditionsTest {
                     reached.complete(true);
                     released.join();
                 };
-        var _ = harness.runner.start(plan, Order.own("", "", 0));
+        harness.runner.start(plan, Order.own("", "", 0));
         try {
             reached.get(1, TimeUnit.MINUTES);
 
@@ -146,7 +143,7 @@ class PreconditionsTest {
     @Test
     void givenAPrimaryThatHasDied_whenItsReplicaIsToFollowAnother_thenItKeepsItsData()
             throws Exception {
-        Plan plan = harness.changes.attach(replica.id, cluster.at(at(7002)).id);
+        Plan plan = harness.changes.attach(replica.id, cluster.at(7002).id);
         kill(primary);
 
         assertNotSafe(plan, "the only copy");
@@ -167,7 +164,7 @@ class PreconditionsTest {
 
         spare.up = true;
         spare.failed = false;
-        assertThat(run(rest).state()).isEqualTo(Workflow.State.SUCCEEDED);
+        assertSucceeds(rest);
     }
 
     @Test
@@ -208,7 +205,7 @@ class PreconditionsTest {
         replica.linkUp = false;
 
         assertNotSafe(plan, "127.0.0.1:7004 is not connected to its primary");
-        assertThat(run(harness.changes.failover("127.0.0.1:7004", true)).state())
+        assertThat(harness.runUnchecked(harness.changes.failover("127.0.0.1:7004", true)).state())
                 .as("force that is approved while the primary answers")
                 .isEqualTo(Workflow.State.SUCCEEDED);
     }
@@ -226,8 +223,7 @@ class PreconditionsTest {
 
     @Test
     void givenAMemberThatIsBack_whenALossIsToBeAccepted_thenItIsNot() throws Exception {
-        assertThat(run(harness.changes.lossless(0, Strength.DEFAULT)).state())
-                .isEqualTo(Workflow.State.SUCCEEDED);
+        assertSucceeds(harness.changes.lossless(0, Strength.DEFAULT));
         kill(primary);
         kill(replica);
         Plan rest =

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import dev.dunlin.controlplane.workflow.journal.Failure;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.plan.Plan;
@@ -32,10 +31,10 @@ class TargetCheckTest {
     private static final int SLOT = Slot.ofKey("b".getBytes(StandardCharsets.UTF_8));
 
     private final FakeCluster cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
-    private final FakeNodeClient client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
-    private final FakeCluster.Node source = cluster.at(at(7001));
-    private final FakeCluster.Node target = cluster.at(at(7002));
-    private final FakeCluster.Node replica = cluster.at(at(7005));
+    private final FakeNodeClient client = new FakeNodeClient(cluster);
+    private final FakeCluster.Node source = cluster.at(7001);
+    private final FakeCluster.Node target = cluster.at(7002);
+    private final FakeCluster.Node replica = cluster.at(7005);
     @AutoClose private Harness harness;
 
     @BeforeEach
@@ -52,12 +51,12 @@ class TargetCheckTest {
     }
 
     private Failure failureOf(Plan plan) throws Exception {
-        return requireNonNull(harness.await(harness.changes.start(plan, "", "", 0)).failure());
+        return requireNonNull(harness.run(plan).failure());
     }
 
     private void assertRetrySucceeds() throws Exception {
-        var retried = harness.runner.retry(harness.runner.list(1).getFirst().id());
-        assertThat(harness.await(retried).state()).isEqualTo(Workflow.State.SUCCEEDED);
+        var retried = harness.retry(harness.runner.list(1).getFirst().id());
+        assertThat(retried.state()).isEqualTo(Workflow.State.SUCCEEDED);
         assertThat(target.slots.contains(SLOT)).isTrue();
         assertThat(cluster.verify()).isEmpty();
     }
@@ -65,7 +64,7 @@ class TargetCheckTest {
     @ParameterizedTest
     @ValueSource(ints = {7002, 7005})
     void givenASmallTargetOrReplica_whenSlotsAreToMoveThere_thenEveryPlanIsRefused(int port) {
-        cluster.at(at(port)).maxMemory = 500_000;
+        cluster.at(port).maxMemory = 500_000;
 
         String text = "127.0.0.1:" + port + " would use about";
 
@@ -79,7 +78,7 @@ class TargetCheckTest {
     @Test
     void givenSmallShards_whenAPrimaryIsToBeRemoved_thenThePlanIsRefused() {
         target.maxMemory = 500_000;
-        cluster.at(at(7003)).maxMemory = 500_000;
+        cluster.at(7003).maxMemory = 500_000;
 
         assertThatThrownBy(() -> harness.changes.removeNode("127.0.0.1:7001"))
                 .hasMessageContaining("not enough memory");
@@ -176,9 +175,8 @@ class TargetCheckTest {
         target.importRefusal = reason;
         target.importRefusalsLeft = failures;
 
-        var status = harness.await(harness.changes.start(reshard(), "", "", 0));
+        harness.complete(reshard());
 
-        assertThat(status.state()).as("%s", status).isEqualTo(Workflow.State.SUCCEEDED);
         assertThat(client.firstSetSlot() > 0).isEqualTo(keyByKey);
         assertThat(cluster.verify()).isEmpty();
     }

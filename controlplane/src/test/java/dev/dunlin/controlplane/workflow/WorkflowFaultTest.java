@@ -3,6 +3,8 @@ package dev.dunlin.controlplane.workflow;
 
 import static dev.dunlin.controlplane.workflow.FakeNodeClient.databaseOf;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Slot;
@@ -17,7 +19,6 @@ import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.plan.Step;
 import dev.dunlin.testkit.Repetition;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +53,9 @@ class WorkflowFaultTest {
     private static final Map<Integer, String> KEY_OF_SLOT = new ConcurrentHashMap<>();
 
     @TempDir Path temp;
+
+    /// Tests that need another cluster, or a new one for each round, replace it.
+    private FakeCluster cluster = Scenario.MIGRATE.cluster();
 
     /// The workflows under test, each with the cluster it starts from.
     enum Scenario {
@@ -99,6 +104,13 @@ class WorkflowFaultTest {
                 case FAILOVER -> changes.failover("127.0.0.1:7001", false);
             };
         }
+
+        /// Plans in a control plane of its own, so that the calls for that do not count.
+        Plan plan(FakeCluster cluster, Path directory) throws Exception {
+            try (var planning = new Harness(directory, cluster)) {
+                return plan(planning.changes);
+            }
+        }
     }
 
     static HostPort at(int port) {
@@ -135,10 +147,10 @@ class WorkflowFaultTest {
 
     /// The first primary was started from an old file: it has keys of slots that are not its own, and opens these.
     static void loadOldKeys(FakeCluster cluster) {
-        var holder = cluster.at(at(7001));
+        var holder = cluster.at(7001);
         OLD.forEach(slot -> {
             holder.data.slot(slot).put(keyIn(slot), "deleted since");
-            holder.importing.put(slot, cluster.at(at(7002)).id);
+            holder.importing.put(slot, cluster.at(7002).id);
         });
     }
 
@@ -155,13 +167,10 @@ class WorkflowFaultTest {
     @ParameterizedTest
     @EnumSource(Scenario.class)
     void givenNoFault_whenRun_thenTheClusterIsAsPlanned(Scenario scenario) throws Exception {
-        var cluster = scenario.cluster();
+        cluster = scenario.cluster();
         try (var harness = new Harness(temp, cluster)) {
-            var workflow = harness.changes.start(scenario.plan(harness.changes), "", "", 0);
+            harness.complete(scenario.plan(harness.changes));
 
-            var status = harness.await(workflow);
-
-            assertThat(status.state()).as("%s", status).isEqualTo(Workflow.State.SUCCEEDED);
             assertThat(cluster.verify()).isEmpty();
         }
     }
@@ -195,7 +204,7 @@ class WorkflowFaultTest {
             Scenario scenario, Fault fault) throws Exception {
         int lastFault = 0;
         for (int n = firstCall(fault); ; n += STRIDE) {
-            var cluster = scenario.cluster();
+            cluster = scenario.cluster();
             Path directory = temp.resolve(scenario + "-" + fault + "-" + n);
             boolean reached = runWithFault(scenario, cluster, directory, fault, n);
             assertThat(cluster.verify()).as("%s %s at call %d", scenario, fault, n).isEmpty();
@@ -212,7 +221,6 @@ class WorkflowFaultTest {
     @Test
     void givenAPortAsANameOrANegativeWeight_whenPlanned_thenTheRefusalExplainsIt()
             throws Exception {
-        var cluster = Scenario.MIGRATE.cluster();
         try (var harness = new Harness(temp, cluster)) {
             for (String name : List.of("7004", "localhost:7004")) {
                 assertThat(refusal(() -> harness.changes.failover(name, false)))
@@ -234,10 +242,7 @@ class WorkflowFaultTest {
     private static boolean runWithFault(
             Scenario scenario, FakeCluster cluster, Path directory, Fault fault, int n)
             throws Exception {
-        Plan plan;
-        try (var planning = new Harness(directory.resolve("plan"), cluster)) {
-            plan = scenario.plan(planning.changes);
-        }
+        Plan plan = scenario.plan(cluster, directory.resolve("plan"));
         return runWithFaults(plan, cluster, directory, fault, n, Fault.NONE, 0);
     }
 
@@ -259,7 +264,7 @@ class WorkflowFaultTest {
             var resumed = new FakeNodeClient(cluster, n, second, m);
             try (var harness = new Harness(directory, cluster, resumed)) {
                 harness.runner.resume();
-                status = harness.await(harness.runner.find(status.id()).orElseThrow());
+                status = harness.await(status.id());
             }
             reached = resumed.calls() >= m;
         }
@@ -276,7 +281,7 @@ class WorkflowFaultTest {
     void givenACrashInMidMove_whenAnyCallFailsAfterTheRestart_thenNoSlotStaysOpen()
             throws Exception {
         var calm = oneSlotToMove();
-        var calls = new FakeNodeClient(calm, 1, Fault.NONE, 0);
+        var calls = new FakeNodeClient(calm);
         Plan plan = planOfOneSlot(calm, temp.resolve("calm"));
         try (var harness = new Harness(temp.resolve("calm"), calm, calls)) {
             var _ = harness.await(harness.runner.start(plan, Order.own("r", "", 0)));
@@ -285,7 +290,7 @@ class WorkflowFaultTest {
         for (int n = calls.firstSetSlot(); n <= calls.lastSetSlot(); n++) {
             boolean reached = true;
             for (int m = 1; reached; m++) {
-                var cluster = oneSlotToMove();
+                cluster = oneSlotToMove();
                 Path directory = temp.resolve("resumed-" + n + "-" + m);
                 reached =
                         runWithFaults(
@@ -306,14 +311,13 @@ class WorkflowFaultTest {
     private static FakeCluster oneSlotToMove() {
         var cluster = Scenario.MIGRATE.cluster();
         String key = keyIn(5461);
-        cluster.at(at(7002)).data.slot(5461).put(key, "old");
+        cluster.at(7002).data.slot(5461).put(key, "old");
         cluster.acknowledged.put(key, "old");
         return cluster;
     }
 
     private static Plan planOfOneSlot(FakeCluster cluster, Path directory) throws Exception {
-        var client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
-        try (var planning = new Harness(directory, cluster, client)) {
+        try (var planning = new Harness(directory, cluster)) {
             return planning.changes.reshard(List.of(), "127.0.0.1:7001", 0, SlotSet.of(5461));
         }
     }
@@ -323,15 +327,13 @@ class WorkflowFaultTest {
             throws Exception {
         for (boolean before : new boolean[] {true, false}) {
             for (int n = 1; n <= 4; n++) {
-                var cluster = Scenario.MIGRATE.cluster();
+                cluster = Scenario.MIGRATE.cluster();
                 Path directory = temp.resolve("journal-" + before + "-" + n);
                 crashAtAppend(cluster, directory, before, n);
                 var calm = new FakeNodeClient(cluster, n, Fault.NONE, 0);
                 try (var harness = new Harness(directory, cluster, calm)) {
                     harness.runner.resume();
-                    for (var status : harness.runner.running()) {
-                        var _ = harness.await(harness.runner.find(status.id()).orElseThrow());
-                    }
+                    harness.awaitRunning();
                     // A crash before the first record means that nothing was promised,
                     // and nothing happened.
                     boolean promised = !(before && n == 1);
@@ -364,7 +366,7 @@ class WorkflowFaultTest {
                         before ? () -> {} : crash)) {
             var plan = Scenario.MIGRATE.plan(harness.changes);
             try {
-                var _ = harness.await(harness.runner.start(plan, Order.own("", "", 0)));
+                harness.runUnchecked(plan);
             } catch (FakeNodeClient.Crash _) {
                 // It crashed within start.
             }
@@ -377,26 +379,18 @@ class WorkflowFaultTest {
             throws Exception {
         int survived = 0;
         for (int n = 1; n <= 120; n += STRIDE) {
-            var cluster = scenario.cluster();
-            Plan plan;
-            try (var planning =
-                    new Harness(
-                            temp.resolve("plan-" + n),
-                            cluster,
-                            new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
-                plan = scenario.plan(planning.changes);
-            }
+            cluster = scenario.cluster();
+            Plan plan = scenario.plan(cluster, temp.resolve("plan-" + n));
             var client = new FakeNodeClient(cluster, n, Fault.FAIL_OVER, n);
             try (var harness = new Harness(temp.resolve("over-" + n), cluster, client)) {
-                var workflow = harness.runner.start(plan, Order.own("", "", 0));
-                var status = harness.await(workflow);
+                var status = harness.runUnchecked(plan);
                 if (status.state() == Workflow.State.FAILED) {
                     // The workflow may give up. Then it has to say what the state is,
                     // and a retry has to complete it.
                     assertThat(status.failure()).isNotNull();
                     assertThat(status.failure().stateNow()).isNotEmpty();
                     cluster.gossip();
-                    status = harness.await(harness.runner.retry(status.id()));
+                    status = harness.retry(status.id());
                 }
                 assertThat(status.state())
                         .as("failover at call %d: %s", n, status)
@@ -415,15 +409,12 @@ class WorkflowFaultTest {
             throws Exception {
         boolean reached = true;
         for (int n = 1; reached; n++) {
-            var cluster = Scenario.MIGRATE_WHOLE.cluster();
+            cluster = Scenario.MIGRATE_WHOLE.cluster();
             Path directory = temp.resolve("atomic-" + n);
-            Plan plan;
-            try (var planning = new Harness(directory.resolve("plan"), cluster)) {
-                plan = Scenario.MIGRATE_WHOLE.plan(planning.changes);
-            }
+            Plan plan = Scenario.MIGRATE_WHOLE.plan(cluster, directory.resolve("plan"));
             var client = new FakeNodeClient(cluster, n, fault, n);
             try (var harness = new Harness(directory, cluster, client)) {
-                var _ = harness.await(harness.runner.start(plan, Order.own("", "", 0)));
+                harness.runUnchecked(plan);
             }
             assertThat(client.firstSetSlot()).as("first SETSLOT, fault at call %d", n).isZero();
             assertThat(cluster.verify()).as("fault at call %d", n).isEmpty();
@@ -434,16 +425,11 @@ class WorkflowFaultTest {
     @Test
     void givenALostAcknowledgement_whenTheKeyIsAtBothEnds_thenTheSourcesCopyWins()
             throws Exception {
-        var cluster = Scenario.MIGRATE.cluster();
-        var client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
+        var client = new FakeNodeClient(cluster);
         client.loseNextMigrateAck = true;
         try (var harness = new Harness(temp, cluster, client)) {
-            var status =
-                    harness.await(
-                            harness.changes.start(
-                                    Scenario.MIGRATE.plan(harness.changes), "", "", 0));
+            harness.complete(Scenario.MIGRATE.plan(harness.changes));
 
-            assertThat(status.state()).as("%s", status).isEqualTo(Workflow.State.SUCCEEDED);
             assertThat(cluster.verify()).isEmpty();
         }
     }
@@ -460,15 +446,14 @@ class WorkflowFaultTest {
     @EnumSource
     void givenASourceThatComesBackWithOldKeys_whenTheMoveGoesOn_thenTheNewerCopyStays(Return how)
             throws Exception {
-        var cluster = Scenario.MIGRATE.cluster();
-        var source = cluster.at(at(7001));
-        var target = cluster.at(at(7002));
+        var source = cluster.at(7001);
+        var target = cluster.at(7002);
         // One moves first, and the other keeps the slot open after that.
         String key = keysIn(100).filter(k -> databaseOf(k) == 0).findFirst().orElseThrow();
         String other = keysIn(100).filter(k -> databaseOf(k) == 1).findFirst().orElseThrow();
         source.data.slot(100).put(key, "old");
         source.data.slot(100).put(other, "old");
-        var client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
+        var client = new FakeNodeClient(cluster);
         client.afterMigrate =
                 () -> {
                     source.data.slot(100).put(key, "old");
@@ -480,7 +465,7 @@ class WorkflowFaultTest {
                 };
         try (var harness = new Harness(temp, cluster, client)) {
             var plan = Scenario.MIGRATE.plan(harness.changes);
-            var status = harness.await(harness.changes.start(plan, "", "", 0));
+            var status = harness.run(plan);
 
             assertThat(target.data.keys(100)).containsEntry(key, "new");
             assertThat(status.failure()).isNotNull();
@@ -491,17 +476,13 @@ class WorkflowFaultTest {
     @Test
     void givenAnOpenSlotWithTwoDifferentCopies_whenMoved_thenItStopsAndSaysWhatToDo()
             throws Exception {
-        var cluster = Scenario.MIGRATE.cluster();
-        var source = cluster.at(at(7001));
-        var target = cluster.at(at(7002));
+        var source = cluster.at(7001);
+        var target = cluster.at(7002);
         source.migrating.put(100, target.id);
         target.importing.put(100, source.id);
         target.data.slot(100).put(keyIn(100), "different");
         try (var harness = new Harness(temp, cluster)) {
-            var status =
-                    harness.await(
-                            harness.changes.start(
-                                    Scenario.MIGRATE.plan(harness.changes), "", "", 0));
+            var status = harness.run(Scenario.MIGRATE.plan(harness.changes));
 
             assertThat(status.state()).isEqualTo(Workflow.State.FAILED);
             assertThat(status.failure()).isNotNull();
@@ -512,7 +493,7 @@ class WorkflowFaultTest {
 
             // The operator decides, and the workflow goes on.
             target.data.slot(100).remove(keyIn(100));
-            status = harness.await(harness.runner.retry(status.id()));
+            status = harness.retry(status.id());
             assertThat(status.state()).isEqualTo(Workflow.State.SUCCEEDED);
             assertThat(cluster.verify()).isEmpty();
         }
@@ -521,19 +502,19 @@ class WorkflowFaultTest {
     @Test
     void givenAMemberThatCannotBeAsked_whenANodeIsRemoved_thenItIsNotSaidToBeForgotten()
             throws Exception {
-        var cluster = Scenario.REMOVE_REPLICA.cluster();
-        var removed = cluster.at(at(7006)).id;
+        cluster = Scenario.REMOVE_REPLICA.cluster();
+        var removed = cluster.at(7006).id;
         try (var harness = new Harness(temp, cluster)) {
             var plan = Scenario.REMOVE_REPLICA.plan(harness.changes);
-            cluster.at(at(7005)).up = false;
-            var status = harness.await(harness.changes.start(plan, "", "", 0));
+            cluster.at(7005).up = false;
+            var status = harness.run(plan);
 
             assertThat(status.state()).isEqualTo(Workflow.State.FAILED);
             assertThat(status.failure()).isNotNull();
             assertThat(status.failure().toString()).contains("127.0.0.1:7005");
 
-            cluster.at(at(7005)).up = true;
-            status = harness.await(harness.runner.retry(status.id()));
+            cluster.at(7005).up = true;
+            status = harness.retry(status.id());
             assertThat(status.state()).isEqualTo(Workflow.State.SUCCEEDED);
             assertThat(cluster.nodes.values()).noneMatch(node -> node.known.contains(removed));
         }
@@ -541,16 +522,15 @@ class WorkflowFaultTest {
 
     @Test
     void givenANodeThatOwnsSlotsAgain_whenItIsToBeForgotten_thenItStaysAMember() throws Exception {
-        var cluster = Scenario.MIGRATE.cluster();
-        var node = cluster.at(at(7003));
+        var node = cluster.at(7003);
         var forget = new Step.ForgetNode(new Step.Member(node.id, node.address, 17003));
         var plan = Plan.of(Plan.Kind.REMOVE_NODE, "", List.of(forget), List.of(), List.of(), 0);
         try (var harness = new Harness(temp, cluster)) {
-            var status = harness.await(harness.runner.start(plan, Order.own("", "", 0)));
+            var status = harness.runUnchecked(plan);
 
             assertThat(status.failure()).isNotNull();
             assertThat(status.failure().code()).isEqualTo("NODE_OWNS_SLOTS");
-            assertThat(cluster.at(at(7001)).known).contains(node.id);
+            assertThat(cluster.at(7001).known).contains(node.id);
             assertThat(cluster.verify()).isEmpty();
         }
     }
@@ -560,19 +540,17 @@ class WorkflowFaultTest {
     @EnumSource(Leftover.class)
     void givenASlotThatHasArrivedButIsOpen_whenMovedAgain_thenItIsClosed(Leftover leftover)
             throws Exception {
-        var cluster = Scenario.MIGRATE.cluster();
-        var owner = cluster.at(at(7001));
-        var other = cluster.at(at(7002));
+        var owner = cluster.at(7001);
+        var other = cluster.at(7002);
         switch (leftover) {
             case SOURCE_MIGRATING -> other.migrating.put(100, owner.id);
             case TARGET_IMPORTING -> owner.importing.put(100, other.id);
-            case THIRD_IMPORTING -> cluster.at(at(7003)).importing.put(100, other.id);
+            case THIRD_IMPORTING -> cluster.at(7003).importing.put(100, other.id);
         }
         try (var harness = new Harness(temp, cluster)) {
             var plan = harness.changes.reshard(List.of(), "127.0.0.1:7001", 0, SlotSet.of(100));
-            var status = harness.await(harness.changes.start(plan, "", "", 0));
+            harness.complete(plan);
 
-            assertThat(status.state()).as("%s", status).isEqualTo(Workflow.State.SUCCEEDED);
             assertThat(cluster.verify()).isEmpty();
         }
     }
@@ -585,36 +563,34 @@ class WorkflowFaultTest {
 
     @Test
     void givenTheTargetIsGoneForGood_whenMoved_thenItGivesUpWithTheSlotClosed() throws Exception {
-        var cluster = Scenario.MIGRATE.cluster();
         try (var harness = new Harness(temp, cluster)) {
             var plan = Scenario.MIGRATE.plan(harness.changes);
-            cluster.at(at(7005)).up = false;
-            cluster.at(at(7002)).up = false;
+            cluster.at(7005).up = false;
+            cluster.at(7002).up = false;
 
-            var status = harness.await(harness.runner.start(plan, Order.own("", "", 0)));
+            var status = harness.runUnchecked(plan);
 
             assertThat(status.state()).isEqualTo(Workflow.State.FAILED);
             assertThat(status.failure()).isNotNull();
             assertThat(status.failure().text()).contains("127.0.0.1:7002");
-            assertThat(cluster.at(at(7001)).migrating).isEmpty();
+            assertThat(cluster.at(7001).migrating).isEmpty();
         }
     }
 
     @Test
     void givenARunningMove_whenCancelled_thenNoSlotIsOpenAndARetryEndsIt() throws Exception {
-        var cluster = Scenario.MIGRATE.cluster();
         // Stalled from the start: the target does not answer until the workflow was cancelled.
         try (var harness = new Harness(temp, cluster)) {
             var plan = Scenario.MIGRATE.plan(harness.changes);
             var workflow = harness.runner.start(plan, Order.own("", "", 0));
-            var _ = harness.runner.cancel(workflow.status().id());
+            harness.runner.cancel(workflow.status().id());
 
             var status = harness.await(workflow);
 
             assertThat(status.state()).isIn(Workflow.State.CANCELLED, Workflow.State.SUCCEEDED);
             assertThat(cluster.verify()).isEmpty();
             if (status.state() == Workflow.State.CANCELLED) {
-                status = harness.await(harness.runner.retry(status.id()));
+                status = harness.retry(status.id());
                 assertThat(status.state()).isEqualTo(Workflow.State.SUCCEEDED);
                 assertThat(cluster.verify()).isEmpty();
             }
@@ -623,10 +599,9 @@ class WorkflowFaultTest {
 
     @Test
     void givenTheClusterChangedSincePlanning_whenStarted_thenThePlanIsRefused() throws Exception {
-        var cluster = Scenario.MIGRATE.cluster();
         try (var harness = new Harness(temp, cluster)) {
             var plan = Scenario.MIGRATE.plan(harness.changes);
-            cluster.failOver(cluster.at(at(7003)));
+            cluster.failOver(cluster.at(7003));
 
             assertThat(refusal(() -> harness.changes.start(plan, "", "", 0)).code())
                     .isEqualTo(Refused.Code.STALE_PLAN);
@@ -636,7 +611,6 @@ class WorkflowFaultTest {
 
     @Test
     void givenTheSameRequestTwice_whenStarted_thenThereIsOneWorkflow() throws Exception {
-        var cluster = Scenario.MIGRATE.cluster();
         try (var harness = new Harness(temp, cluster)) {
             var plan = Scenario.MIGRATE.plan(harness.changes);
             var first = harness.changes.start(plan, "same", "", 0);
@@ -651,7 +625,6 @@ class WorkflowFaultTest {
 
     @Test
     void givenTheSameClusterAndRequest_whenPlannedTwice_thenTheHashIsTheSame() throws Exception {
-        var cluster = Scenario.MIGRATE.cluster();
         try (var harness = new Harness(temp, cluster)) {
             var first = harness.changes.rebalance(Map.of("127.0.0.1:7001", 2.0), 0, false);
             var second = harness.changes.rebalance(Map.of("127.0.0.1:7001", 2.0), 0, false);
@@ -664,7 +637,6 @@ class WorkflowFaultTest {
 
     @Test
     void givenANodeThatHoldsKeys_whenAdded_thenItIsRefused() throws Exception {
-        var cluster = Scenario.MIGRATE.cluster();
         cluster.addNode(7009).data.slot(1).put("x", "y");
         try (var harness = new Harness(temp, cluster)) {
             var refused = refusal(() -> harness.changes.addNode(at(7009), false, "", false));
@@ -676,33 +648,27 @@ class WorkflowFaultTest {
 
     @Test
     void givenAPrimaryIsRemoved_whenRun_thenItsSlotsAndReplicasAreElsewhere() throws Exception {
-        var cluster = Scenario.MIGRATE.cluster();
         try (var harness = new Harness(temp, cluster)) {
-            var status =
-                    harness.await(
-                            harness.changes.start(
-                                    harness.changes.removeNode("127.0.0.1:7003"), "", "", 0));
+            harness.complete(harness.changes.removeNode("127.0.0.1:7003"));
 
-            assertThat(status.state()).as("%s", status).isEqualTo(Workflow.State.SUCCEEDED);
             assertThat(cluster.verify()).isEmpty();
-            var removed = cluster.at(at(7003));
+            var removed = cluster.at(7003);
             assertThat(removed.slots.isEmpty()).isTrue();
             assertThat(removed.known).isEmpty();
-            assertThat(cluster.at(at(7006)).primary).isNotEqualTo(removed.id);
-            assertThat(cluster.at(at(7001)).known).doesNotContain(removed.id);
+            assertThat(cluster.at(7006).primary).isNotEqualTo(removed.id);
+            assertThat(cluster.at(7001).known).doesNotContain(removed.id);
         }
     }
 
     @Test
     void givenClientsWithAnOldMap_whenAPrimaryIsRemoved_thenItRedirectsThemUntilTheyKnow()
             throws Exception {
-        var cluster = Scenario.MIGRATE.cluster();
         try (var harness = new Harness(temp, cluster)) {
             var plan = harness.changes.removeNode("127.0.0.1:7003");
-            var leaving = cluster.at(at(7003));
+            var leaving = cluster.at(7003);
             leaving.staleClientWrites = 40;
 
-            var status = harness.await(harness.runner.start(plan, Order.own("", "", 0)));
+            var status = harness.runUnchecked(plan);
 
             assertThat(status.state()).as("%s", status).isEqualTo(Workflow.State.SUCCEEDED);
             assertThat(leaving.resetUnderClients).isFalse();
@@ -713,14 +679,13 @@ class WorkflowFaultTest {
     @Test
     void givenAClientThatAsksEverySixSeconds_whenAPrimaryIsRemoved_thenItIsRedirectedToo()
             throws Exception {
-        var cluster = Scenario.MIGRATE.cluster();
         try (var harness = new Harness(temp, cluster)) {
             var plan = harness.changes.removeNode("127.0.0.1:7003");
-            var leaving = cluster.at(at(7003));
+            var leaving = cluster.at(7003);
             leaving.staleClientWrites = 2;
             leaving.looksPerStaleWrite = 60;
 
-            var status = harness.await(harness.runner.start(plan, Order.own("", "", 0)));
+            var status = harness.runUnchecked(plan);
 
             assertThat(status.state()).as("%s", status).isEqualTo(Workflow.State.SUCCEEDED);
             assertThat(leaving.resetUnderClients).isFalse();
@@ -730,12 +695,11 @@ class WorkflowFaultTest {
     @Test
     void givenClientsThatNeverLearn_whenAPrimaryIsRemoved_thenItLeavesAllTheSame()
             throws Exception {
-        var cluster = Scenario.MIGRATE.cluster();
         try (var harness = new Harness(temp, cluster)) {
             var plan = harness.changes.removeNode("127.0.0.1:7003");
-            cluster.at(at(7003)).staleClientWrites = Integer.MAX_VALUE;
+            cluster.at(7003).staleClientWrites = Integer.MAX_VALUE;
 
-            var status = harness.await(harness.runner.start(plan, Order.own("", "", 0)));
+            var status = harness.runUnchecked(plan);
 
             assertThat(status.state()).as("%s", status).isEqualTo(Workflow.State.SUCCEEDED);
         }
@@ -743,8 +707,7 @@ class WorkflowFaultTest {
 
     @Test
     void givenALimit_whenSlotsMove_thenTheyTakeTheirTimeUntilItIsLifted() throws Exception {
-        var cluster = Scenario.MIGRATE.cluster();
-        var client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
+        var client = new FakeNodeClient(cluster);
         try (var harness = new Harness(temp, cluster, client)) {
             var plan =
                     harness.changes.reshard(
@@ -756,7 +719,7 @@ class WorkflowFaultTest {
             assertThat(limited.endedMs() - limited.createdMs()).isBetween(9_900L, 12_000L);
             assertThat(refusal(() -> harness.runner.limit(limited.id(), -1)).code())
                     .isEqualTo(Refused.Code.INVALID);
-            var _ = harness.runner.limit(limited.id(), 0);
+            harness.runner.limit(limited.id(), 0);
         }
         try (var harness = new Harness(temp, cluster, client)) {
             assertThat(harness.runner.list(1).getFirst().slotsPerSecondMax()).isZero();
@@ -765,15 +728,10 @@ class WorkflowFaultTest {
 
     @Test
     void givenATornLastLine_whenLoaded_thenItIsDroppedAndTheRestKept() throws Exception {
-        var cluster = Scenario.MIGRATE.cluster();
-        var client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
+        var client = new FakeNodeClient(cluster);
         String id;
         try (var harness = new Harness(temp, cluster, client)) {
-            id =
-                    harness.await(
-                                    harness.changes.start(
-                                            Scenario.MIGRATE.plan(harness.changes), "", "", 0))
-                            .id();
+            id = harness.run(Scenario.MIGRATE.plan(harness.changes)).id();
         }
         Path journal = temp.resolve(id + ".journal");
         String text = Files.readString(journal);
@@ -782,7 +740,7 @@ class WorkflowFaultTest {
 
         try (var harness = new Harness(temp, cluster, client)) {
             harness.runner.resume();
-            var status = harness.await(harness.runner.find(id).orElseThrow());
+            var status = harness.await(id);
             assertThat(status.state()).isEqualTo(Workflow.State.SUCCEEDED);
         }
         assertThat(Files.readString(journal)).doesNotContain("stateCha{");
@@ -795,38 +753,22 @@ class WorkflowFaultTest {
     void givenADamagedLine_whenLoaded_thenItSaysWhichFile() throws Exception {
         Files.writeString(temp.resolve("wf-000001.journal"), "00000000 {\"record\":\"started\"}\n");
         try (var store = new WorkflowStore(temp)) {
-            assertThat(failure(store::load)).hasMessageContaining("wf-000001.journal is damaged");
+            assertThatIOException()
+                    .isThrownBy(store::load)
+                    .withMessageContaining("wf-000001.journal is damaged");
         }
     }
 
     @Test
     void givenAJournalInUse_whenOpenedAgain_thenItIsRefused() throws Exception {
         try (var _ = new WorkflowStore(temp)) {
-            assertThat(failure(() -> new WorkflowStore(temp)))
-                    .hasMessageContaining("another control plane uses");
+            assertThatIOException()
+                    .isThrownBy(() -> new WorkflowStore(temp))
+                    .withMessageContaining("another control plane uses");
         }
     }
 
-    @FunctionalInterface
-    private interface Call {
-        Object run() throws Exception;
-    }
-
-    private static Refused refusal(Call call) throws Exception {
-        try {
-            Object result = call.run();
-            throw new AssertionError("not refused: " + result);
-        } catch (Refused e) {
-            return e;
-        }
-    }
-
-    private static IOException failure(Call call) throws Exception {
-        try {
-            Object result = call.run();
-            throw new AssertionError("did not fail: " + result);
-        } catch (IOException e) {
-            return e;
-        }
+    private static Refused refusal(ThrowingCallable call) {
+        return assertThatExceptionOfType(Refused.class).isThrownBy(call).actual();
     }
 }

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class WorkflowStoreTest {
     private static final String ID = WorkflowStore.id(1);
+    private static final Plan NOTHING =
+            Plan.of(Plan.Kind.FAILOVER, "", List.of(), List.of(), List.of(), 0);
 
     @TempDir Path temp;
 
@@ -79,12 +81,7 @@ class WorkflowStoreTest {
     @Test
     void givenAsManyEndedWorkflowsAsAreKept_whenOneMoreBegins_thenOnlyTheOldestIsForgotten()
             throws Exception {
-        var nothing = Plan.of(Plan.Kind.FAILOVER, "", List.of(), List.of(), List.of(), 0);
-        try (var store = new WorkflowStore(temp)) {
-            store.append(ID, new WorkflowStore.Entry.Started(nothing, "", "", 0, 1, null, null));
-            store.append(
-                    ID, new WorkflowStore.Entry.StateChanged(Workflow.State.SUCCEEDED, null, 2));
-        }
+        writeEndedWorkflow(Workflow.State.SUCCEEDED);
         int kept = WorkflowStore.ENDED_MAX;
         for (int i = 2; i <= kept + 1; i++) {
             Files.copy(journal(1), journal(i));
@@ -93,7 +90,7 @@ class WorkflowStoreTest {
         cluster.addNode(7001);
 
         try (var harness = new Harness(temp, cluster)) {
-            var _ = harness.await(harness.runner.start(nothing, Order.own("", "", 0)));
+            harness.runUnchecked(NOTHING);
 
             assertThat(harness.runner.list(2 * kept))
                     .extracting(Workflow.Status::id)
@@ -108,25 +105,18 @@ class WorkflowStoreTest {
         return temp.resolve(WorkflowStore.id(number) + ".journal");
     }
 
+    private void writeEndedWorkflow(Workflow.State end) throws IOException {
+        try (var store = new WorkflowStore(temp)) {
+            store.append(ID, new WorkflowStore.Entry.Started(NOTHING, "", "", 0, 1, null, null));
+            store.append(ID, new WorkflowStore.Entry.StateChanged(end, null, 2));
+        }
+    }
+
     @Test
     void givenAnOldJournalWithAnOverwrittenRecord_whenLoaded_thenTheWorkflowIsCancelled()
             throws IOException {
-        try (var store = new WorkflowStore(temp)) {
-            store.append(
-                    ID,
-                    new WorkflowStore.Entry.Started(
-                            Plan.of(Plan.Kind.FAILOVER, "", List.of(), List.of(), List.of(), 0),
-                            "",
-                            "",
-                            0,
-                            1,
-                            null,
-                            null));
-            store.append(
-                    ID, new WorkflowStore.Entry.StateChanged(Workflow.State.CANCELLED, null, 2));
-        }
-        Files.writeString(
-                temp.resolve(ID + ".journal"), "PerSecondMax\":39}\n", StandardOpenOption.APPEND);
+        writeEndedWorkflow(Workflow.State.CANCELLED);
+        Files.writeString(journal(1), "PerSecondMax\":39}\n", StandardOpenOption.APPEND);
         var cluster = new FakeCluster();
         cluster.addNode(7001);
 
