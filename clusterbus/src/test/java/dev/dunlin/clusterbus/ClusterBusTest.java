@@ -10,7 +10,6 @@ import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
-import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.store.NodesConfException;
@@ -56,10 +55,8 @@ class ClusterBusTest {
         BusNode replica = nodes.get(3);
         var primaryId = new NodeId(primary.id());
         SlotSet slots = primary.view().me().slots();
-        assertThat(replica.execute(new ClusterCommand.Replicate(primary.id(), true)))
-                .isEqualTo(CommandResult.OK);
-        replica.host.status =
-                new HostStatus(1, primaryId, HostStatus.Link.UP, replica.bus().clock().nowMs());
+        replica.succeed(new ClusterCommand.Replicate(primary.id(), true));
+        replica.reportLinkUp(primaryId, 1);
         Await.until(
                 "all know the replica",
                 () ->
@@ -83,9 +80,9 @@ class ClusterBusTest {
     @Test
     void givenVoteRequest_whenTheVoteArrives_thenItIsOnDiskAlready() throws Exception {
         BusNode voter = start();
-        addSlots(voter, 0, 16_383);
+        voter.succeed(add(0, 16_383));
         try (var peer = new FakePeer(new Random(1))) {
-            voter.execute(new ClusterCommand.Meet("127.0.0.1", peer.port(), peer.busPort()));
+            voter.meet(peer.port(), peer.busPort());
             Await.until("known", () -> voter.view().node(peer.id()) != null);
             var voterId = new NodeId(voter.id());
             long epoch = voter.view().me().configEpoch();
@@ -188,7 +185,7 @@ class ClusterBusTest {
             }
         }
 
-        Await.until("all links but the real ones are gone", () -> links(node) == 2);
+        Await.until("all links but the real ones are gone", () -> node.linkCount() == 2);
         assertThat(node.bus().linkStats().decodeFailures(DecodeFailure.BAD_SIGNATURE))
                 .isGreaterThan(0);
         assertThat(node.host.failure).isNull();
@@ -202,11 +199,11 @@ class ClusterBusTest {
         BusNode node = start();
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), node.busPort())) {
             socket.setSoTimeout((int) TIMEOUT_MS);
-            Await.until("accepted", () -> links(node) == 1);
+            Await.until("accepted", () -> node.linkCount() == 1);
 
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
         }
-        assertThat(links(node)).isZero();
+        assertThat(node.linkCount()).isZero();
     }
 
     @Test
@@ -241,7 +238,7 @@ class ClusterBusTest {
     @Test
     void givenNode_whenRestarted_thenItRemembersWhoItIs() throws Exception {
         BusNode node = start();
-        addSlots(node, 5, 9);
+        node.succeed(add(5, 9));
         String id = node.id();
 
         node.restart();
@@ -255,9 +252,7 @@ class ClusterBusTest {
     }
 
     private BusNode start() throws Exception {
-        var node = new BusNode(directory, NODE_TIMEOUT_MS);
-        nodes.add(node);
-        return node;
+        return nodes.keep(new BusNode(directory, NODE_TIMEOUT_MS));
     }
 
     /// The first three nodes share the slots, further ones have none.
@@ -265,15 +260,7 @@ class ClusterBusTest {
         for (int i = 0; i < count; i++) {
             start();
         }
-        int primaries = Math.min(3, count);
-        for (int i = 0; i < primaries; i++) {
-            addSlots(nodes.get(i), 16_384 * i / primaries, 16_384 * (i + 1) / primaries - 1);
-            nodes.get(i).execute(new ClusterCommand.SetConfigEpoch(i + 1));
-        }
-        for (BusNode node : nodes.subList(1, count)) {
-            nodes.getFirst()
-                    .execute(new ClusterCommand.Meet("127.0.0.1", node.port(), node.busPort()));
-        }
+        BusNode.formCluster(nodes);
         Await.until(
                 "all are linked both ways and fine",
                 () -> nodes.stream().allMatch(node -> isSettled(node, count)));
@@ -289,16 +276,8 @@ class ClusterBusTest {
                                 other.outboundSinceMs() != 0 && other.inboundSinceMs() != 0);
     }
 
-    private static void addSlots(BusNode node, int first, int last) {
-        assertThat(node.execute(add(first, last))).isEqualTo(CommandResult.OK);
-    }
-
     private static ClusterCommand add(int first, int last) {
         return new ClusterCommand.AddSlots(List.of(new SlotRange(first, last)));
-    }
-
-    private static int links(BusNode node) {
-        return node.bus().links().size();
     }
 
     private static NodeView nodeView(BusNode node, BusNode other) {

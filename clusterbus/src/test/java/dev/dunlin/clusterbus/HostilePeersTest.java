@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus;
 
+import static dev.dunlin.clusterbus.testkit.Frames.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.NodeFlags;
@@ -11,7 +12,6 @@ import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.testkit.BusNode;
-import dev.dunlin.clusterbus.wire.BusCodec;
 import dev.dunlin.clusterbus.wire.BusHeader;
 import dev.dunlin.clusterbus.wire.BusMessage;
 import dev.dunlin.clusterbus.wire.DecodeFailure;
@@ -19,13 +19,12 @@ import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.Gossip;
 import dev.dunlin.clusterbus.wire.GossipEntry;
 import dev.dunlin.clusterbus.wire.Meet;
+import dev.dunlin.clusterbus.wire.MessageFlags;
 import dev.dunlin.clusterbus.wire.Ping;
 import dev.dunlin.clusterbus.wire.Pong;
 import dev.dunlin.clusterbus.wire.Update;
 import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
 import dev.dunlin.testkit.Await;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -64,16 +63,9 @@ class HostilePeersTest {
     @BeforeAll
     void createCluster() throws Exception {
         for (int i = 0; i < 3; i++) {
-            var node = new BusNode(directory, NODE_TIMEOUT_MS);
-            nodes.add(node);
-            var slots = new SlotRange(16_384 * i / 3, 16_384 * (i + 1) / 3 - 1);
-            node.execute(new ClusterCommand.AddSlots(List.of(slots)));
-            node.execute(new ClusterCommand.SetConfigEpoch(i + 1));
+            nodes.add(new BusNode(directory, NODE_TIMEOUT_MS));
         }
-        for (BusNode node : nodes.subList(1, 3)) {
-            nodes.getFirst()
-                    .execute(new ClusterCommand.Meet("127.0.0.1", node.port(), node.busPort()));
-        }
+        BusNode.formCluster(nodes);
         awaitSettled();
     }
 
@@ -85,7 +77,7 @@ class HostilePeersTest {
     @Test
     void givenFramesCutAtEveryByte_whenTheSenderLeaves_thenNothingOfThemIsLeft() throws Exception {
         String before = state();
-        byte[] frame = bytes(new Ping(unknownNode(), Gossip.EMPTY));
+        byte[] frame = pingOfUnknownNode();
 
         for (int cut = 0; cut < frame.length; cut++) {
             try (var socket = open()) {
@@ -108,7 +100,7 @@ class HostilePeersTest {
     })
     void givenWordOfAHeaderThatIsWrong_whenItComes_thenItIsCountedAndNothingElse(
             int at, int value, DecodeFailure failure) throws Exception {
-        byte[] frame = bytes(new Ping(unknownNode(), Gossip.EMPTY));
+        byte[] frame = pingOfUnknownNode();
         ByteBuffer.wrap(frame).putInt(at, value);
         assertRejected(frame, failure);
     }
@@ -124,7 +116,7 @@ class HostilePeersTest {
     })
     void givenFieldOfAHeaderThatIsWrong_whenItComes_thenItIsCountedAndNothingElse(
             int at, int value, DecodeFailure failure) throws Exception {
-        byte[] frame = bytes(new Ping(unknownNode(), Gossip.EMPTY));
+        byte[] frame = pingOfUnknownNode();
         ByteBuffer.wrap(frame).putShort(at, (short) value);
         assertRejected(frame, failure);
     }
@@ -132,7 +124,7 @@ class HostilePeersTest {
     @Test
     void givenMessageOfUnknownType_whenItComes_thenItIsSkipped() throws Exception {
         String before = state();
-        byte[] frame = bytes(new Ping(unknownNode(), Gossip.EMPTY));
+        byte[] frame = pingOfUnknownNode();
         ByteBuffer.wrap(frame).putShort(TYPE_AT, (short) 99);
         try (var socket = open()) {
             socket.getOutputStream().write(frame);
@@ -159,7 +151,7 @@ class HostilePeersTest {
     void givenThousandHalfOpenConnections_whenTheySendNoMore_thenTheyGoWithoutTakingMemory()
             throws Exception {
         String before = state();
-        byte[] frame = bytes(new Ping(unknownNode(), Gossip.EMPTY));
+        byte[] frame = pingOfUnknownNode();
         ByteBuffer.wrap(frame).putInt(LENGTH_AT, 8_000);
         List<Socket> sockets = new ArrayList<>();
         try {
@@ -168,10 +160,10 @@ class HostilePeersTest {
                 sockets.add(socket);
                 socket.getOutputStream().write(frame, 0, i % 100);
             }
-            Await.until("all are in", () -> links(victim()) >= 1000);
+            Await.until("all are in", () -> victim().linkCount() >= 1000);
             assertUnchanged(before);
 
-            Await.until("all are gone", () -> links(victim()) == 4);
+            Await.until("all are gone", () -> victim().linkCount() == 4);
         } finally {
             for (Socket socket : sockets) {
                 socket.close();
@@ -188,8 +180,8 @@ class HostilePeersTest {
         var gossip =
                 new Gossip(
                         List.of(
-                                entry(NodeId.random(random), "127.0.0.1", 1, NodeFlags.PRIMARY),
-                                entry(member, "127.0.0.1", 1, NodeFlags.PRIMARY | NodeFlags.FAIL)),
+                                entry(NodeId.random(random), NodeFlags.PRIMARY),
+                                entry(member, NodeFlags.PRIMARY | NodeFlags.FAIL)),
                         List.of(new ForgottenNodeExt(member, 60)));
         BusHeader header = unknownNode();
         try (var socket = open()) {
@@ -207,7 +199,7 @@ class HostilePeersTest {
     @Test
     void givenFramesWithOurOwnId_whenTheyCome_thenTheyChangeNothing() throws Exception {
         String before = state();
-        BusHeader mine = header(new NodeId(victim().id()), SlotSet.EMPTY, 99, 1);
+        BusHeader mine = header(new NodeId(victim().id()), SlotSet.EMPTY, 99, 1, 1);
         try (var socket = open()) {
             for (int i = 0; i < 20; i++) {
                 write(socket, new Ping(mine, Gossip.EMPTY));
@@ -324,7 +316,7 @@ class HostilePeersTest {
     private void assertAsBefore(String before) throws Exception {
         Await.until(
                 "unknown nodes are disconnected",
-                () -> nodes.stream().allMatch(node -> links(node) == 4));
+                () -> nodes.stream().allMatch(node -> node.linkCount() == 4));
         assertUnchanged(before);
     }
 
@@ -352,7 +344,7 @@ class HostilePeersTest {
                                 .allMatch(node ->
                                         node.view().health().ok()
                                                 && node.view().nodes().size() == 3
-                                                && links(node) == 4
+                                                && node.linkCount() == 4
                                                 && node.view().nodes().values().stream()
                                                         .allMatch(this::isWell)));
     }
@@ -365,20 +357,16 @@ class HostilePeersTest {
                 && seen.configEpoch() != 0;
     }
 
-    private static int links(BusNode node) {
-        return node.bus().links().size();
+    private BusHeader unknownNode() {
+        return header(NodeId.random(random), SlotSet.ALL, 99, 1, 1);
     }
 
-    private BusHeader unknownNode() {
-        return header(NodeId.random(random), SlotSet.ALL, 99, 1);
+    private byte[] pingOfUnknownNode() {
+        return bytes(new Ping(unknownNode(), Gossip.EMPTY));
     }
 
     private static BusHeader header(NodeId id, SlotSet slots, long epoch, BusNode as) {
         return header(id, slots, epoch, as.port(), as.busPort());
-    }
-
-    private static BusHeader header(NodeId id, SlotSet slots, long epoch, int port) {
-        return header(id, slots, epoch, port, port);
     }
 
     private static BusHeader header(NodeId id, SlotSet slots, long epoch, int port, int busPort) {
@@ -395,16 +383,16 @@ class HostilePeersTest {
                 busPort,
                 NodeFlags.of(NodeFlags.PRIMARY | NodeFlags.MYSELF),
                 true,
-                dev.dunlin.clusterbus.wire.MessageFlags.NONE);
+                MessageFlags.NONE);
     }
 
-    private static GossipEntry entry(NodeId id, String ip, int port, int flags) {
-        return new GossipEntry(id, 0, 0, ip, port, 0, port, NodeFlags.of(flags));
+    private static GossipEntry entry(NodeId id, int flags) {
+        return new GossipEntry(id, 0, 0, "127.0.0.1", 1, 0, 1, NodeFlags.of(flags));
     }
 
     /// A stranger's PING is answered, which also shows that everything sent before it was processed.
     private void assertConnectionStillWorks(Socket socket) throws IOException {
-        socket.getOutputStream().write(bytes(new Ping(unknownNode(), Gossip.EMPTY)));
+        socket.getOutputStream().write(pingOfUnknownNode());
         assertThat(socket.getInputStream().readNBytes(4))
                 .isEqualTo(new byte[] {'R', 'C', 'm', 'b'});
     }
@@ -417,13 +405,5 @@ class HostilePeersTest {
 
     private static void write(Socket socket, BusMessage message) throws IOException {
         socket.getOutputStream().write(bytes(message));
-    }
-
-    private static byte[] bytes(BusMessage message) {
-        ByteBuf out = Unpooled.buffer();
-        BusCodec.encode(message, out);
-        var bytes = new byte[out.readableBytes()];
-        out.readBytes(bytes);
-        return bytes;
     }
 }

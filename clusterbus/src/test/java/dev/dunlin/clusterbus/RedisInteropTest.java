@@ -7,8 +7,6 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
-import dev.dunlin.clusterbus.engine.CommandResult;
-import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.store.NodesConf;
@@ -16,6 +14,8 @@ import dev.dunlin.clusterbus.testkit.BusNode;
 import dev.dunlin.clusterbus.wire.DecodeFailure;
 import dev.dunlin.clusterbus.wire.PublishBody;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.InfoField;
+import dev.dunlin.testkit.Io;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Repetition;
@@ -24,7 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -37,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// `-Dinterop.stableMs=60000` is the long form of the test for flapping.
 class RedisInteropTest {
     private static final long NODE_TIMEOUT_MS = 1500;
-    private static final long TIMEOUT_MS = 30_000;
     private static final long STABLE_MS = Repetition.of("interop.stableMs", 5_000, 15_000);
 
     @TempDir Path directory;
@@ -50,18 +49,8 @@ class RedisInteropTest {
         for (int i = 0; i < 3; i++) {
             servers.add(RedisServer.inCluster(directory, NODE_TIMEOUT_MS));
         }
-        var command = Stream.of("redis-cli", "--cluster", "create");
-        var addresses = servers.stream().map(server -> "127.0.0.1:" + server.port());
-        var process =
-                Programs.builder(
-                                Stream.of(command, addresses, Stream.of("--cluster-yes"))
-                                        .flatMap(words -> words)
-                                        .toList())
-                        .redirectErrorStream(true)
-                        .redirectOutput(directory.resolve("create.log").toFile())
-                        .start();
-        assertThat(process.waitFor(TIMEOUT_MS, TimeUnit.MILLISECONDS)).isTrue();
-        assertThat(process.exitValue()).isZero();
+        var addresses = servers.stream().map(server -> "127.0.0.1:" + server.port()).toList();
+        Programs.run("redis-cli", "--cluster", "create", addresses, "--cluster-yes");
     }
 
     @AfterEach
@@ -146,17 +135,14 @@ class RedisInteropTest {
         RedisServer primary = servers.get(0);
         String slots = slotsOf(primary);
         var primaryId = new NodeId(primary.id());
-        assertThat(node.execute(new ClusterCommand.Replicate(primaryId.value(), true)))
-                .isEqualTo(CommandResult.OK);
+        node.succeed(new ClusterCommand.Replicate(primaryId.value(), true));
         assertThat(node.host.orders).containsExactly("replicateFrom " + primaryId);
-        node.host.status =
-                new HostStatus(1, primaryId, HostStatus.Link.UP, node.bus().clock().nowMs());
+        node.reportLinkUp(primaryId, 1);
         for (RedisServer server : servers) {
             until("seen as replica", () -> server.line(node.id()).contains(" slave " + primaryId));
         }
 
-        node.host.status =
-                new HostStatus(1, primaryId, HostStatus.Link.UP, node.bus().clock().nowMs());
+        node.reportLinkUp(primaryId, 1);
         primary.kill();
 
         until("we are promoted", () -> node.view().isPrimary());
@@ -179,15 +165,10 @@ class RedisInteropTest {
         var primaryId = new NodeId(primary.id());
         String slots = slotsOf(primary);
         node.execute(new ClusterCommand.Replicate(primaryId.value(), true));
-        node.host.status =
-                new HostStatus(0, primaryId, HostStatus.Link.UP, node.bus().clock().nowMs());
+        node.reportLinkUp(primaryId, 0);
         until("seen as replica", () -> primary.line(node.id()).contains(" slave " + primaryId));
 
-        assertThat(
-                        node.execute(
-                                new ClusterCommand.Failover(
-                                        ClusterCommand.FailoverMode.COORDINATED)))
-                .isEqualTo(CommandResult.OK);
+        node.succeed(new ClusterCommand.Failover(ClusterCommand.FailoverMode.COORDINATED));
 
         until("we are promoted", () -> node.view().isPrimary());
         assertThat(node.view().me().slots().toString()).isEqualTo(slots);
@@ -200,10 +181,7 @@ class RedisInteropTest {
     void givenRedisReplicatesUs_whenFailoverIsAsked_thenWePauseAndHandOver() throws Exception {
         BusNode node = join();
         giveSlots(node);
-        RedisServer replica = RedisServer.inCluster(directory, NODE_TIMEOUT_MS);
-        servers.add(replica);
-        meet(replica, servers.getFirst());
-        until("all know it", this::everyoneSeesEveryone);
+        RedisServer replica = addServer(servers.getFirst());
         replica.call("cluster", "replicate", node.id());
         // A voter that does not know the new role yet refuses.
         becomesKnownAs(replica, node.id());
@@ -297,11 +275,7 @@ class RedisInteropTest {
         var node = new BusNode(directory, NODE_TIMEOUT_MS);
         nodes.add(node);
         RedisServer first = servers.getFirst();
-        assertThat(
-                        node.execute(
-                                new ClusterCommand.Meet(
-                                        "127.0.0.1", first.port(), first.busPort())))
-                .isEqualTo(CommandResult.OK);
+        node.meet(first.port(), first.busPort());
         until("all know all", this::everyoneSeesEveryone);
         until("we see the cluster ok", () -> node.view().health().ok());
         return node;
@@ -311,28 +285,16 @@ class RedisInteropTest {
     private void giveSlots(BusNode node) throws Exception {
         RedisServer first = servers.getFirst();
         for (int slot = 0; slot < 100; slot++) {
-            assertThat(node.execute(new ClusterCommand.SetSlotImporting(slot, first.id())))
-                    .isEqualTo(CommandResult.OK);
-            assertThat(node.execute(new ClusterCommand.SetSlotNode(slot, node.id(), 0)))
-                    .isEqualTo(CommandResult.OK);
+            node.succeed(new ClusterCommand.SetSlotImporting(slot, first.id()));
+            node.succeed(new ClusterCommand.SetSlotNode(slot, node.id(), 0));
         }
-        until(
-                "the others agree",
-                () -> {
-                    for (RedisServer server : servers) {
-                        if (!server.line(node.id()).endsWith(" 0-99")) {
-                            return false;
-                        }
-                    }
-                    return true;
-                });
+        for (RedisServer server : servers) {
+            until("the others agree", () -> server.line(node.id()).endsWith(" 0-99"));
+        }
     }
 
     private RedisServer addReplica(RedisServer primary) throws Exception {
-        RedisServer replica = RedisServer.inCluster(directory, NODE_TIMEOUT_MS);
-        servers.add(replica);
-        meet(replica, primary);
-        until("all know it", this::everyoneSeesEveryone);
+        RedisServer replica = addServer(primary);
         replica.call("cluster", "replicate", primary.id());
         until(
                 "synced",
@@ -355,8 +317,12 @@ class RedisInteropTest {
                 });
     }
 
-    private static void meet(RedisServer server, RedisServer other) throws IOException {
-        server.call("cluster", "meet", "127.0.0.1", other.port(), other.busPort());
+    private RedisServer addServer(RedisServer contact) throws Exception {
+        RedisServer server = RedisServer.inCluster(directory, NODE_TIMEOUT_MS);
+        servers.add(server);
+        server.call("cluster", "meet", "127.0.0.1", contact.port(), contact.busPort());
+        until("all know it", this::everyoneSeesEveryone);
+        return server;
     }
 
     private boolean everyoneSeesEveryone() throws IOException {
@@ -411,25 +377,14 @@ class RedisInteropTest {
         return server.call("cluster", "info").contains("cluster_state:ok");
     }
 
-    private static NodeView seen(BusNode node, RedisServer server) {
-        try {
-            NodeView view = node.view().node(new NodeId(server.id()));
-            if (view == null) {
-                throw new AssertionError("not known: " + server.id());
-            }
-            return view;
-        } catch (IOException broken) {
-            throw new AssertionError(broken);
-        }
+    private static NodeView seen(BusNode node, RedisServer server) throws IOException {
+        String id = server.id();
+        return Objects.requireNonNull(node.view().node(new NodeId(id)), "not known: " + id);
     }
 
     private static boolean isPrimaryOrUnknown(BusNode node, RedisServer server) {
-        try {
-            NodeView view = node.view().node(new NodeId(server.id()));
-            return view == null || view.isPrimary();
-        } catch (IOException broken) {
-            throw new AssertionError(broken);
-        }
+        NodeView view = node.view().node(new NodeId(Io.get(server::id)));
+        return view == null || view.isPrimary();
     }
 
     private static String slotsOf(RedisServer server) throws IOException {
@@ -445,11 +400,9 @@ class RedisInteropTest {
     }
 
     private static long received(RedisServer server) throws IOException {
-        return server.call("cluster", "info")
-                .lines()
-                .filter(line -> line.startsWith("cluster_stats_messages_publish_received:"))
-                .mapToLong(line -> Long.parseLong(line.substring(line.indexOf(':') + 1).trim()))
-                .findFirst()
-                .orElse(0);
+        String count =
+                InfoField.value(
+                        server.call("cluster", "info"), "cluster_stats_messages_publish_received");
+        return count.isEmpty() ? 0 : Long.parseLong(count);
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.membership.NumericAddress;
+import dev.dunlin.clusterbus.wire.Pong;
 import dev.dunlin.testkit.Words;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -124,7 +125,7 @@ class CommandsTest {
 
         assertThat(primary.me().configEpoch()).isEqualTo(4);
         assertThat(primary.engine.view().importing()).isEmpty();
-        assertThat(primary.sentTo(3, dev.dunlin.clusterbus.wire.Pong.class)).isNotEmpty();
+        assertThat(primary.sentTo(3, Pong.class)).isNotEmpty();
         assertThat(primary.all(Effect.Persist.class).getFirst().fsync()).isTrue();
     }
 
@@ -159,7 +160,7 @@ class CommandsTest {
 
         assertThat(primary.me().slots().containsAll(slots)).isTrue();
         assertThat(primary.me().configEpoch()).isEqualTo(4);
-        assertThat(primary.sentTo(3, dev.dunlin.clusterbus.wire.Pong.class)).isNotEmpty();
+        assertThat(primary.sentTo(3, Pong.class)).isNotEmpty();
         assertThat(primary.all(Effect.Persist.class)).hasSize(1);
         assertThat(primary.all(Effect.Persist.class).getFirst().fsync()).isTrue();
     }
@@ -169,7 +170,7 @@ class CommandsTest {
         ok(primary, new ClusterCommand.KeepSlots(100));
 
         assertThat(primary.me().configEpoch()).isEqualTo(101);
-        assertThat(primary.sentTo(3, dev.dunlin.clusterbus.wire.Pong.class)).isNotEmpty();
+        assertThat(primary.sentTo(3, Pong.class)).isNotEmpty();
     }
 
     @Test
@@ -255,12 +256,7 @@ class CommandsTest {
         replica.pings(5);
 
         assertThat(replica.me().primary()).isEqualTo(EngineHarness.id(3));
-        assertThat(
-                        replica.answeredTo(5, dev.dunlin.clusterbus.wire.Pong.class)
-                                .getFirst()
-                                .header()
-                                .offset())
-                .isZero();
+        assertThat(replica.answeredTo(5, Pong.class).getFirst().header().offset()).isZero();
     }
 
     @Test

@@ -16,6 +16,7 @@ import dev.dunlin.clusterbus.model.PersistedNode;
 import dev.dunlin.clusterbus.model.PersistedState;
 import dev.dunlin.clusterbus.wire.BusHeader;
 import dev.dunlin.clusterbus.wire.BusMessage;
+import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.Gossip;
 import dev.dunlin.clusterbus.wire.GossipEntry;
 import dev.dunlin.clusterbus.wire.MessageFlags;
@@ -40,6 +41,7 @@ public final class EngineHarness {
     static final class Peer {
         final NodeId id;
         String ip;
+        int port = 7000;
         SlotSet slots;
         @Nullable NodeId primary;
         long configEpoch;
@@ -73,9 +75,9 @@ public final class EngineHarness {
                     slots,
                     primary,
                     ip,
-                    7000,
+                    port,
                     0,
-                    17_000,
+                    port + 10_000,
                     NodeFlags.of(
                             NodeFlags.MYSELF
                                     | (primary == null ? NodeFlags.PRIMARY : NodeFlags.REPLICA)),
@@ -183,7 +185,7 @@ public final class EngineHarness {
                 myPrimary == null
                         ? HostStatus.primary(100)
                         : new HostStatus(100, myPrimary, HostStatus.Link.UP, nowMs);
-        step(new Event.HostReported(status, nowMs));
+        hostReports(status);
         runFor(200);
         effects.clear();
     }
@@ -240,6 +242,10 @@ public final class EngineHarness {
 
     NodeView me() {
         return engine.view().me();
+    }
+
+    boolean holdsLease() {
+        return engine.view().lease().validAt(nowMs);
     }
 
     /// Feeds one event to the engine, then what its peers answer at once.
@@ -305,11 +311,30 @@ public final class EngineHarness {
 
     /// `peer` sends something on its own link to us.
     List<Effect> says(int peer, BusMessage message) {
-        return step(new Event.Received(peer(peer).inbound, message, nowMs));
+        return receive(peer(peer).inbound, message);
     }
 
     List<Effect> pings(int peer) {
         return says(peer, peer(peer).ping());
+    }
+
+    List<Effect> receive(LinkId link, BusMessage message) {
+        return step(new Event.Received(link, message, nowMs));
+    }
+
+    /// A connection that the engine has asked for opens, and `peer` answers on it.
+    void answersOn(LinkId link, Peer peer) {
+        step(new Event.Connected(link, nowMs));
+        receive(link, peer.pong());
+    }
+
+    /// Node 3 sends FAIL about `node`.
+    void hearsOfFailure(int node) {
+        says(3, new Fail(peer(3).header(), id(node)));
+    }
+
+    void hostReports(HostStatus status) {
+        step(new Event.HostReported(status, nowMs));
     }
 
     /// `reporter` says in its gossip that `node` has these flags.
@@ -340,25 +365,16 @@ public final class EngineHarness {
     }
 
     private <M extends BusMessage> List<M> sentOn(@Nullable LinkId link, Class<M> type) {
-        var messages = new ArrayList<M>();
-        for (Effect effect : effects) {
-            if (effect instanceof Effect.Send send
-                    && send.link().equals(link)
-                    && type.isInstance(send.message())) {
-                messages.add(type.cast(send.message()));
-            }
-        }
-        return messages;
+        return all(Effect.Send.class).stream()
+                .filter(send -> send.link().equals(link))
+                .map(Effect.Send::message)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .toList();
     }
 
     <E extends Effect> List<E> all(Class<E> type) {
-        var found = new ArrayList<E>();
-        for (Effect effect : effects) {
-            if (type.isInstance(effect)) {
-                found.add(type.cast(effect));
-            }
-        }
-        return found;
+        return effects.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
     void clear() {

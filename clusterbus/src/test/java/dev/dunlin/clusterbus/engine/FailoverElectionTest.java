@@ -23,7 +23,7 @@ class FailoverElectionTest {
 
     private void primaryFails() {
         harness.peer(2).silent = true;
-        harness.says(3, new Fail(harness.peer(3).header(), EngineHarness.id(2)));
+        harness.hearsOfFailure(2);
     }
 
     /// With two voters, one of which is dead, no election can be won. A third one makes it possible.
@@ -104,8 +104,7 @@ class FailoverElectionTest {
         primaryFails();
         harness.runFor(500);
 
-        var synced = new HostStatus(100, EngineHarness.id(2), HostStatus.Link.UP, harness.nowMs);
-        harness.step(new Event.HostReported(synced, harness.nowMs));
+        report(100, HostStatus.Link.UP);
         harness.runFor(2500);
 
         assertThat(requested()).isFalse();
@@ -113,36 +112,17 @@ class FailoverElectionTest {
         assertThat(requested()).isTrue();
     }
 
-    @Test
-    void givenSiblingWithEqualDataAndASmallerId_whenCompared_thenItIsAhead() {
+    @ParameterizedTest
+    @CsvSource({"5, 1, true", "5, 3, false", "6, 3, true", "4, 1, false"})
+    void givenASibling_whenCompared_thenItIsAheadWithMoreDataOrEqualDataAndASmallerId(
+            long offset, int sibling, boolean ahead) {
+        var theirs = new DataPosition(1, offset);
+        var mine = new DataPosition(1, 5);
+
         assertThat(
                         FailoverElection.isAhead(
-                                new DataPosition(1, 5),
-                                EngineHarness.id(1),
-                                new DataPosition(1, 5),
-                                EngineHarness.id(2)))
-                .isTrue();
-        assertThat(
-                        FailoverElection.isAhead(
-                                new DataPosition(1, 5),
-                                EngineHarness.id(3),
-                                new DataPosition(1, 5),
-                                EngineHarness.id(2)))
-                .isFalse();
-        assertThat(
-                        FailoverElection.isAhead(
-                                new DataPosition(1, 6),
-                                EngineHarness.id(3),
-                                new DataPosition(1, 5),
-                                EngineHarness.id(2)))
-                .isTrue();
-        assertThat(
-                        FailoverElection.isAhead(
-                                new DataPosition(1, 4),
-                                EngineHarness.id(1),
-                                new DataPosition(1, 5),
-                                EngineHarness.id(2)))
-                .isFalse();
+                                theirs, EngineHarness.id(sibling), mine, EngineHarness.id(2)))
+                .isEqualTo(ahead);
     }
 
     @Test
@@ -190,7 +170,7 @@ class FailoverElectionTest {
                                 HistoryStamp.of(new ShardId(EngineHarness.id(2).value()), 10)));
         assertThat(harness.effects.getFirst()).isInstanceOf(Effect.Persist.class);
         assertThat(harness.sentTo(3, Pong.class)).isNotEmpty();
-        assertThat(harness.engine.view().lease().validAt(harness.nowMs)).isTrue();
+        assertThat(harness.holdsLease()).isTrue();
     }
 
     @Test
@@ -231,10 +211,8 @@ class FailoverElectionTest {
     @Test
     void givenStaleData_whenThePrimaryFails_thenThereIsNoElection() {
         long longAgoMs = harness.nowMs - 60_000;
-        harness.step(
-                new Event.HostReported(
-                        new HostStatus(100, EngineHarness.id(2), HostStatus.Link.DOWN, longAgoMs),
-                        harness.nowMs));
+        harness.hostReports(
+                new HostStatus(100, EngineHarness.id(2), HostStatus.Link.DOWN, longAgoMs));
         primaryFails();
         harness.runFor(1500);
 
@@ -248,10 +226,7 @@ class FailoverElectionTest {
             int factor, long ageMs, boolean goodEnough) {
         harness.step(new Event.ConfigChanged(EngineHarness.config(true, factor), harness.nowMs));
         long lostMs = harness.nowMs - ageMs;
-        harness.step(
-                new Event.HostReported(
-                        new HostStatus(100, EngineHarness.id(2), HostStatus.Link.DOWN, lostMs),
-                        harness.nowMs));
+        harness.hostReports(new HostStatus(100, EngineHarness.id(2), HostStatus.Link.DOWN, lostMs));
         primaryFails();
 
         assertThat(requested()).isEqualTo(goodEnough);
@@ -259,10 +234,7 @@ class FailoverElectionTest {
 
     @Test
     void givenReplicaThatNeverSynced_whenThePrimaryFails_thenThereIsNoElection() {
-        harness.step(
-                new Event.HostReported(
-                        new HostStatus(0, EngineHarness.id(2), HostStatus.Link.NEVER_SYNCED, 0),
-                        harness.nowMs));
+        report(HostStatus.Link.NEVER_SYNCED);
         primaryFails();
         harness.runFor(1500);
 
@@ -291,10 +263,7 @@ class FailoverElectionTest {
     }
 
     private void report(long offset, HostStatus.Link link) {
-        harness.step(
-                new Event.HostReported(
-                        new HostStatus(offset, EngineHarness.id(2), link, harness.nowMs),
-                        harness.nowMs));
+        harness.hostReports(new HostStatus(offset, EngineHarness.id(2), link, harness.nowMs));
     }
 
     /// An operator may accept data of any age, but a data set that is only half there is of no use to anybody.
@@ -313,18 +282,13 @@ class FailoverElectionTest {
     }
 
     private void report(HostStatus.Link link) {
-        harness.step(
-                new Event.HostReported(
-                        new HostStatus(0, EngineHarness.id(2), link, 0), harness.nowMs));
+        harness.hostReports(new HostStatus(0, EngineHarness.id(2), link, 0));
     }
 
     @Test
     void givenReportAboutAFormerPrimary_whenReceived_thenItsOffsetIsNotMine() {
-        harness.step(
-                new Event.HostReported(
-                        new HostStatus(
-                                9999, EngineHarness.id(3), HostStatus.Link.UP, harness.nowMs),
-                        harness.nowMs));
+        harness.hostReports(
+                new HostStatus(9999, EngineHarness.id(3), HostStatus.Link.UP, harness.nowMs));
         harness.clear();
         harness.pings(5);
 

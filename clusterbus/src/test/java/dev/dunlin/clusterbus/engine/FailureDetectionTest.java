@@ -24,16 +24,25 @@ class FailureDetectionTest {
         harness.step(new Event.LinkClosed(outbound, true, harness.nowMs));
     }
 
-    /// Time passes, and every connect to `number` is refused.
+    /// Time passes, and every connect is refused.
     private void refuseFor(long ms) {
         long untilMs = harness.nowMs + ms;
         while (harness.nowMs < untilMs) {
             harness.clear();
             harness.runFor(25);
-            for (Effect.Connect connect : harness.all(Effect.Connect.class)) {
-                harness.step(new Event.ConnectFailed(connect.link(), true, harness.nowMs));
-            }
+            refuseConnects();
         }
+    }
+
+    private void refuseConnects() {
+        for (Effect.Connect connect : harness.all(Effect.Connect.class)) {
+            harness.step(new Event.ConnectFailed(connect.link(), true, harness.nowMs));
+        }
+    }
+
+    private void assertReportsAboutTwo(int count) {
+        var command = new ClusterCommand.CountFailureReports(EngineHarness.id(2).value());
+        assertThat(harness.command(command)).isEqualTo(new CommandResult.Count(count));
     }
 
     @Test
@@ -104,19 +113,11 @@ class FailureDetectionTest {
     @Test
     void givenReport_whenItIsOlderThanTwoNodeTimeouts_thenItDoesNotCount() {
         harness.report(3, 2, NodeFlags.PFAIL);
-        assertThat(
-                        harness.command(
-                                new ClusterCommand.CountFailureReports(
-                                        EngineHarness.id(2).value())))
-                .isEqualTo(new CommandResult.Count(1));
+        assertReportsAboutTwo(1);
 
         harness.runFor(2 * NODE_TIMEOUT_MS + 50);
 
-        assertThat(
-                        harness.command(
-                                new ClusterCommand.CountFailureReports(
-                                        EngineHarness.id(2).value())))
-                .isEqualTo(new CommandResult.Count(0));
+        assertReportsAboutTwo(0);
     }
 
     @Test
@@ -124,11 +125,7 @@ class FailureDetectionTest {
         harness.report(3, 2, NodeFlags.FAIL);
         harness.report(3, 2, 0);
 
-        assertThat(
-                        harness.command(
-                                new ClusterCommand.CountFailureReports(
-                                        EngineHarness.id(2).value())))
-                .isEqualTo(new CommandResult.Count(0));
+        assertReportsAboutTwo(0);
     }
 
     @Test
@@ -147,8 +144,8 @@ class FailureDetectionTest {
 
     @Test
     void givenFail_whenReceived_thenItIsBelievedUnlessItIsAboutMyself() {
-        harness.says(3, new Fail(harness.peer(3).header(), EngineHarness.id(2)));
-        harness.says(3, new Fail(harness.peer(3).header(), EngineHarness.id(1)));
+        harness.hearsOfFailure(2);
+        harness.hearsOfFailure(1);
 
         assertThat(harness.node(2).flags().isFailed()).isTrue();
         assertThat(harness.me().flags().isFailed()).isFalse();
@@ -156,7 +153,7 @@ class FailureDetectionTest {
 
     @Test
     void givenFailedReplica_whenItAnswers_thenItIsWellAtOnce() {
-        harness.says(3, new Fail(harness.peer(3).header(), EngineHarness.id(4)));
+        harness.hearsOfFailure(4);
         harness.runFor(700);
 
         assertThat(harness.node(4).flags().isFailed()).isFalse();
@@ -164,7 +161,7 @@ class FailureDetectionTest {
 
     @Test
     void givenFailedPrimaryWithSlots_whenItAnswers_thenItIsWellAfterTwoNodeTimeouts() {
-        harness.says(3, new Fail(harness.peer(3).header(), EngineHarness.id(2)));
+        harness.hearsOfFailure(2);
 
         harness.runFor(2 * NODE_TIMEOUT_MS - 100);
         assertThat(harness.node(2).flags().isFailed()).isTrue();
@@ -253,9 +250,7 @@ class FailureDetectionTest {
         processDies(2);
         harness.clear();
         harness.runFor(100);
-        for (Effect.Connect connect : harness.all(Effect.Connect.class)) {
-            harness.step(new Event.ConnectFailed(connect.link(), true, harness.nowMs));
-        }
+        refuseConnects();
 
         harness.runFor(600);
 
@@ -281,11 +276,11 @@ class FailureDetectionTest {
         harness.runFor(500);
 
         assertThat(harness.all(Effect.Send.class)).isEmpty();
-        assertThat(harness.engine.view().lease().validAt(harness.nowMs)).isFalse();
+        assertThat(harness.holdsLease()).isFalse();
 
         harness.step(new Event.HostResumed(harness.nowMs));
         harness.runFor(300);
-        assertThat(harness.engine.view().lease().validAt(harness.nowMs)).isTrue();
+        assertThat(harness.holdsLease()).isTrue();
     }
 
     /// The other primaries go on sending their own pings.
@@ -309,16 +304,14 @@ class FailureDetectionTest {
         votersAnswer(true);
         harness.step(new Event.HostStalled(harness.nowMs));
         for (var peer : List.of(harness.peer(2), harness.peer(3))) {
-            harness.step(
-                    new Event.Received(
-                            Objects.requireNonNull(peer.outbound), peer.pong(), harness.nowMs));
+            harness.receive(Objects.requireNonNull(peer.outbound), peer.pong());
         }
         talkFor(3 * NODE_TIMEOUT_MS);
 
         harness.step(new Event.HostResumed(harness.nowMs));
         talkFor(100);
 
-        assertThat(harness.engine.view().lease().validAt(harness.nowMs)).isTrue();
+        assertThat(harness.holdsLease()).isTrue();
         assertThat(harness.engine.view().health().ok()).isTrue();
     }
 
@@ -330,7 +323,7 @@ class FailureDetectionTest {
 
         talkFor(NODE_TIMEOUT_MS);
 
-        assertThat(harness.engine.view().lease().validAt(harness.nowMs)).isTrue();
+        assertThat(harness.holdsLease()).isTrue();
     }
 
     @Test

@@ -29,17 +29,19 @@ import org.junit.jupiter.api.Test;
 
 /// What each part of a message does, whoever sends it.
 class InboxTest {
+    private static final PublishBody BODY = new PublishBody(Bytes.of("c"), Bytes.of("m"));
+
     private final EngineHarness harness = EngineHarness.primary();
 
-    private static Peer unknownNode(int number) {
-        var peer = new Peer(number, SlotSet.EMPTY, null, 0);
-        peer.gossip = List.of();
-        return peer;
+    private static Peer unknownNode() {
+        return new Peer(9, SlotSet.EMPTY, null, 0);
     }
 
-    private void accept(Peer peer) {
+    private Peer acceptUnknownNode() {
+        Peer peer = unknownNode();
         harness.step(new Event.Accepted(peer.inbound, peer.ip, "10.0.0.1", harness.nowMs));
         harness.clear();
+        return peer;
     }
 
     private void pingWith(int number, PingExtension... extensions) {
@@ -72,13 +74,10 @@ class InboxTest {
 
     @Test
     void givenUnknownSender_whenItPings_thenItIsAnsweredOnItsLinkAndStaysUnknown() {
-        Peer unknownNode = unknownNode(9);
-        accept(unknownNode);
+        Peer unknownNode = acceptUnknownNode();
         unknownNode.currentEpoch = 99;
 
-        List<Effect> effects =
-                harness.step(
-                        new Event.Received(unknownNode.inbound, unknownNode.ping(), harness.nowMs));
+        List<Effect> effects = harness.receive(unknownNode.inbound, unknownNode.ping());
 
         assertThat(effects)
                 .anySatisfy(effect ->
@@ -95,21 +94,10 @@ class InboxTest {
 
     @Test
     void givenUnknownSender_whenItAsksForAVoteOrPublishes_thenNothingHappens() {
-        Peer unknownNode = unknownNode(9);
-        accept(unknownNode);
+        Peer unknownNode = acceptUnknownNode();
 
-        harness.step(
-                new Event.Received(
-                        unknownNode.inbound,
-                        new FailoverAuthRequest(unknownNode.header()),
-                        harness.nowMs));
-        harness.step(
-                new Event.Received(
-                        unknownNode.inbound,
-                        new Publish(
-                                unknownNode.header(),
-                                new PublishBody(Bytes.of("c"), Bytes.of("m"))),
-                        harness.nowMs));
+        harness.receive(unknownNode.inbound, new FailoverAuthRequest(unknownNode.header()));
+        harness.receive(unknownNode.inbound, new Publish(unknownNode.header(), BODY));
 
         assertThat(harness.all(Effect.Send.class)).isEmpty();
         assertThat(harness.all(Effect.Deliver.class)).isEmpty();
@@ -117,32 +105,21 @@ class InboxTest {
 
     @Test
     void givenMeet_whenABusySenderAnswersAfterSeconds_thenItIsAMemberAllTheSame() {
-        Peer unknownNode = unknownNode(9);
-        accept(unknownNode);
-        harness.step(
-                new Event.Received(
-                        unknownNode.inbound,
-                        new Meet(unknownNode.header(), Gossip.EMPTY),
-                        harness.nowMs));
+        Peer unknownNode = acceptUnknownNode();
+        harness.receive(unknownNode.inbound, new Meet(unknownNode.header(), Gossip.EMPTY));
         Effect.Connect connect = harness.all(Effect.Connect.class).getFirst();
 
         harness.runFor(8000);
-        harness.step(new Event.Connected(connect.link(), harness.nowMs));
-        harness.step(new Event.Received(connect.link(), unknownNode.pong(), harness.nowMs));
+        harness.answersOn(connect.link(), unknownNode);
 
         assertThat(harness.node(9).flags().isHandshake()).isFalse();
     }
 
     @Test
     void givenMeet_whenTheSenderAnswersOurPing_thenItIsAMemberUnderItsOwnName() {
-        Peer unknownNode = unknownNode(9);
-        accept(unknownNode);
+        Peer unknownNode = acceptUnknownNode();
 
-        harness.step(
-                new Event.Received(
-                        unknownNode.inbound,
-                        new Meet(unknownNode.header(), Gossip.EMPTY),
-                        harness.nowMs));
+        harness.receive(unknownNode.inbound, new Meet(unknownNode.header(), Gossip.EMPTY));
         NodeView handshake =
                 harness.engine.view().nodes().values().stream()
                         .filter(node -> node.flags().isHandshake())
@@ -150,8 +127,7 @@ class InboxTest {
                         .orElseThrow();
         assertThat(handshake.address().ip()).isEqualTo("10.0.0.9");
         Effect.Connect connect = harness.all(Effect.Connect.class).getFirst();
-        harness.step(new Event.Connected(connect.link(), harness.nowMs));
-        harness.step(new Event.Received(connect.link(), unknownNode.pong(), harness.nowMs));
+        harness.answersOn(connect.link(), unknownNode);
 
         assertThat(harness.node(9).flags().isHandshake()).isFalse();
         assertThat(harness.engine.view().nodes()).hasSize(7);
@@ -172,7 +148,7 @@ class InboxTest {
         LinkId link = Objects.requireNonNull(harness.peer(3).outbound);
         harness.peer(3).silent = true;
 
-        harness.step(new Event.Received(link, unknownNode(9).pong(), harness.nowMs));
+        harness.receive(link, unknownNode().pong());
 
         assertThat(harness.node(3).flags().hasNoAddress()).isTrue();
         assertThat(harness.node(3).address().toString()).isEqualTo(":0@0");
@@ -182,11 +158,10 @@ class InboxTest {
 
     @Test
     void givenLightMessage_whenItsLinkIsNotBound_thenTheLinkIsClosed() {
-        Peer unknownNode = unknownNode(9);
-        accept(unknownNode);
-        var light = new LightPublish(false, new PublishBody(Bytes.of("c"), Bytes.of("m")));
+        Peer unknownNode = acceptUnknownNode();
+        var light = new LightPublish(false, BODY);
 
-        harness.step(new Event.Received(unknownNode.inbound, light, harness.nowMs));
+        harness.receive(unknownNode.inbound, light);
         assertThat(harness.all(Effect.Disconnect.class))
                 .containsExactly(new Effect.Disconnect(unknownNode.inbound));
 
@@ -202,7 +177,7 @@ class InboxTest {
         harness.step(new Event.Accepted(newer, "10.0.0.2", "10.0.0.1", harness.nowMs));
         harness.clear();
 
-        harness.step(new Event.Received(newer, harness.peer(2).ping(), harness.nowMs));
+        harness.receive(newer, harness.peer(2).ping());
 
         assertThat(harness.all(Effect.Disconnect.class))
                 .containsExactly(new Effect.Disconnect(harness.peer(2).inbound));
@@ -214,24 +189,11 @@ class InboxTest {
         harness.step(new Event.LinkClosed(harness.peer(2).inbound, true, harness.nowMs));
         var link = LinkId.inbound(78);
         harness.step(new Event.Accepted(link, "10.9.9.9", "10.0.0.1", harness.nowMs));
-        var header = moved.header();
-        var anonymous =
-                new dev.dunlin.clusterbus.wire.BusHeader(
-                        header.sender(),
-                        3,
-                        2,
-                        0,
-                        header.slots(),
-                        null,
-                        "",
-                        7005,
-                        0,
-                        17_005,
-                        header.flags(),
-                        true,
-                        header.messageFlags());
+        moved.currentEpoch = 3;
+        moved.ip = "";
+        moved.port = 7005;
 
-        harness.step(new Event.Received(link, new Ping(anonymous, Gossip.EMPTY), harness.nowMs));
+        harness.receive(link, moved.ping());
 
         assertThat(harness.node(2).address().toString()).isEqualTo("10.9.9.9:7005@17005");
     }
@@ -242,26 +204,13 @@ class InboxTest {
         var before = harness.node(2);
         var link = LinkId.inbound(79);
         harness.step(new Event.Accepted(link, "10.9.9.9", "10.0.0.1", harness.nowMs));
-        var header = harness.peer(2).header();
-        var copy =
-                new dev.dunlin.clusterbus.wire.BusHeader(
-                        header.sender(),
-                        99,
-                        99,
-                        0,
-                        SlotSet.ALL,
-                        null,
-                        "",
-                        7000,
-                        0,
-                        17_000,
-                        header.flags(),
-                        true,
-                        header.messageFlags());
+        var copy = new Peer(2, SlotSet.ALL, null, 99);
+        copy.currentEpoch = 99;
+        copy.ip = "";
         harness.clear();
 
-        harness.step(new Event.Received(link, new Ping(copy, Gossip.EMPTY), harness.nowMs));
-        harness.step(new Event.Received(link, new FailoverAuthRequest(copy), harness.nowMs));
+        harness.receive(link, copy.ping());
+        harness.receive(link, new FailoverAuthRequest(copy.header()));
 
         assertThat(harness.node(2)).isEqualTo(before);
         assertThat(harness.view.currentEpoch()).isLessThan(99);
@@ -413,9 +362,7 @@ class InboxTest {
     @Test
     void givenPublish_whenRequested_thenLightHeadersGoOnlyToThoseWhoParseThem() {
         harness.clear();
-        harness.step(
-                new Event.PublishRequested(
-                        false, new PublishBody(Bytes.of("c"), Bytes.of("m")), harness.nowMs));
+        harness.step(new Event.PublishRequested(false, BODY, harness.nowMs));
         for (int peer = 2; peer <= 6; peer++) {
             assertThat(harness.sentTo(peer, Publish.class)).hasSize(1);
         }

@@ -34,10 +34,9 @@ class LookupsTest {
         return new Gossip(List.of(), List.of(new HostnameExt(name)));
     }
 
-    private void answer(int node, String name, String... ips) {
+    private void answer(String... ips) {
         harness.step(
-                new Event.AddressesFound(
-                        EngineHarness.id(node), name, List.of(ips), harness.nowMs));
+                new Event.AddressesFound(EngineHarness.id(3), NAME, List.of(ips), harness.nowMs));
     }
 
     /// {@return the connection that was opened to `ip`}
@@ -47,6 +46,14 @@ class LookupsTest {
                 .reduce((_, last) -> last)
                 .orElseThrow()
                 .link();
+    }
+
+    /// {@return the connection that tries that address}
+    private LinkId findThreeAtTheNewAddress() {
+        loseThree();
+        harness.runFor(500);
+        answer(NEW_IP);
+        return dialled(NEW_IP);
     }
 
     @Test
@@ -61,7 +68,7 @@ class LookupsTest {
         for (int i = 0; i < 400; i++) {
             if (harness.all(Effect.LookUp.class).size() > answers) {
                 answers++;
-                answer(3, NAME, "10.0.0.3");
+                answer("10.0.0.3");
             }
             harness.runFor(25);
         }
@@ -83,15 +90,13 @@ class LookupsTest {
     void givenNewAddress_whenTheNodeItselfAnswersThere_thenItLivesThere() {
         loseThree();
         harness.runFor(500);
-        answer(3, NAME, "10.0.0.3", NEW_IP);
+        answer("10.0.0.3", NEW_IP);
         LinkId trial = dialled(NEW_IP);
         assertThat(harness.all(Effect.Disconnect.class)).isEmpty();
         assertThat(harness.node(3).address().ip()).isEqualTo("10.0.0.3");
 
-        harness.step(new Event.Connected(trial, harness.nowMs));
-        Peer three = harness.peer(3);
-        three.ip = NEW_IP;
-        harness.step(new Event.Received(trial, three.pong(), harness.nowMs));
+        harness.peer(3).ip = NEW_IP;
+        harness.answersOn(trial, harness.peer(3));
 
         assertThat(harness.node(3).address()).hasToString(NEW_IP + ":7000@17000," + NAME);
         assertThat(harness.node(3).connected()).isTrue();
@@ -103,16 +108,13 @@ class LookupsTest {
 
     @Test
     void givenNewAddress_whenAnUnknownNodeAnswersThere_thenNothingIsTakenFromIt() {
-        loseThree();
-        harness.runFor(500);
-        answer(3, NAME, NEW_IP);
-        LinkId trial = dialled(NEW_IP);
+        LinkId trial = findThreeAtTheNewAddress();
         harness.step(new Event.Connected(trial, harness.nowMs));
         harness.clear();
 
         var unknownNode = new Peer(99, SlotSet.ALL, null, 1000);
         unknownNode.currentEpoch = 1000;
-        harness.step(new Event.Received(trial, unknownNode.pong(), harness.nowMs));
+        harness.receive(trial, unknownNode.pong());
 
         assertThat(harness.all(Effect.Disconnect.class))
                 .containsExactly(new Effect.Disconnect(trial));
@@ -124,10 +126,7 @@ class LookupsTest {
 
     @Test
     void givenNewAddress_whenNobodyAnswersThere_thenItIsGivenUpAndTheOldOneStays() {
-        loseThree();
-        harness.runFor(500);
-        answer(3, NAME, NEW_IP);
-        LinkId trial = dialled(NEW_IP);
+        LinkId trial = findThreeAtTheNewAddress();
 
         harness.runFor(300);
 
@@ -143,7 +142,7 @@ class LookupsTest {
         harness.runFor(500);
         harness.clear();
 
-        answer(3, NAME, "10.0.0.2", "10.0.0.1", "127.0.1.1");
+        answer("10.0.0.2", "10.0.0.1", "127.0.1.1");
 
         assertThat(harness.all(Effect.Connect.class)).isEmpty();
     }
@@ -153,17 +152,13 @@ class LookupsTest {
         loseThree();
         Peer three = harness.peer(3);
         LinkId old = java.util.Objects.requireNonNull(three.outbound);
-        harness.step(
-                new Event.Received(
-                        old, new Pong(harness.peer(2).header(), Gossip.EMPTY), harness.nowMs));
+        harness.receive(old, new Pong(harness.peer(2).header(), Gossip.EMPTY));
         assertThat(harness.node(3).flags().hasNoAddress()).isTrue();
         harness.runFor(50);
-        answer(3, NAME, NEW_IP);
+        answer(NEW_IP);
 
-        LinkId trial = dialled(NEW_IP);
-        harness.step(new Event.Connected(trial, harness.nowMs));
         three.ip = NEW_IP;
-        harness.step(new Event.Received(trial, three.pong(), harness.nowMs));
+        harness.answersOn(dialled(NEW_IP), three);
 
         assertThat(harness.node(3).flags().hasNoAddress()).isFalse();
         assertThat(harness.node(3).address()).hasToString(NEW_IP + ":7000@17000," + NAME);
@@ -180,9 +175,8 @@ class LookupsTest {
                 new Event.AddressesFound(
                         two.id, "two.example", List.of("10.0.9.2"), replica.nowMs));
         LinkId trial = replica.all(Effect.Connect.class).getLast().link();
-        replica.step(new Event.Connected(trial, replica.nowMs));
         two.ip = "10.0.9.2";
-        replica.step(new Event.Received(trial, two.pong(), replica.nowMs));
+        replica.answersOn(trial, two);
 
         assertThat(replica.all(Effect.ReplicateFrom.class))
                 .containsExactly(
@@ -198,9 +192,7 @@ class LookupsTest {
         var peer = new Peer(9, SlotSet.EMPTY, null, 0);
         peer.ip = "nine.example";
         harness.step(new Event.Accepted(peer.inbound, "10.0.0.9", "10.0.0.1", harness.nowMs));
-        harness.step(
-                new Event.Received(
-                        peer.inbound, new Meet(peer.header(), Gossip.EMPTY), harness.nowMs));
+        harness.receive(peer.inbound, new Meet(peer.header(), Gossip.EMPTY));
         harness.runFor(50);
         return peer;
     }
@@ -217,9 +209,7 @@ class LookupsTest {
                 new Event.AddressesFound(
                         handshake(), "nine.example", List.of("10.0.0.9"), harness.nowMs));
 
-        LinkId link = dialled("10.0.0.9");
-        harness.step(new Event.Connected(link, harness.nowMs));
-        harness.step(new Event.Received(link, nine.pong(), harness.nowMs));
+        harness.answersOn(dialled("10.0.0.9"), nine);
 
         assertThat(harness.node(9).flags().isHandshake()).isFalse();
         assertThat(harness.node(9).address()).hasToString("nine.example:7000@17000");

@@ -131,7 +131,7 @@ class ManualFailoverTest {
                                 "ERR You should send CLUSTER FAILOVER to a replica"));
 
         var replica = EngineHarness.replica();
-        replica.says(3, new Fail(replica.peer(3).header(), EngineHarness.id(2)));
+        replica.hearsOfFailure(2);
         assertThat(replica.node(2).flags().has(NodeFlags.FAIL)).isTrue();
         assertThat(failover(replica, FailoverMode.COORDINATED))
                 .isEqualTo(
@@ -140,10 +140,7 @@ class ManualFailoverTest {
     }
 
     private static void report(EngineHarness harness, long offset) {
-        harness.step(
-                new Event.HostReported(
-                        new HostStatus(
-                                offset, EngineHarness.id(2), HostStatus.Link.UP, harness.nowMs),
-                        harness.nowMs));
+        harness.hostReports(
+                new HostStatus(offset, EngineHarness.id(2), HostStatus.Link.UP, harness.nowMs));
     }
 }

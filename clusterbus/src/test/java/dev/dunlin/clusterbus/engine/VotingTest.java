@@ -4,7 +4,6 @@ package dev.dunlin.clusterbus.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.NodeFlags;
-import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.FailoverAuthAck;
 import dev.dunlin.clusterbus.wire.FailoverAuthRequest;
 import dev.dunlin.clusterbus.wire.MessageFlags;
@@ -26,7 +25,7 @@ class VotingTest {
 
     private void failTwo() {
         harness.runFor(600);
-        harness.says(3, new Fail(harness.peer(3).header(), EngineHarness.id(2)));
+        harness.hearsOfFailure(2);
         harness.clear();
     }
 
@@ -71,7 +70,7 @@ class VotingTest {
         request(6, 5, 0);
         assertThat(harness.sentTo(6, FailoverAuthAck.class)).isEmpty();
         harness.runFor(2 * EngineHarness.NODE_TIMEOUT_MS);
-        harness.says(3, new Fail(harness.peer(3).header(), EngineHarness.id(2)));
+        harness.hearsOfFailure(2);
         request(6, 6, 0);
         assertThat(harness.sentTo(6, FailoverAuthAck.class)).hasSize(1);
     }
@@ -85,7 +84,7 @@ class VotingTest {
         assertThat(harness.sentTo(5, FailoverAuthAck.class)).hasSize(2);
 
         harness.runFor(EngineHarness.NODE_TIMEOUT_MS);
-        harness.says(3, new Fail(harness.peer(3).header(), EngineHarness.id(2)));
+        harness.hearsOfFailure(2);
         request(6, 6, 0);
 
         assertThat(harness.sentTo(6, FailoverAuthAck.class)).hasSize(1);
@@ -95,7 +94,7 @@ class VotingTest {
     void givenAnswerWithinALease_whenTheReplicaAsks_thenThePromiseHolds() {
         harness.runFor(600);
         harness.pings(2);
-        harness.says(3, new Fail(harness.peer(3).header(), EngineHarness.id(2)));
+        harness.hearsOfFailure(2);
         harness.clear();
 
         request(5, 4, 0);
@@ -200,7 +199,7 @@ class VotingTest {
     @Test
     void givenReplica_whenAskedForAVote_thenItHasNone() {
         var replica = EngineHarness.replica();
-        replica.says(3, new Fail(replica.peer(3).header(), EngineHarness.id(2)));
+        replica.hearsOfFailure(2);
         replica.peer(5).currentEpoch = 4;
         replica.says(5, new FailoverAuthRequest(replica.peer(5).header()));
 
@@ -209,7 +208,7 @@ class VotingTest {
 
     @Test
     void givenRestart_whenAskedWithinALease_thenWhatWasPromisedBeforeIsHonoured() {
-        harness.says(3, new Fail(harness.peer(3).header(), EngineHarness.id(2)));
+        harness.hearsOfFailure(2);
         request(5, 4, 0);
 
         assertThat(harness.sentTo(5, FailoverAuthAck.class)).isEmpty();

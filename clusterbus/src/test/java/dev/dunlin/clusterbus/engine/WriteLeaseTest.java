@@ -20,10 +20,6 @@ class WriteLeaseTest {
 
     private final EngineHarness harness = EngineHarness.primary();
 
-    private boolean held() {
-        return harness.engine.view().lease().validAt(harness.nowMs);
-    }
-
     private void silence(int... peers) {
         for (int peer : peers) {
             harness.peer(peer).silent = true;
@@ -41,7 +37,7 @@ class WriteLeaseTest {
         silence(3);
         for (int i = 0; i < 40; i++) {
             harness.runFor(100);
-            assertThat(held()).isTrue();
+            assertThat(harness.holdsLease()).isTrue();
         }
     }
 
@@ -49,14 +45,14 @@ class WriteLeaseTest {
     void givenNobodyAnswers_whenALeasePasses_thenItHasLapsedThoughOthersTalk() {
         silence(2, 3);
         harness.runFor(LEASE_MS - 150);
-        assertThat(held()).isTrue();
+        assertThat(harness.holdsLease()).isTrue();
         for (int i = 0; i < 6; i++) {
             harness.runFor(50);
             harness.pings(2);
             harness.pings(3);
         }
 
-        assertThat(held()).isFalse();
+        assertThat(harness.holdsLease()).isFalse();
         assertThat(harness.engine.view().health().ok()).isTrue();
     }
 
@@ -68,9 +64,9 @@ class WriteLeaseTest {
         silence(2, 3);
 
         harness.runFor(EngineHarness.NODE_TIMEOUT_MS);
-        assertThat(held()).isTrue();
+        assertThat(harness.holdsLease()).isTrue();
         harness.runFor(EngineHarness.NODE_TIMEOUT_MS);
-        assertThat(held()).isFalse();
+        assertThat(harness.holdsLease()).isFalse();
         assertThat(harness.engine.view().health().ok()).isFalse();
     }
 
@@ -79,13 +75,13 @@ class WriteLeaseTest {
     void givenLapse_whenTheOnlyReplicaHasLeft_thenTheLeaseDoesNotComeBackByItself() {
         silence(2, 3);
         harness.runFor(LEASE_MS + 200);
-        assertThat(held()).isFalse();
+        assertThat(harness.holdsLease()).isFalse();
 
         harness.peer(4).primary = EngineHarness.id(3);
         harness.pings(4);
         harness.runFor(25);
 
-        assertThat(held()).isFalse();
+        assertThat(harness.holdsLease()).isFalse();
     }
 
     @Test
@@ -95,12 +91,12 @@ class WriteLeaseTest {
         harness.runFor(100);
         silence(2, 3);
         harness.runFor(LEASE_MS + 200);
-        assertThat(held()).isTrue();
+        assertThat(harness.holdsLease()).isTrue();
 
         harness.peer(4).primary = EngineHarness.id(1);
         harness.pings(4);
 
-        assertThat(held()).isFalse();
+        assertThat(harness.holdsLease()).isFalse();
     }
 
     @Test
@@ -112,7 +108,7 @@ class WriteLeaseTest {
         for (int peer : new int[] {2, 3}) {
             EngineHarness.Peer late = harness.peer(peer);
             LinkId link = Objects.requireNonNull(late.outbound);
-            harness.step(new Event.Received(link, late.pong(), harness.nowMs));
+            harness.receive(link, late.pong());
         }
 
         WriteLeaseView lease = harness.engine.view().lease();
@@ -126,13 +122,13 @@ class WriteLeaseTest {
         harness.nowMs += LEASE_MS + 100;
         long wokeMs = harness.nowMs;
         harness.step(new Event.Tick(harness.nowMs));
-        assertThat(held()).isFalse();
+        assertThat(harness.holdsLease()).isFalse();
         assertThat(harness.view.lease().validAt(harness.nowMs)).isFalse();
 
         wake(2);
         harness.runFor(2000);
 
-        assertThat(held()).isTrue();
+        assertThat(harness.holdsLease()).isTrue();
         assertThat(harness.engine.view().lease().confirmedSinceMs()).isGreaterThanOrEqualTo(wokeMs);
     }
 
@@ -140,16 +136,16 @@ class WriteLeaseTest {
     void givenLapse_whenAnswersShowALaterEpoch_thenTheReplicasAreAskedFirst() {
         silence(2, 3, 4);
         harness.runFor(LEASE_MS + 200);
-        assertThat(held()).isFalse();
+        assertThat(harness.holdsLease()).isFalse();
         harness.peer(2).currentEpoch = 9;
         harness.peer(3).currentEpoch = 9;
         wake(2, 3);
 
         harness.runFor(300);
-        assertThat(held()).isFalse();
+        assertThat(harness.holdsLease()).isFalse();
         wake(4);
         harness.runFor(300);
-        assertThat(held()).isTrue();
+        assertThat(harness.holdsLease()).isTrue();
     }
 
     /// The others come back with an epoch that may have been for our slots.
@@ -159,9 +155,9 @@ class WriteLeaseTest {
         wake(2, 3);
 
         harness.runFor(500);
-        assertThat(held()).isFalse();
+        assertThat(harness.holdsLease()).isFalse();
         harness.runFor(EngineHarness.NODE_TIMEOUT_MS + 300);
-        assertThat(held()).isTrue();
+        assertThat(harness.holdsLease()).isTrue();
     }
 
     @Test
@@ -190,7 +186,7 @@ class WriteLeaseTest {
 
         harness.runFor(LEASE_MS + 200);
 
-        assertThat(held()).isFalse();
+        assertThat(harness.holdsLease()).isFalse();
     }
 
     @Test
@@ -198,12 +194,12 @@ class WriteLeaseTest {
         var four = harness.peer(4);
         four.currentEpoch = 4;
         four.messageFlags |= MessageFlags.FORCE_ACK;
-        assertThat(held()).isTrue();
+        assertThat(harness.holdsLease()).isTrue();
         silence(2, 3);
 
         harness.says(4, new FailoverAuthRequest(four.header()));
 
-        assertThat(held()).isFalse();
+        assertThat(harness.holdsLease()).isFalse();
     }
 
     @Test
@@ -236,12 +232,12 @@ class WriteLeaseTest {
         pair.pings(3);
         pair.runFor(300);
         assertThat(pair.engine.view().health().size()).isEqualTo(2);
-        assertThat(pair.engine.view().lease().validAt(pair.nowMs)).isTrue();
+        assertThat(pair.holdsLease()).isTrue();
 
         pair.peer(2).silent = true;
         pair.runFor(LEASE_MS + 100);
 
-        assertThat(pair.engine.view().lease().validAt(pair.nowMs)).isFalse();
+        assertThat(pair.holdsLease()).isFalse();
     }
 
     /// The voters have not heard of our claims when they answer the earlier one.
@@ -258,10 +254,10 @@ class WriteLeaseTest {
         replica.command(new ClusterCommand.Failover(ClusterCommand.FailoverMode.TAKEOVER));
         assertThat(replica.sentTo(3, Ping.class)).hasSize(2);
 
-        replica.step(new Event.Received(link, voter.pong(), replica.nowMs));
-        assertThat(replica.engine.view().lease().validAt(replica.nowMs)).isFalse();
-        replica.step(new Event.Received(link, voter.pong(), replica.nowMs));
-        assertThat(replica.engine.view().lease().validAt(replica.nowMs)).isTrue();
+        replica.receive(link, voter.pong());
+        assertThat(replica.holdsLease()).isFalse();
+        replica.receive(link, voter.pong());
+        assertThat(replica.holdsLease()).isTrue();
     }
 
     @Test

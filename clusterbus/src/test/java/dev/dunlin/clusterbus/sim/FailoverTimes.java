@@ -25,19 +25,10 @@ final class FailoverTimes {
             long seed = firstSeed + i;
             var cluster = SimCluster.start(seed, primaries, replicas);
             cluster.runFor(2_000 + seed % 997);
-            SimNode old = cluster.serving(0);
-            if (old == null) {
-                throw cluster.failure("slot 0 is not served");
-            }
+            SimNode old = cluster.requireServing(0);
             long startMs = cluster.nowMs();
             fault.accept(cluster, old);
-            cluster.runUntil(
-                    () -> {
-                        SimNode now = cluster.serving(0);
-                        return now != null && now.index != old.index;
-                    },
-                    60,
-                    TimeUnit.SECONDS);
+            cluster.runUntil(() -> cluster.isServedByAnother(0, old), 60, TimeUnit.SECONDS);
             times[i] = cluster.nowMs() - startMs;
         }
         Arrays.sort(times);

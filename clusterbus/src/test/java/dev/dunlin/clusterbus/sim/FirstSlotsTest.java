@@ -4,8 +4,6 @@ package dev.dunlin.clusterbus.sim;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.base.cluster.Slot;
-import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
@@ -35,7 +33,7 @@ class FirstSlotsTest {
                         cluster.powerOff(victim);
                         cluster.runFor(random.nextInt(500));
                         cluster.restart(victim);
-                        SlotSet share = SlotSet.of(share(i));
+                        SlotSet share = SlotSet.of(SimCluster.share(i, SHARDS));
                         repeat(cluster, primary, add(i), () -> primary.slots().equals(share));
                         cluster.runFor(500);
                     }
@@ -66,9 +64,7 @@ class FirstSlotsTest {
             node.host.inSync.syncsAlways = true;
             node.command(new ClusterCommand.SetConfigEpoch(node.index + 1));
             if (node.index > 0) {
-                node.command(
-                        new ClusterCommand.Meet(
-                                cluster.node(0).ip, SimCluster.PORT, SimCluster.BUS_PORT));
+                cluster.meet(node, cluster.node(0));
             }
         }
         for (SimNode node : cluster.nodes()) {
@@ -94,10 +90,6 @@ class FirstSlotsTest {
     }
 
     private static ClusterCommand add(int shard) {
-        return new ClusterCommand.AddSlots(List.of(share(shard)));
-    }
-
-    private static SlotRange share(int shard) {
-        return new SlotRange(Slot.COUNT * shard / SHARDS, Slot.COUNT * (shard + 1) / SHARDS - 1);
+        return new ClusterCommand.AddSlots(List.of(SimCluster.share(shard, SHARDS)));
     }
 }

@@ -4,7 +4,6 @@ package dev.dunlin.clusterbus.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.Slot;
-import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.EngineConfig;
@@ -49,13 +48,7 @@ class FormationTest {
         for (SimNode node : cluster.nodes()) {
             int i = node.index;
             if (i < PRIMARIES) {
-                ok(
-                        node,
-                        new ClusterCommand.AddSlots(
-                                List.of(
-                                        new SlotRange(
-                                                Slot.COUNT * i / PRIMARIES,
-                                                Slot.COUNT * (i + 1) / PRIMARIES - 1))));
+                ok(node, new ClusterCommand.AddSlots(List.of(SimCluster.share(i, PRIMARIES))));
             }
             ok(node, new ClusterCommand.SetConfigEpoch(i + 1));
         }

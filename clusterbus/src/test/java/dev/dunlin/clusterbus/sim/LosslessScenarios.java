@@ -79,12 +79,7 @@ final class LosslessScenarios {
                                 random.nextBoolean() ? 1000 : 500 + random.nextInt(2000));
         int replicas = (shards == 1 ? 2 : 1) + random.nextInt(2);
         var cluster = start(seed, shards, replicas, config, syncsAlways, copiesMin);
-        if (random.nextInt(3) == 0) {
-            cluster.breakConnections(random.nextInt(2_000));
-        }
-        if (random.nextInt(4) == 0) {
-            cluster.delayMessages(1_000, 1_000 + random.nextInt(30_000));
-        }
+        Scenarios.disturbNetwork(cluster, random);
         var scenario = new LosslessScenarios(cluster, random, shards, syncsAlways, copiesMin);
         for (int left = 2 + random.nextInt(FAULTS_MAX); left > 0; left--) {
             scenario.fault();
@@ -110,10 +105,10 @@ final class LosslessScenarios {
             case 0, 1 -> cluster.kill(node);
             case 2 -> cluster.powerOff(node);
             case 3 -> cluster.killMidStep(node, random.nextInt(30));
-            case 4, 5 -> restartAll();
+            case 4, 5 -> faults.restartAll();
             case 6 -> freeze(node);
             case 7 -> cluster.isolate(node);
-            case 8 -> cutLinks();
+            case 8 -> faults.cutLinks();
             case 9 -> faults.partition();
             case 10, 11 -> heal();
             case 12 ->
@@ -168,7 +163,7 @@ final class LosslessScenarios {
         }
         SimNode added = cluster.addUnknownNode();
         configure(added, syncsAlways);
-        added.command(new ClusterCommand.Meet(owner.ip, SimCluster.PORT, SimCluster.BUS_PORT));
+        cluster.meet(added, owner);
         for (int ms = 0; ms < 2_000 && added.view().ownerOf(slot) == null; ms++) {
             cluster.runFor(1);
         }
@@ -176,14 +171,6 @@ final class LosslessScenarios {
             cluster.runFor(random.nextInt(4) == 0 ? 0 : added.config.writableDelayMs() + 500);
             added.command(new ClusterCommand.SetSlotImporting(slot, owner.id().value()));
             added.command(new ClusterCommand.SetSlotNode(slot, added.id().value(), 0));
-        }
-    }
-
-    private void restartAll() {
-        for (SimNode node : cluster.nodes()) {
-            if (!node.running() && !node.retired) {
-                cluster.restart(node);
-            }
         }
     }
 
@@ -203,18 +190,8 @@ final class LosslessScenarios {
         }
     }
 
-    private void cutLinks() {
-        for (int i = 0; i < 4; i++) {
-            SimNode from = faults.any();
-            SimNode to = faults.any();
-            if (from != to) {
-                cluster.cutOneWay(from, to);
-            }
-        }
-    }
-
     private void cutAllPower() {
-        List<SimNode> members = cluster.nodes().stream().filter(node -> !node.retired).toList();
+        List<SimNode> members = cluster.members();
         members.forEach(cluster::powerOff);
         faults.inAnyOrder(members, cluster::restart);
     }
@@ -372,7 +349,7 @@ final class LosslessScenarios {
     }
 
     private void removeRetired() {
-        if (cluster.nodes().stream().filter(node -> !node.retired).count() < ShardRecord.KEEPERS) {
+        if (cluster.members().size() < ShardRecord.KEEPERS) {
             addReplica();
         }
         for (SimNode node : cluster.nodes()) {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +34,11 @@ class LosslessSequencesTest {
         var cluster = LosslessScenarios.start(seed, 3, 1, SimCluster.config(), true, 1);
         write(cluster);
         return cluster;
+    }
+
+    /// Runs `sequence` in a new cluster for each seed.
+    private static void forEachCluster(Consumer<SimCluster> sequence) {
+        Seeds.forEachSeed(SEEDS, seed -> sequence.accept(start(seed)));
     }
 
     /// Waits until further writes of slot 0 are acknowledged.
@@ -99,63 +105,52 @@ class LosslessSequencesTest {
 
     @Test
     void givenAReplicaThatWasDown_whenANodeItNeverKnewHasTakenOver_thenItFollowsThatNode() {
-        Seeds.forEachSeed(
-                SEEDS,
-                seed -> {
-                    var cluster = start(seed);
-                    SimNode primary = cluster.node(0);
-                    SimNode away = cluster.node(3);
-                    cluster.kill(away);
-                    SimNode added = cluster.addUnknownNode();
-                    added.host.files = SimHost.Files.AOF;
-                    added.command(
-                            new ClusterCommand.Meet(
-                                    primary.ip, SimCluster.PORT, SimCluster.BUS_PORT));
-                    cluster.runFor(3_000);
-                    added.command(new ClusterCommand.Replicate(primary.id().value(), true));
-                    cluster.runFor(3_000);
-                    cluster.kill(primary);
-                    cluster.runUntil(added::serves, 30, SECONDS);
+        forEachCluster(cluster -> {
+            SimNode primary = cluster.node(0);
+            SimNode away = cluster.node(3);
+            cluster.kill(away);
+            SimNode added = cluster.addUnknownNode();
+            added.host.files = SimHost.Files.AOF;
+            cluster.meet(added, primary);
+            cluster.runFor(3_000);
+            added.command(new ClusterCommand.Replicate(primary.id().value(), true));
+            cluster.runFor(3_000);
+            cluster.kill(primary);
+            cluster.runUntil(added::serves, 30, SECONDS);
 
-                    cluster.restart(away);
+            cluster.restart(away);
 
-                    cluster.runUntil(
-                            () -> added.id().equals(away.view().me().primary()), 30, SECONDS);
-                });
+            cluster.runUntil(() -> added.id().equals(away.view().me().primary()), 30, SECONDS);
+        });
     }
 
     @Test
     void givenANodeThatWasDownWhileAShardWasEmptied_whenThatShardIsGone_thenItCanForgetIt() {
-        Seeds.forEachSeed(
-                SEEDS,
-                seed -> {
-                    var cluster = start(seed);
-                    SimNode home = cluster.node(0);
-                    SimNode away = cluster.node(4);
-                    SimNode leaving = cluster.addUnknownNode();
-                    leaving.host.files = SimHost.Files.AOF;
-                    leaving.command(
-                            new ClusterCommand.Meet(home.ip, SimCluster.PORT, SimCluster.BUS_PORT));
-                    cluster.runFor(5_000);
-                    leaving.command(new ClusterCommand.SetDurability(true, 1));
-                    cluster.runFor(3_000);
-                    cluster.lossless.switchedOn(requireNonNull(leaving.shard()));
-                    migrate(cluster, home, leaving);
+        forEachCluster(cluster -> {
+            SimNode home = cluster.node(0);
+            SimNode away = cluster.node(4);
+            SimNode leaving = cluster.addUnknownNode();
+            leaving.host.files = SimHost.Files.AOF;
+            cluster.meet(leaving, home);
+            cluster.runFor(5_000);
+            leaving.command(new ClusterCommand.SetDurability(true, 1));
+            cluster.runFor(3_000);
+            cluster.lossless.switchedOn(requireNonNull(leaving.shard()));
+            migrate(cluster, home, leaving);
 
-                    cluster.kill(away);
-                    migrate(cluster, leaving, home);
-                    cluster.nodes()
-                            .forEach(node ->
-                                    node.command(
-                                            new ClusterCommand.ReleaseNode(leaving.id().value())));
-                    cluster.runFor(3_000);
-                    cluster.kill(leaving);
-                    cluster.restart(away);
-                    cluster.runFor(10_000);
+            cluster.kill(away);
+            migrate(cluster, leaving, home);
+            cluster.nodes()
+                    .forEach(node ->
+                            node.command(new ClusterCommand.ReleaseNode(leaving.id().value())));
+            cluster.runFor(3_000);
+            cluster.kill(leaving);
+            cluster.restart(away);
+            cluster.runFor(10_000);
 
-                    assertThat(away.command(new ClusterCommand.Forget(leaving.id().value())))
-                            .isEqualTo(CommandResult.OK);
-                });
+            assertThat(away.command(new ClusterCommand.Forget(leaving.id().value())))
+                    .isEqualTo(CommandResult.OK);
+        });
     }
 
     private static void migrate(SimCluster cluster, SimNode source, SimNode target) {
@@ -166,20 +161,17 @@ class LosslessSequencesTest {
 
     @Test
     void givenAPrimaryThatStepsDownAfterAPowerCut_whenItsReplicaDies_thenItServesAgain() {
-        Seeds.forEachSeed(
-                SEEDS,
-                seed -> {
-                    var cluster = start(seed);
-                    SimNode primary = cluster.node(0);
-                    SimNode replica = cluster.node(3);
-                    cutPowerWhileReplicaIsAhead(cluster, primary, replica);
-                    cluster.runUntil(() -> isFailed(cluster.node(1), primary), 5, SECONDS);
+        forEachCluster(cluster -> {
+            SimNode primary = cluster.node(0);
+            SimNode replica = cluster.node(3);
+            cutPowerWhileReplicaIsAhead(cluster, primary, replica);
+            cluster.runUntil(() -> isFailed(cluster.node(1), primary), 5, SECONDS);
 
-                    cluster.kill(replica);
+            cluster.kill(replica);
 
-                    cluster.runUntil(primary::serves, 30, SECONDS);
-                    write(cluster);
-                });
+            cluster.runUntil(primary::serves, 30, SECONDS);
+            write(cluster);
+        });
     }
 
     private static void cutPowerWhileReplicaIsAhead(
@@ -321,51 +313,43 @@ class LosslessSequencesTest {
 
     @Test
     void givenAPrimaryThatStepsDownForItsDisk_whenItsReplicaDies_thenItServesAgain() {
-        Seeds.forEachSeed(
-                SEEDS,
-                seed -> {
-                    var cluster = start(seed);
-                    SimNode primary = cluster.node(0);
-                    primary.host.inSync.diskIsStuck = true;
-                    cluster.runUntil(() -> !primary.serves(), 2, SECONDS);
-                    cluster.kill(cluster.node(3));
-                    primary.host.inSync.diskIsStuck = false;
+        forEachCluster(cluster -> {
+            SimNode primary = cluster.node(0);
+            primary.host.inSync.diskIsStuck = true;
+            cluster.runUntil(() -> !primary.serves(), 2, SECONDS);
+            cluster.kill(cluster.node(3));
+            primary.host.inSync.diskIsStuck = false;
 
-                    cluster.runUntil(primary::serves, 10, SECONDS);
-                    write(cluster);
-                });
+            cluster.runUntil(primary::serves, 10, SECONDS);
+            write(cluster);
+        });
     }
 
     @Test
     void givenANodeWithASlotAndAHigherEpoch_whenItJoins_thenNoNodeRedirectsToItAndItYields() {
         int slot = 77;
-        Seeds.forEachSeed(
-                SEEDS,
-                seed -> {
-                    var cluster = start(seed);
-                    List<SimNode> members = List.copyOf(cluster.nodes());
-                    NodeId owner = cluster.node(0).id();
-                    SimNode added = cluster.addUnknownNode();
-                    cluster.invariants.dispute(SlotSet.of(slot), added);
-                    added.command(new ClusterCommand.SetConfigEpoch(100));
-                    added.command(new ClusterCommand.AddSlots(List.of(new SlotRange(slot, slot))));
+        forEachCluster(cluster -> {
+            List<SimNode> members = List.copyOf(cluster.nodes());
+            NodeId owner = cluster.node(0).id();
+            SimNode added = cluster.addUnknownNode();
+            cluster.invariants.dispute(SlotSet.of(slot), added);
+            added.command(new ClusterCommand.SetConfigEpoch(100));
+            added.command(new ClusterCommand.AddSlots(List.of(new SlotRange(slot, slot))));
 
-                    added.command(
-                            new ClusterCommand.Meet(
-                                    cluster.node(1).ip, SimCluster.PORT, SimCluster.BUS_PORT));
+            cluster.meet(added, cluster.node(1));
 
-                    assertThat(added.view().isMine(slot)).isTrue();
-                    cluster.runUntil(
-                            () -> {
-                                for (SimNode member : members) {
-                                    assertThat(member.view().owners().owner(slot)).isEqualTo(owner);
-                                }
-                                return owner.equals(added.view().owners().owner(slot));
-                            },
-                            10,
-                            SECONDS);
-                    assertHeals(cluster);
-                });
+            assertThat(added.view().isMine(slot)).isTrue();
+            cluster.runUntil(
+                    () -> {
+                        for (SimNode member : members) {
+                            assertThat(member.view().owners().owner(slot)).isEqualTo(owner);
+                        }
+                        return owner.equals(added.view().owners().owner(slot));
+                    },
+                    10,
+                    SECONDS);
+            assertHeals(cluster);
+        });
     }
 
     @Test
@@ -373,7 +357,7 @@ class LosslessSequencesTest {
         var cluster = start(1);
         SimNode owner = cluster.node(0);
         SimNode added = cluster.addUnknownNode();
-        added.command(new ClusterCommand.Meet(owner.ip, SimCluster.PORT, SimCluster.BUS_PORT));
+        cluster.meet(added, owner);
         cluster.runFor(3_000);
         List<SlotRange> first = List.of(new SlotRange(0, 0));
 
@@ -436,8 +420,7 @@ class LosslessSequencesTest {
         cluster.powerOff(cluster.node(0));
         cluster.powerOff(cluster.node(3));
         SimNode blank = cluster.addUnknownNode();
-        blank.command(
-                new ClusterCommand.Meet(cluster.node(1).ip, SimCluster.PORT, SimCluster.BUS_PORT));
+        cluster.meet(blank, cluster.node(1));
         cluster.runFor(5_000);
         assertThat(blank.command(new ClusterCommand.Replicate(record.primary().value(), true)))
                 .isEqualTo(CommandResult.OK);
@@ -453,15 +436,10 @@ class LosslessSequencesTest {
 
     @Test
     void givenAKilledPrimary_whenItsReplicaTakesOver_thenWritesAreCommittedInAboutALease() {
-        Seeds.forEachSeed(
-                SEEDS,
-                seed -> {
-                    var cluster = start(seed);
-                    cluster.kill(cluster.node(0));
-                    cluster.runUntil(
-                            () -> cluster.node(3).host.inSync.tracker.committed() >= 0,
-                            550,
-                            MILLISECONDS);
-                });
+        forEachCluster(cluster -> {
+            cluster.kill(cluster.node(0));
+            cluster.runUntil(
+                    () -> cluster.node(3).host.inSync.tracker.committed() >= 0, 550, MILLISECONDS);
+        });
     }
 }

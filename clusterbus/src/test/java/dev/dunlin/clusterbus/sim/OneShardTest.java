@@ -3,7 +3,6 @@ package dev.dunlin.clusterbus.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.VoterSet;
 import dev.dunlin.testkit.Repetition;
@@ -108,8 +107,7 @@ class OneShardTest {
         cluster.addBlankAt(primary);
         cluster.runFor(1_000);
         SimNode added = cluster.addUnknownNode();
-        added.command(
-                new ClusterCommand.Meet(cluster.node(2).ip, SimCluster.PORT, SimCluster.BUS_PORT));
+        cluster.meet(added, cluster.node(2));
         cluster.runFor(2_000);
         assertThat(added.view().node(primary.id())).isNotNull();
         cluster.healAll();

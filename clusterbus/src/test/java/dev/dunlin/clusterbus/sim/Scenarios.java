@@ -139,12 +139,7 @@ final class Scenarios {
                         .withNodeTimeoutMs(
                                 random.nextBoolean() ? 1000 : 500 + random.nextInt(3000));
         var cluster = SimCluster.start(seed, shards, replicas, config);
-        if (random.nextInt(3) == 0) {
-            cluster.breakConnections(random.nextInt(2_000));
-        }
-        if (random.nextInt(4) == 0) {
-            cluster.delayMessages(1_000, 1_000 + random.nextInt(30_000));
-        }
+        disturbNetwork(cluster, random);
         var scenario = new Scenarios(cluster, random, shards);
 
         int faults = 2 + random.nextInt(FAULTS_MAX);
@@ -157,8 +152,18 @@ final class Scenarios {
         return cluster.traceHash();
     }
 
+    /// Some runs have connections that break, and some have slow messages.
+    static void disturbNetwork(SimCluster cluster, SplittableRandom random) {
+        if (random.nextInt(3) == 0) {
+            cluster.breakConnections(random.nextInt(2_000));
+        }
+        if (random.nextInt(4) == 0) {
+            cluster.delayMessages(1_000, 1_000 + random.nextInt(30_000));
+        }
+    }
+
     SimNode any() {
-        List<SimNode> members = cluster.nodes().stream().filter(node -> !node.retired).toList();
+        List<SimNode> members = cluster.members();
         return members.get(random.nextInt(members.size()));
     }
 
@@ -184,13 +189,7 @@ final class Scenarios {
                     cluster.killMidStep(node, random.nextInt(6));
                 }
             }
-            case 4 -> {
-                for (SimNode dead : cluster.nodes()) {
-                    if (!dead.running() && !dead.retired) {
-                        cluster.restart(dead);
-                    }
-                }
-            }
+            case 4 -> restartAll();
             case 5 -> {
                 if (node.running() && !node.frozen()) {
                     cluster.freeze(node);
@@ -201,15 +200,7 @@ final class Scenarios {
                 }
             }
             case 6 -> cluster.isolate(node);
-            case 7 -> {
-                for (int i = 0; i < 4; i++) {
-                    SimNode from = any();
-                    SimNode to = any();
-                    if (from.index != to.index) {
-                        cluster.cutOneWay(from, to);
-                    }
-                }
-            }
+            case 7 -> cutLinks();
             case 8 -> partition();
             case 9 -> cluster.healAll();
             case 10 -> node.command(new ClusterCommand.Failover(FailoverMode.COORDINATED));
@@ -230,6 +221,24 @@ final class Scenarios {
             case 27 -> KeyMigration.fix(cluster);
             case 28 -> node.command(new ClusterCommand.Failover(FailoverMode.FORCE));
             default -> node.command(new ClusterCommand.Failover(FailoverMode.TAKEOVER));
+        }
+    }
+
+    void restartAll() {
+        for (SimNode node : cluster.members()) {
+            if (!node.running()) {
+                cluster.restart(node);
+            }
+        }
+    }
+
+    void cutLinks() {
+        for (int i = 0; i < 4; i++) {
+            SimNode from = any();
+            SimNode to = any();
+            if (from != to) {
+                cluster.cutOneWay(from, to);
+            }
         }
     }
 
@@ -305,7 +314,7 @@ final class Scenarios {
 
     /// {@return whether nothing is broken or about to break, and `primary` has a replica that is in sync}
     private boolean isCalm(SimNode primary) {
-        List<SimNode> members = cluster.nodes().stream().filter(node -> !node.retired).toList();
+        List<SimNode> members = cluster.members();
         return members.stream()
                         .allMatch(node ->
                                 node.effectsUntilCrash < 0
@@ -420,15 +429,11 @@ final class Scenarios {
         SimNode contact = any();
         SimNode primary = cluster.serving(random.nextInt(Slot.COUNT));
         SimNode added = cluster.addUnknownNode();
-        meet(added, contact);
+        cluster.meet(added, contact);
         cluster.runFor(1_500);
         if (primary != null) {
             added.command(new ClusterCommand.Replicate(primary.id().value(), true));
         }
-    }
-
-    private static void meet(SimNode one, SimNode other) {
-        one.command(new ClusterCommand.Meet(other.ip, SimCluster.PORT, SimCluster.BUS_PORT));
     }
 
     /// `node` dies. It is forgotten if it is a replica or has been replaced by then, and may be started again by mistake.
@@ -501,7 +506,7 @@ final class Scenarios {
             if (node.running()) {
                 first = first == null ? node : first;
                 if (first.view().node(node.id()) == null || node.view().node(first.id()) == null) {
-                    meet(node, first);
+                    cluster.meet(node, first);
                 }
             }
         }
@@ -568,9 +573,7 @@ final class Scenarios {
         cluster.runFor(2_000);
         cluster.runUntilAllAgree(1, TimeUnit.SECONDS);
         for (int slot = 0; slot < Slot.COUNT; slot += 1000) {
-            if (cluster.serving(slot) == null) {
-                throw cluster.failure("slot " + slot + " is not served");
-            }
+            cluster.requireServing(slot);
         }
     }
 }

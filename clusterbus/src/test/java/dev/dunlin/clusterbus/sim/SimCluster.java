@@ -8,6 +8,7 @@ import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.LinkId;
@@ -26,10 +27,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -61,7 +60,6 @@ public final class SimCluster {
     private final EngineConfig template;
     private final List<SimNode> nodes = new ArrayList<>();
     private final Map<String, SimNode> byIp = new HashMap<>();
-    private final Set<String> unknownNames = new HashSet<>();
 
     private SimCluster(long seed, EngineConfig template) {
         this.seed = seed;
@@ -161,6 +159,10 @@ public final class SimCluster {
         return node;
     }
 
+    void meet(SimNode node, SimNode other) {
+        node.command(new ClusterCommand.Meet(other.ip, PORT, BUS_PORT));
+    }
+
     /// {@return a node with a new id and no files, which starts at the address of `dead`}
     SimNode addBlankAt(SimNode dead) {
         trace.say(clock, "n" + nodes.size(), "--- blank node at the address of n" + dead.index);
@@ -181,13 +183,7 @@ public final class SimCluster {
         for (int i = 0; i < count; i++) {
             int shard = i % primaries;
             boolean primary = i < primaries;
-            SlotSet slots =
-                    primary
-                            ? SlotSet.of(
-                                    new SlotRange(
-                                            Slot.COUNT * shard / primaries,
-                                            Slot.COUNT * (shard + 1) / primaries - 1))
-                            : SlotSet.EMPTY;
+            SlotSet slots = primary ? SlotSet.of(share(shard, primaries)) : SlotSet.EMPTY;
             lines.add(
                     new PersistedNode(
                             ids.get(i),
@@ -213,6 +209,11 @@ public final class SimCluster {
             add(configOf(i), new PersistedState(primaries, 0, mine, List.of()), random.split());
         }
         nodes.forEach(SimNode::start);
+    }
+
+    /// {@return the slots of one of `shards` equal shards}
+    static SlotRange share(int shard, int shards) {
+        return new SlotRange(Slot.COUNT * shard / shards, Slot.COUNT * (shard + 1) / shards - 1);
     }
 
     private static PersistedNode asMyself(PersistedNode line) {
@@ -273,6 +274,11 @@ public final class SimCluster {
         return Collections.unmodifiableList(nodes);
     }
 
+    /// {@return the nodes that are not retired}
+    List<SimNode> members() {
+        return nodes.stream().filter(node -> !node.retired).toList();
+    }
+
     public SimNode node(int index) {
         return nodes.get(index);
     }
@@ -292,10 +298,6 @@ public final class SimCluster {
 
     public long traceHash() {
         return trace.hash();
-    }
-
-    public long steps() {
-        return trace.steps();
     }
 
     boolean verbose() {
@@ -321,6 +323,19 @@ public final class SimCluster {
             }
         }
         return null;
+    }
+
+    SimNode requireServing(int slot) {
+        SimNode node = serving(slot);
+        if (node == null) {
+            throw failure("slot " + slot + " is not served");
+        }
+        return node;
+    }
+
+    boolean isServedByAnother(int slot, SimNode old) {
+        SimNode now = serving(slot);
+        return now != null && now.index != old.index;
     }
 
     /// {@return whether data can flow between these two processes}
@@ -539,7 +554,7 @@ public final class SimCluster {
     /// What the name service says: where the node of this name lives now.
     List<String> addressesOf(String name) {
         for (SimNode node : nodes) {
-            if (name.equals(nameOf(node.index)) && !unknownNames.contains(name)) {
+            if (name.equals(nameOf(node.index))) {
                 return List.of(node.ip);
             }
         }

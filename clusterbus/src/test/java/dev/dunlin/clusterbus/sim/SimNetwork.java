@@ -63,11 +63,6 @@ final class SimNetwork {
         cuts.get(from).set(to);
     }
 
-    void heal(int from, int to) {
-        cuts.get(from).clear(to);
-        flush();
-    }
-
     void healAll() {
         losesRecords = (_, _, _) -> false;
         cuts.forEach(BitSet::clear);

@@ -4,7 +4,6 @@ package dev.dunlin.clusterbus.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.Slot;
-import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.ClusterCommand.FailoverMode;
 import dev.dunlin.clusterbus.engine.CommandResult;
@@ -88,9 +87,9 @@ class SimulationTest {
     void givenPrimaryFrozenPastItsFailover_whenItWakesUp_thenItServesNothing() {
         for (long seed = 1; seed <= 20; seed++) {
             var cluster = SimCluster.start(seed, 3, 1);
-            SimNode old = serving(cluster, 0);
+            SimNode old = cluster.requireServing(0);
             cluster.freeze(old);
-            cluster.runUntil(() -> isServedByAnother(cluster, old), 10, TimeUnit.SECONDS);
+            cluster.runUntil(() -> cluster.isServedByAnother(0, old), 10, TimeUnit.SECONDS);
 
             assertThat(old.serves()).isFalse();
             cluster.thaw(old);
@@ -109,27 +108,27 @@ class SimulationTest {
     @Test
     void givenPrimaryFrozenForLessThanAFailover_whenItWakesUp_thenItServesAgainOnceConfirmed() {
         var cluster = SimCluster.start(7, 3, 1);
-        SimNode node = serving(cluster, 0);
+        SimNode node = cluster.requireServing(0);
         cluster.freeze(node);
         cluster.runFor(700);
         cluster.thaw(node);
 
         assertThat(node.serves()).isFalse();
         cluster.runUntil(node::serves, 1, TimeUnit.SECONDS);
-        assertThat(serving(cluster, 0).index).isEqualTo(node.index);
+        assertThat(cluster.requireServing(0).index).isEqualTo(node.index);
     }
 
     @Test
     void givenPrimary_whenIsolated_thenItStopsWithinItsLease() {
         for (long seed = 1; seed <= 20; seed++) {
             var cluster = SimCluster.start(seed, 3, 1);
-            SimNode old = serving(cluster, 0);
+            SimNode old = cluster.requireServing(0);
             cluster.isolate(old);
             cluster.runFor(NODE_TIMEOUT_MS / 2);
 
             assertThat(old.serves()).isFalse();
             assertThat(old.view().isPrimary()).isTrue();
-            cluster.runUntil(() -> isServedByAnother(cluster, old), 10, TimeUnit.SECONDS);
+            cluster.runUntil(() -> cluster.isServedByAnother(0, old), 10, TimeUnit.SECONDS);
             cluster.healAll();
             cluster.runUntilAllAgree(30, TimeUnit.SECONDS);
             assertThat(old.view().isPrimary()).isFalse();
@@ -140,7 +139,7 @@ class SimulationTest {
     void givenNoReplicas_whenAPrimaryIsAwayForLessThanANodeTimeout_thenTheOthersServeAllTheTime() {
         for (long seed = 1; seed <= 10; seed++) {
             var cluster = SimCluster.start(seed, seed % 2 == 0 ? 2 : 3, 0);
-            SimNode away = serving(cluster, 0);
+            SimNode away = cluster.requireServing(0);
             if (seed % 4 < 2) {
                 cluster.kill(away);
             } else {
@@ -166,7 +165,7 @@ class SimulationTest {
     @Test
     void givenPrimaryNobodyHears_whenItStillHearsThem_thenItStopsWithinItsLease() {
         var cluster = SimCluster.start(11, 3, 1);
-        SimNode old = serving(cluster, 0);
+        SimNode old = cluster.requireServing(0);
         for (SimNode other : cluster.nodes()) {
             if (other.index != old.index) {
                 cluster.cutOneWay(old, other);
@@ -181,7 +180,7 @@ class SimulationTest {
     void givenTwoReplicas_whenThePrimaryDies_thenTheOneWithMoreDataWins() {
         for (long seed = 1; seed <= 20; seed++) {
             var cluster = SimCluster.start(seed, 3, 2);
-            SimNode old = serving(cluster, 0);
+            SimNode old = cluster.requireServing(0);
             List<SimNode> replicas = cluster.replicasOf(old);
             SimNode behind = replicas.get((int) seed % 2);
             SimNode ahead = replicas.get((int) (seed + 1) % 2);
@@ -189,9 +188,9 @@ class SimulationTest {
             cluster.runFor(400);
             cluster.kill(old);
             assertThat(ahead.offset()).isGreaterThan(behind.offset());
-            cluster.runUntil(() -> isServedByAnother(cluster, old), 10, TimeUnit.SECONDS);
+            cluster.runUntil(() -> cluster.isServedByAnother(0, old), 10, TimeUnit.SECONDS);
 
-            assertThat(serving(cluster, 0).index).as("seed %d", seed).isEqualTo(ahead.index);
+            assertThat(cluster.requireServing(0).index).as("seed %d", seed).isEqualTo(ahead.index);
         }
     }
 
@@ -232,7 +231,7 @@ class SimulationTest {
     @Test
     void givenPrimaryWithAllWritesInItsFile_whenItRestartsWithinALease_thenNobodyFailsItOver() {
         var cluster = SimCluster.start(3, 3, 1);
-        SimNode node = serving(cluster, 0);
+        SimNode node = cluster.requireServing(0);
         cluster.runFor(2_000);
         node.host.saveNow();
         cluster.kill(node);
@@ -240,19 +239,19 @@ class SimulationTest {
         cluster.restart(node);
         cluster.runUntilAllAgree(10, TimeUnit.SECONDS);
 
-        assertThat(serving(cluster, 0).index).isEqualTo(node.index);
+        assertThat(cluster.requireServing(0).index).isEqualTo(node.index);
     }
 
     @Test
     void givenHealthyPrimary_whenItsReplicaIsToldToFailOver_thenNothingIsLostAndItIsQuick() {
         for (long seed = 1; seed <= 20; seed++) {
             var cluster = SimCluster.start(seed, 3, 1);
-            SimNode old = serving(cluster, 0);
+            SimNode old = cluster.requireServing(0);
             SimNode replica = cluster.replicasOf(old).getFirst();
             long startMs = cluster.nowMs();
             assertThat(replica.command(new ClusterCommand.Failover(FailoverMode.COORDINATED)))
                     .isEqualTo(CommandResult.OK);
-            cluster.runUntil(() -> isServedByAnother(cluster, old), 5, TimeUnit.SECONDS);
+            cluster.runUntil(() -> cluster.isServedByAnother(0, old), 5, TimeUnit.SECONDS);
 
             assertThat(cluster.nowMs() - startMs).isLessThanOrEqualTo(500);
             assertThat(replica.offset()).isGreaterThanOrEqualTo(old.offset());
@@ -286,7 +285,7 @@ class SimulationTest {
             int[] slots = {0, Slot.COUNT - 1};
             List<SimNode> successors = new ArrayList<>();
             for (int slot : slots) {
-                SimNode newPrimary = cluster.replicasOf(serving(cluster, slot)).getFirst();
+                SimNode newPrimary = cluster.replicasOf(cluster.requireServing(slot)).getFirst();
                 ok(newPrimary, new ClusterCommand.Failover(FailoverMode.COORDINATED));
                 successors.add(newPrimary);
             }
@@ -301,14 +300,14 @@ class SimulationTest {
 
     /// {@return how long nobody served slot 0 while one of its replicas took over}
     private static long handOver(SimCluster cluster, int turn) {
-        SimNode old = serving(cluster, 0);
+        SimNode old = cluster.requireServing(0);
         List<SimNode> replicas = cluster.replicasOf(old);
         SimNode newPrimary = replicas.get(turn % replicas.size());
         ok(newPrimary, new ClusterCommand.Failover(FailoverMode.COORDINATED));
         cluster.runUntil(() -> cluster.serving(0) == null, 5, TimeUnit.SECONDS);
         long pausedMs = cluster.nowMs();
         cluster.runUntil(() -> cluster.serving(0) != null, 20, TimeUnit.SECONDS);
-        assertThat(serving(cluster, 0).index).isEqualTo(newPrimary.index);
+        assertThat(cluster.requireServing(0).index).isEqualTo(newPrimary.index);
         return cluster.nowMs() - pausedMs;
     }
 
@@ -316,9 +315,7 @@ class SimulationTest {
     void givenUnknownNodes_whenTheyMeet_thenTheyFormACluster() {
         var cluster = SimCluster.unknownNodes(5, 6, SimCluster.config());
         for (int i = 0; i < 3; i++) {
-            SimNode node = cluster.node(i);
-            var range = new SlotRange(Slot.COUNT * i / 3, Slot.COUNT * (i + 1) / 3 - 1);
-            ok(node, new ClusterCommand.AddSlots(List.of(range)));
+            ok(cluster.node(i), new ClusterCommand.AddSlots(List.of(SimCluster.share(i, 3))));
         }
         for (SimNode node : cluster.nodes()) {
             ok(node, new ClusterCommand.SetConfigEpoch(node.index + 1));
@@ -343,7 +340,7 @@ class SimulationTest {
         }
         cluster.runUntilAllAgree(20, TimeUnit.SECONDS);
         cluster.kill(cluster.node(0));
-        cluster.runUntil(() -> isServedByAnother(cluster, cluster.node(0)), 10, TimeUnit.SECONDS);
+        cluster.runUntil(() -> cluster.isServedByAnother(0, cluster.node(0)), 10, TimeUnit.SECONDS);
     }
 
     @Test
@@ -380,19 +377,6 @@ class SimulationTest {
 
     private static void ok(SimNode node, ClusterCommand command) {
         assertThat(node.command(command)).isEqualTo(CommandResult.OK);
-    }
-
-    private static SimNode serving(SimCluster cluster, int slot) {
-        SimNode node = cluster.serving(slot);
-        if (node == null) {
-            throw cluster.failure("slot " + slot + " is not served");
-        }
-        return node;
-    }
-
-    private static boolean isServedByAnother(SimCluster cluster, SimNode old) {
-        SimNode now = cluster.serving(0);
-        return now != null && now.index != old.index;
     }
 
     private static boolean servesAll(SimCluster cluster) {

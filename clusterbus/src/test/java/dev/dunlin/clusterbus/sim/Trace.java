@@ -11,7 +11,6 @@ public final class Trace {
     private final Deque<String> lines = new ArrayDeque<>();
     private final boolean verbose;
     private long hash = 1;
-    private long steps;
 
     Trace(boolean verbose) {
         this.verbose = verbose;
@@ -22,7 +21,6 @@ public final class Trace {
             hash = (hash ^ value) * 0x9E3779B97F4A7C15L;
             hash ^= hash >>> 29;
         }
-        steps++;
     }
 
     void say(SimClock clock, String who, String what) {
@@ -42,10 +40,6 @@ public final class Trace {
     /// {@return a hash that is equal for equal runs}
     public long hash() {
         return hash;
-    }
-
-    public long steps() {
-        return steps;
     }
 
     /// {@return the last lines}

@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.testkit;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.clusterbus.BusConfig;
 import dev.dunlin.clusterbus.ClusterBus;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.EngineConfig;
+import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.transport.BusTransport;
@@ -40,6 +45,19 @@ public final class BusNode implements AutoCloseable {
                         LinkGuard.NONE,
                         engine);
         bus = ClusterBus.start(config, host, BusTransport.nio());
+    }
+
+    /// Gives the first three nodes equal shares of the slots, and lets the first meet all others.
+    public static void formCluster(List<BusNode> nodes) {
+        int primaries = Math.min(3, nodes.size());
+        for (int i = 0; i < primaries; i++) {
+            var slots = new SlotRange(16_384 * i / primaries, 16_384 * (i + 1) / primaries - 1);
+            nodes.get(i).succeed(new ClusterCommand.AddSlots(List.of(slots)));
+            nodes.get(i).execute(new ClusterCommand.SetConfigEpoch(i + 1));
+        }
+        for (BusNode node : nodes.subList(1, nodes.size())) {
+            nodes.getFirst().meet(node.port(), node.busPort());
+        }
     }
 
     /// Stops without telling the other nodes.
@@ -78,6 +96,24 @@ public final class BusNode implements AutoCloseable {
 
     public CommandResult execute(ClusterCommand command) {
         return bus.execute(command);
+    }
+
+    /// Executes a command that must answer OK.
+    public void succeed(ClusterCommand command) {
+        assertThat(execute(command)).isEqualTo(CommandResult.OK);
+    }
+
+    public void meet(int otherPort, int otherBusPort) {
+        succeed(new ClusterCommand.Meet("127.0.0.1", otherPort, otherBusPort));
+    }
+
+    /// From now on its host says that it is connected to `primary`.
+    public void reportLinkUp(NodeId primary, long offset) {
+        host.status = new HostStatus(offset, primary, HostStatus.Link.UP, bus.clock().nowMs());
+    }
+
+    public int linkCount() {
+        return bus.links().size();
     }
 
     /// Stops without telling the other nodes, and starts again from nodes.conf.

@@ -14,8 +14,8 @@ import dev.dunlin.clusterbus.wire.Meet;
 import dev.dunlin.clusterbus.wire.MessageFlags;
 import dev.dunlin.clusterbus.wire.Ping;
 import dev.dunlin.clusterbus.wire.Pong;
+import dev.dunlin.testkit.Io;
 import dev.dunlin.testkit.Ports;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -143,10 +143,8 @@ public final class FakePeer implements AutoCloseable {
     }
 
     private static void send(Socket socket, BusMessage message) throws IOException {
-        ByteBuf out = Unpooled.buffer();
-        BusCodec.encode(message, out);
         synchronized (socket) {
-            out.readBytes(socket.getOutputStream(), out.readableBytes());
+            socket.getOutputStream().write(Frames.bytes(message));
         }
     }
 
@@ -180,11 +178,7 @@ public final class FakePeer implements AutoCloseable {
         }
     }
 
-    private interface Task {
-        void run() throws IOException;
-    }
-
-    private void start(Task task) {
+    private void start(Io.Task task) {
         Thread.ofVirtual()
                 .start(() -> {
                     try {

@@ -1,21 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.transport;
 
+import static dev.dunlin.clusterbus.testkit.Frames.bytes;
+import static dev.dunlin.clusterbus.testkit.Frames.encode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.clusterbus.testkit.RandomMessages;
-import dev.dunlin.clusterbus.wire.BusCodec;
 import dev.dunlin.clusterbus.wire.BusMessage;
 import dev.dunlin.clusterbus.wire.DecodeFailure;
 import dev.dunlin.clusterbus.wire.MfStart;
 import dev.dunlin.clusterbus.wire.Publish;
 import dev.dunlin.clusterbus.wire.PublishBody;
 import dev.dunlin.testkit.Await;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.io.IOException;
@@ -78,14 +77,14 @@ class BusLinkTest {
             messages.add(RandomMessages.message(random));
         }
         var client = connect(server.port());
-        Await.until("connected", TIMEOUT_MS, () -> client.connected);
+        Await.until("connected", () -> client.connected);
 
         onLoop(() -> {
-            messages.forEach(message -> client.link().send(frame(message)));
+            messages.forEach(message -> client.link().send(encode(message)));
             return 0;
         });
 
-        Await.until("received", TIMEOUT_MS, () -> accepted.getFirst().messages.size() == 500);
+        awaitMessages(500);
         assertThat(accepted.getFirst().messages).isEqualTo(messages);
         assertThat(onLoop(() -> accepted.getFirst().link().peerIp())).isEqualTo("127.0.0.1");
     }
@@ -93,14 +92,14 @@ class BusLinkTest {
     @Test
     void givenLink_whenPeerClosesIt_thenItSaysSoOnceAndNamesThePeer() throws Exception {
         var client = connect(server.port());
-        Await.until("connected", TIMEOUT_MS, () -> client.connected && !accepted.isEmpty());
+        Await.until("connected", () -> client.connected && !accepted.isEmpty());
 
         onLoop(() -> {
             accepted.getFirst().link().close();
             return 0;
         });
 
-        Await.until("closed", TIMEOUT_MS, () -> !client.closedByPeer.isEmpty());
+        Await.until("closed", () -> !client.closedByPeer.isEmpty());
         assertThat(client.closedByPeer).containsExactly(true);
         assertThat(accepted.getFirst().closedByPeer).isEmpty();
     }
@@ -114,7 +113,7 @@ class BusLinkTest {
 
         var client = connect(port);
 
-        Await.until("failed", TIMEOUT_MS, () -> !client.refused.isEmpty());
+        Await.until("failed", () -> !client.refused.isEmpty());
         assertThat(client.refused).containsExactly(true);
     }
 
@@ -124,7 +123,7 @@ class BusLinkTest {
 
         onLoop(() -> network.connect("localhost", server.port(), client));
 
-        Await.until("failed", TIMEOUT_MS, () -> !client.refused.isEmpty());
+        Await.until("failed", () -> !client.refused.isEmpty());
         assertThat(client.refused).containsExactly(false);
     }
 
@@ -137,7 +136,7 @@ class BusLinkTest {
             return 0;
         });
         var second = connect(server.port());
-        Await.until("connected", TIMEOUT_MS, () -> second.connected);
+        Await.until("connected", () -> second.connected);
 
         assertThat(client.connected || !client.refused.isEmpty()).isFalse();
         assertThat(client.closedByPeer).isEmpty();
@@ -150,7 +149,7 @@ class BusLinkTest {
 
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
         }
-        Await.until("heard", TIMEOUT_MS, () -> !accepted.getFirst().closedByPeer.isEmpty());
+        Await.until("heard", () -> !accepted.getFirst().closedByPeer.isEmpty());
         assertThat(accepted.getFirst().closedByPeer).containsExactly(false);
         assertThat(stats.decodeFailures(DecodeFailure.BAD_SIGNATURE)).isEqualTo(1);
     }
@@ -164,10 +163,7 @@ class BusLinkTest {
             socket.getOutputStream().write(wrong);
             socket.getOutputStream().write(bytes(new MfStart(header)));
 
-            Await.until(
-                    "received",
-                    TIMEOUT_MS,
-                    () -> !accepted.isEmpty() && accepted.getFirst().messages.size() == 1);
+            awaitMessages(1);
         }
         assertThat(stats.decodeFailures(DecodeFailure.WRONG_VERSION)).isEqualTo(1);
     }
@@ -182,10 +178,7 @@ class BusLinkTest {
                 out.write(value);
             }
 
-            Await.until(
-                    "received",
-                    TIMEOUT_MS,
-                    () -> !accepted.isEmpty() && accepted.getFirst().messages.size() == 1);
+            awaitMessages(1);
         }
     }
 
@@ -195,17 +188,16 @@ class BusLinkTest {
         try (var first = open();
                 var second = open();
                 var third = open()) {
-            Await.until("accepted", TIMEOUT_MS, () -> accepted.size() == 3);
+            Await.until("accepted", () -> accepted.size() == 3);
             assertThat(List.of(first, second, third)).allMatch(Socket::isConnected);
             try (var fourth = open()) {
                 assertThat(fourth.getInputStream().read()).isEqualTo(-1);
             }
             assertThat(stats.inboundRefused()).isEqualTo(1);
         }
-        Await.until(
-                "all gone", TIMEOUT_MS, () -> onLoop(() -> network.context().inboundLinks()) == 0);
+        Await.until("all gone", () -> onLoop(() -> network.context().inboundLinks()) == 0);
         try (var later = open()) {
-            Await.until("accepted", TIMEOUT_MS, () -> accepted.size() == 4);
+            Await.until("accepted", () -> accepted.size() == 4);
             assertThat(later.isConnected()).isTrue();
         }
     }
@@ -217,17 +209,12 @@ class BusLinkTest {
         try (var socket = open()) {
             socket.getOutputStream().write(frame, 0, 50_000);
             Await.until(
-                    "held",
-                    TIMEOUT_MS,
-                    () -> onLoop(() -> network.context().partialFrameBytes()) == 50_000);
+                    "held", () -> onLoop(() -> network.context().partialFrameBytes()) == 50_000);
             socket.getOutputStream().write(frame, 50_000, 60_000);
 
-            Await.until("closed", TIMEOUT_MS, () -> stats.partialFramesExceeded() == 1);
+            Await.until("closed", () -> stats.partialFramesExceeded() == 1);
         }
-        Await.until(
-                "given back",
-                TIMEOUT_MS,
-                () -> onLoop(() -> network.context().partialFrameBytes()) == 0);
+        Await.until("given back", () -> onLoop(() -> network.context().partialFrameBytes()) == 0);
     }
 
     @Test
@@ -236,14 +223,13 @@ class BusLinkTest {
         var message = new Publish(RandomMessages.header(new Random(1)), body);
         try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var client = connect(silent.getLocalPort());
-            Await.until("connected", TIMEOUT_MS, () -> client.connected);
+            Await.until("connected", () -> client.connected);
 
             Await.until(
                     "closed",
-                    TIMEOUT_MS,
                     () ->
                             onLoop(() -> {
-                                client.link().send(frame(message));
+                                client.link().send(encode(message));
                                 assertThat(client.link().pendingBytes())
                                         .isLessThan(SEND_BUFFER_BYTES + 1_100_000);
                                 return !client.link().isOpen();
@@ -268,6 +254,13 @@ class BusLinkTest {
         return ear;
     }
 
+    /// The server may not have accepted the connection yet.
+    private void awaitMessages(int count) {
+        Await.until(
+                "received",
+                () -> !accepted.isEmpty() && accepted.getFirst().messages.size() == count);
+    }
+
     private Socket open() throws IOException {
         var socket = new Socket(InetAddress.getLoopbackAddress(), server.port());
         socket.setSoTimeout((int) TIMEOUT_MS);
@@ -280,19 +273,6 @@ class BusLinkTest {
 
     private static InetSocketAddress loopback(int port) {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-    }
-
-    private static ByteBuf frame(BusMessage message) {
-        ByteBuf out = Unpooled.buffer();
-        BusCodec.encode(message, out);
-        return out;
-    }
-
-    private static byte[] bytes(BusMessage message) {
-        ByteBuf out = frame(message);
-        var bytes = new byte[out.readableBytes()];
-        out.readBytes(bytes);
-        return bytes;
     }
 
     /// Records the calls it gets.

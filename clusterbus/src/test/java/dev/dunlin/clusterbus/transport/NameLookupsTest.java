@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.transport;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
@@ -104,33 +103,22 @@ class NameLookupsTest {
         Path hosts = directory.resolve("hosts");
         Files.writeString(hosts, "10.0.0.1 node.example\n");
 
+        String withHosts = "mount --bind \"$0\" /etc/hosts && exec \"$@\"";
+
         String said =
-                run(
-                        hosts,
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
+                Programs.run(
+                        Needs.namespace("--mount"),
+                        List.of("sh", "-c", withHosts, hosts),
+                        Path.of(System.getProperty("java.home"), "bin", "java"),
+                        List.of("-cp", System.getProperty("java.class.path")),
                         Asker.class.getName(),
-                        hosts.toString());
+                        hosts);
 
         assertThat(said.lines())
                 .containsExactly(
-                        "0",
                         "[node.example/10.0.0.1]",
                         "[node.example/10.0.0.2]",
                         "the JVM remembers node.example/10.0.0.1");
-    }
-
-    /// {@return exit code and output of `command`, for which `hosts` is /etc/hosts}
-    private static String run(Path hosts, String... command) throws Exception {
-        var line = new ArrayList<String>();
-        line.addAll(Needs.namespace("--mount"));
-        line.addAll(List.of("sh", "-c"));
-        line.addAll(List.of("mount --bind \"$0\" /etc/hosts && exec \"$@\"", hosts.toString()));
-        line.addAll(List.of(command));
-        var process = Programs.builder(line).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), US_ASCII);
-        return process.waitFor() + "\n" + said;
     }
 
     /// Looks a name up, changes its address, and looks it up again.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.wire;
 
+import static dev.dunlin.clusterbus.testkit.Frames.bytes;
+import static dev.dunlin.clusterbus.testkit.Frames.encode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,7 +43,7 @@ class BusCodecTest {
         Seeds.forEach(
                 500,
                 random -> {
-                    byte[] original = bytes(encode(RandomMessages.message(random)));
+                    byte[] original = bytes(RandomMessages.message(random));
                     for (int i = 0; i < MUTATIONS_PER_MESSAGE; i++) {
                         decodeAnything(mutate(original, random));
                     }
@@ -218,7 +220,7 @@ class BusCodecTest {
 
     @Test
     void givenFewBytes_whenAskedForTheFrame_thenItIsIncompleteUnlessTheSignatureIsWrong() {
-        byte[] bytes = bytes(encode(new Ping(plainHeader(), Gossip.EMPTY)));
+        byte[] bytes = bytes(new Ping(plainHeader(), Gossip.EMPTY));
 
         for (int length = 0; length < FrameLayout.PREFIX_BYTES; length++) {
             assertThat(BusCodec.nextFrame(Unpooled.wrappedBuffer(bytes, 0, length)))
@@ -273,17 +275,5 @@ class BusCodecTest {
                 header.flags(),
                 true,
                 MessageFlags.NONE);
-    }
-
-    private static ByteBuf encode(BusMessage message) {
-        ByteBuf out = Unpooled.buffer();
-        BusCodec.encode(message, out);
-        return out;
-    }
-
-    private static byte[] bytes(ByteBuf buffer) {
-        var bytes = new byte[buffer.readableBytes()];
-        buffer.getBytes(buffer.readerIndex(), bytes);
-        return bytes;
     }
 }

@@ -24,26 +24,28 @@ final class GoldenCapture {
     private static final int BYTES_PER_LINE = 52;
 
     private final Path target;
+    private final FakePeer peer;
     private final List<RedisServer> servers = new ArrayList<>();
 
-    private GoldenCapture(Path target) {
+    private GoldenCapture(Path target, FakePeer peer) {
         this.target = target;
+        this.peer = peer;
     }
 
     /// Rewrites the files in `target`; `scratch` is for the servers.
     static void run(Path target, Path scratch) throws Exception {
-        var capture = new GoldenCapture(target);
+        Files.createDirectories(target);
         try (var peer = new FakePeer(new Random(42))) {
-            Files.createDirectories(target);
-            capture.capture(peer, scratch);
-        } finally {
-            for (RedisServer server : capture.servers) {
-                server.close();
+            var capture = new GoldenCapture(target, peer);
+            try {
+                capture.capture(scratch);
+            } finally {
+                capture.servers.forEach(RedisServer::close);
             }
         }
     }
 
-    private void capture(FakePeer peer, Path scratch) throws Exception {
+    private void capture(Path scratch) throws Exception {
         for (int i = 0; i < 5; i++) {
             String[] settings =
                     i == 1
@@ -59,11 +61,11 @@ final class GoldenCapture {
             servers.get(i).call("cluster", "set-config-epoch", i + 1);
         }
         first.call("cluster", "meet", "127.0.0.1", peer.port(), peer.busPort());
-        keep(peer, "meet", Meet.class, _ -> true, "CLUSTER MEET to the peer");
+        keep("meet", Meet.class, "CLUSTER MEET to the peer");
         for (RedisServer server : servers.subList(1, 5)) {
             first.call("cluster", "meet", "127.0.0.1", server.port(), server.busPort());
         }
-        Await.until("all know all", () -> allKnow(6, peer));
+        Await.until("all know all", () -> allKnow(6));
         RedisServer replica = servers.get(3);
         RedisServer follower = servers.get(4);
         Await.until("replica", () -> did(replica, "replicate", first.id()));
@@ -73,51 +75,37 @@ final class GoldenCapture {
         var replicaId = new NodeId(replica.id());
 
         keep(
-                peer,
                 "ping",
                 Ping.class,
                 frame -> sentBy(frame, firstId) && gossip(frame).size() >= 3,
                 "PING of a primary with gossip about three others");
         keep(
-                peer,
                 "ping-hostname",
                 Ping.class,
                 frame -> !((Ping) frame).gossip().extensions().isEmpty(),
                 "PING of a primary with cluster-announce-hostname h.example.com");
-        keep(
-                peer,
-                "ping-replica",
-                Ping.class,
-                frame -> sentBy(frame, replicaId),
-                "PING of a replica");
+        keep("ping-replica", Ping.class, frame -> sentBy(frame, replicaId), "PING of a replica");
 
         var toFirst = peer.connect(first.busPort());
         toFirst.send(peer.ping());
-        keep(peer, "pong", Pong.class, _ -> true, "PONG to a PING of the peer");
+        keep("pong", Pong.class, "PONG to a PING of the peer");
 
         first.call("publish", "chan", "hello");
-        keep(peer, "publish", Publish.class, _ -> true, "PUBLISH chan hello");
+        keep("publish", Publish.class, "PUBLISH chan hello");
 
         var slots = SlotSet.of(new SlotRange(5500, 10_999));
         var toSecond = peer.connect(second.busPort());
         peer.primary(slots, 0, 0);
         toSecond.send(peer.ping());
         keep(
-                peer,
                 "update",
                 Update.class,
-                _ -> true,
                 "UPDATE to the peer, which claimed slots 5500-10999 with epoch 0");
         peer.primary(SlotSet.EMPTY, 0, 0);
         Await.until("linked", () -> follower.line(peer.id().value()).contains(" connected"));
 
         Await.until("failover", () -> did(follower, "failover"));
-        keep(
-                peer,
-                "mfstart",
-                MfStart.class,
-                _ -> true,
-                "MFSTART: CLUSTER FAILOVER on a replica of the peer");
+        keep("mfstart", MfStart.class, "MFSTART: CLUSTER FAILOVER on a replica of the peer");
 
         var firstSlots = SlotSet.of(new SlotRange(0, 5499));
         peer.replica(firstId, firstSlots, 1, 10);
@@ -130,19 +118,15 @@ final class GoldenCapture {
         }
         first.call("spublish", "chan", "hello"); // slot 5474
         keep(
-                peer,
                 "publishshard",
                 PublishShard.class,
-                _ -> true,
                 "SPUBLISH chan hello on the primary the peer replicates");
 
         var request = peer.replica(firstId, firstSlots, 1, 11);
         toSecond.send(new FailoverAuthRequest(request.withMessageFlags(MessageFlags.FORCE_ACK)));
         keep(
-                peer,
                 "auth-ack",
                 FailoverAuthAck.class,
-                _ -> true,
                 "AUTH_ACK to an AUTH_REQUEST of the peer with FORCEACK in epoch 11");
 
         Await.until(
@@ -150,12 +134,10 @@ final class GoldenCapture {
                 () -> replica.call("info", "replication").contains("master_link_status:up"));
         peer.primary(SlotSet.EMPTY, 0, 11);
         first.kill();
-        keep(peer, "fail", Fail.class, _ -> true, "FAIL about a primary that was killed");
+        keep("fail", Fail.class, "FAIL about a primary that was killed");
         keep(
-                peer,
                 "auth-request",
                 FailoverAuthRequest.class,
-                _ -> true,
                 "AUTH_REQUEST of the replica of the primary that was killed");
     }
 
@@ -170,7 +152,7 @@ final class GoldenCapture {
         }
     }
 
-    private boolean allKnow(int count, FakePeer peer) throws IOException {
+    private boolean allKnow(int count) throws IOException {
         for (RedisServer server : servers) {
             String nodes = server.call("cluster", "nodes");
             if (nodes.lines().count() != count
@@ -192,8 +174,11 @@ final class GoldenCapture {
         return ((BusMessage.Heartbeat) message).gossip().entries();
     }
 
+    private void keep(String name, Class<? extends BusMessage> kind, String note) throws Exception {
+        keep(name, kind, _ -> true, note);
+    }
+
     private void keep(
-            FakePeer peer,
             String name,
             Class<? extends BusMessage> kind,
             Predicate<BusMessage> wanted,

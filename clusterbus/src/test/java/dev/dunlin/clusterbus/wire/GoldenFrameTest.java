@@ -8,8 +8,8 @@ import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.Bytes;
+import dev.dunlin.clusterbus.testkit.Frames;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,12 +54,7 @@ class GoldenFrameTest {
     void givenFrameOfRedis_whenDecodedAndEncoded_thenItIsTheSameBytes(String name)
             throws IOException {
         byte[] frame = frame(name);
-        ByteBuf out = Unpooled.buffer();
-
-        BusCodec.encode(decode(name), out);
-
-        var encoded = new byte[out.readableBytes()];
-        out.readBytes(encoded);
+        byte[] encoded = Frames.bytes(decode(name));
         assertThat(HexFormat.of().formatHex(encoded)).isEqualTo(HexFormat.of().formatHex(frame));
     }
 

@@ -10,6 +10,7 @@ import dev.dunlin.clusterbus.engine.failover.VoteRules.Denial;
 import dev.dunlin.clusterbus.engine.failover.VoteRules.Incumbent;
 import dev.dunlin.clusterbus.engine.failover.VoteRules.Vote;
 import dev.dunlin.clusterbus.engine.failover.VoteRules.Voter;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class VoteRulesTest {
@@ -89,7 +90,7 @@ class VoteRulesTest {
 
     private static void assertDenied(
             Voter voter,
-            @org.jspecify.annotations.Nullable Incumbent incumbent,
+            @Nullable Incumbent incumbent,
             long epoch,
             boolean forced,
             boolean stale,
@@ -99,11 +100,7 @@ class VoteRulesTest {
     }
 
     private static Vote decide(
-            Voter voter,
-            @org.jspecify.annotations.Nullable Incumbent incumbent,
-            long epoch,
-            boolean forced,
-            boolean stale) {
+            Voter voter, @Nullable Incumbent incumbent, long epoch, boolean forced, boolean stale) {
         return VoteRules.decide(
                 voter,
                 new Ballot(CANDIDATE, epoch, incumbent, forced, stale, false),
