@@ -14,9 +14,11 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
@@ -77,8 +79,8 @@ final class Chart {
     }
 
     /// {@return the chart rendered with `values`, a file of this module's test resources}
-    static Chart rendered(String values) throws JsonProcessingException {
-        return strict(helm(values).call());
+    static Chart rendered(String values) {
+        return helm(values).render();
     }
 
     /// A Helm command to which a test can add values; calling it throws Helm's error message.
@@ -180,6 +182,14 @@ final class Chart {
         return all(StatefulSet.class).stream()
                 .filter(set -> set.getMetadata().getLabels().containsKey("dunlin.io/shard"))
                 .toList();
+    }
+
+    static PodSpec pod(StatefulSet set) {
+        return set.getSpec().getTemplate().getSpec();
+    }
+
+    static Container container(StatefulSet set) {
+        return pod(set).getContainers().getFirst();
     }
 
     /// The model's classes collect unknown fields in a map; without that map they are errors.

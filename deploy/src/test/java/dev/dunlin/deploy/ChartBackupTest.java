@@ -8,29 +8,21 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// The CronJob that backs up, and the Jobs that restore and import.
 class ChartBackupTest {
     @Test
-    void givenAScheduleAndABucket_whenRendered_thenThePodHasBothLogins() throws IOException {
+    void givenAScheduleAndABucket_whenRendered_thenThePodHasBothLogins() {
         var chart =
-                Chart.strict(
-                        Chart.helm("secure.yaml")
-                                .set("backup.schedule", "0 2 * * *")
-                                .set("backup.s3.url", "s3://safe/orders/")
-                                .set("backup.s3.existingSecret", "keys")
-                                .set("backup.s3.caSecret", "store-ca")
-                                .call());
-        PodSpec pod =
-                chart.named(CronJob.class, "orders-db-dunlin-backup")
-                        .getSpec()
-                        .getJobTemplate()
-                        .getSpec()
-                        .getTemplate()
-                        .getSpec();
+                Chart.helm("secure.yaml")
+                        .set("backup.schedule", "0 2 * * *")
+                        .set("backup.s3.url", "s3://safe/orders/")
+                        .set("backup.s3.existingSecret", "keys")
+                        .set("backup.s3.caSecret", "store-ca")
+                        .render();
+        PodSpec pod = backupPod(chart);
 
         assertThat(arguments(pod))
                 .startsWith("backup", "s3://safe/orders", "--keep=7")
@@ -42,7 +34,7 @@ class ChartBackupTest {
     }
 
     @Test
-    void givenARestore_whenAnotherValueChanges_thenItIsTheSameJob() throws IOException {
+    void givenARestore_whenAnotherValueChanges_thenItIsTheSameJob() {
         var helm =
                 Chart.helm("default.yaml")
                         .set("backup.existingClaim", "safe")
@@ -57,7 +49,7 @@ class ChartBackupTest {
     }
 
     @Test
-    void givenAnImport_whenRendered_thenItNeedsNoPlaceForBackups() throws IOException {
+    void givenAnImport_whenRendered_thenItNeedsNoPlaceForBackups() {
         Job job =
                 job(
                         Chart.helm("default.yaml")
@@ -76,26 +68,19 @@ class ChartBackupTest {
     }
 
     @Test
-    void givenARoleAndNoKeys_whenRendered_thenOnlyBackupAndRestoreGetTheRole() throws IOException {
+    void givenARoleAndNoKeys_whenRendered_thenOnlyBackupAndRestoreGetTheRole() {
         var chart =
-                Chart.strict(
-                        Chart.helm("default.yaml")
-                                .set("backup.schedule", "@daily")
-                                .set("backup.serviceAccountAnnotations.role", "backups")
-                                .set("backup.s3.url", "s3://safe")
-                                .set("backup.s3.sse", "aws:kms")
-                                .set("backup.s3.kmsKeyId", "alias/safe")
-                                .set("backup.s3.addressing", "virtual")
-                                .set("restore.backup", "newest")
-                                .call());
+                Chart.helm("default.yaml")
+                        .set("backup.schedule", "@daily")
+                        .set("backup.serviceAccountAnnotations.role", "backups")
+                        .set("backup.s3.url", "s3://safe")
+                        .set("backup.s3.sse", "aws:kms")
+                        .set("backup.s3.kmsKeyId", "alias/safe")
+                        .set("backup.s3.addressing", "virtual")
+                        .set("restore.backup", "newest")
+                        .render();
         String name = "orders-db-dunlin-backup";
-        PodSpec backup =
-                chart.named(CronJob.class, name)
-                        .getSpec()
-                        .getJobTemplate()
-                        .getSpec()
-                        .getTemplate()
-                        .getSpec();
+        PodSpec backup = backupPod(chart);
         PodSpec restore = chart.all(Job.class).getFirst().getSpec().getTemplate().getSpec();
 
         assertThat(chart.all(ServiceAccount.class))
@@ -115,8 +100,17 @@ class ChartBackupTest {
                 .containsExactly("--s3-addressing=virtual");
     }
 
-    private static Job job(HelmTemplate helm) throws IOException {
-        return Chart.strict(helm.call()).all(Job.class).getFirst();
+    private static Job job(HelmTemplate helm) {
+        return helm.render().all(Job.class).getFirst();
+    }
+
+    private static PodSpec backupPod(Chart chart) {
+        return chart.named(CronJob.class, "orders-db-dunlin-backup")
+                .getSpec()
+                .getJobTemplate()
+                .getSpec()
+                .getTemplate()
+                .getSpec();
     }
 
     /// {@return the arguments of clusterctl} Also checks that each volume is mounted.

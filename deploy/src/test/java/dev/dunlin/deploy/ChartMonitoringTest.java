@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.deploy;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -19,11 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ChartMonitoringTest {
     private static final String JOB = "orders-db-dunlin-metrics";
 
-    private final Chart chart;
-
-    ChartMonitoringTest() throws IOException {
-        chart = Chart.rendered("secure.yaml");
-    }
+    private final Chart chart = Chart.rendered("secure.yaml");
 
     @Test
     void givenAServiceMonitor_whenRendered_thenItFindsOneServiceAndThePoliciesLetPrometheusIn() {
@@ -59,17 +54,12 @@ class ChartMonitoringTest {
 
     @Test
     void givenRules_whenRendered_thenTheyAreAboutThisReleaseAndPromtoolTakesThem(@TempDir Path temp)
-            throws IOException, InterruptedException {
+            throws IOException {
         JsonNode rules = chart.custom("PrometheusRule").path("spec");
         Path file = Files.writeString(temp.resolve("rules.yaml"), rules.toString());
 
-        Process promtool =
-                Programs.builder("promtool", "check", "rules", file.toString())
-                        .redirectErrorStream(true)
-                        .start();
-        String output = new String(promtool.getInputStream().readAllBytes(), UTF_8);
+        Programs.run("promtool", "check", "rules", file);
 
-        assertThat(promtool.waitFor()).as(output).isZero();
         assertThat(rules.findValuesAsText("expr"))
                 .isNotEmpty()
                 .allSatisfy(rule ->

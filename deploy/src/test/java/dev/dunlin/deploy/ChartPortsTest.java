@@ -19,16 +19,7 @@ class ChartPortsTest {
     }
 
     private static String arguments(Chart chart, int shard) {
-        return String.join(
-                " ",
-                chart.shards()
-                        .get(shard)
-                        .getSpec()
-                        .getTemplate()
-                        .getSpec()
-                        .getContainers()
-                        .getFirst()
-                        .getArgs());
+        return String.join(" ", Chart.container(chart.shards().get(shard)).getArgs());
     }
 
     private static ServicePort port(Chart chart, String suffix) {
@@ -36,8 +27,8 @@ class ChartPortsTest {
     }
 
     @Test
-    void givenOneShard_whenRendered_thenAllVoteAndTheServiceLeadsToThePrimary() throws Exception {
-        Chart chart = Chart.strict(oneShard(2).set("networkPolicy.enabled", true).call());
+    void givenOneShard_whenRendered_thenAllVoteAndTheServiceLeadsToThePrimary() {
+        Chart chart = oneShard(2).set("networkPolicy.enabled", true).render();
 
         assertThat(arguments(chart, 0))
                 .contains("--primary-port 6380 --sentinel-port 26379 --cluster-voters all");
@@ -62,8 +53,8 @@ class ChartPortsTest {
     }
 
     @Test
-    void givenOneShard_whenItGrows_thenItKeepsItsDatabasesAndOnlyPrimariesVote() throws Exception {
-        var stored = Chart.strict(oneShard(2).call()).stored();
+    void givenOneShard_whenItGrows_thenItKeepsItsDatabasesAndOnlyPrimariesVote() {
+        var stored = oneShard(2).render().stored();
 
         assertThat(Chart.helm("default.yaml").given(stored).call())
                 .contains("cluster-databases 16")
@@ -72,12 +63,12 @@ class ChartPortsTest {
     }
 
     @Test
-    void givenExternalAccess_whenRendered_thenEachPodAnnouncesItsOwnService() throws Exception {
+    void givenExternalAccess_whenRendered_thenEachPodAnnouncesItsOwnService() {
         HelmTemplate helm =
                 Chart.helm("default.yaml")
                         .set("external.enabled", true)
                         .set("networkPolicy.enabled", true);
-        Chart chart = Chart.strict(helm.call());
+        Chart chart = helm.render();
 
         assertThat(arguments(chart, 2))
                 .contains(

@@ -83,7 +83,7 @@ class ChartSecurityTest {
         assertThat(helm.notes(DryRun.CLIENT))
                 .contains("get secret login")
                 .doesNotContain("WARNING");
-        assertThat(Chart.strict(helm.call()).all(Secret.class)).isEmpty();
+        assertThat(helm.render().all(Secret.class)).isEmpty();
     }
 
     @Test
@@ -103,10 +103,9 @@ class ChartSecurityTest {
     @Test
     void givenAnIssuer_whenRendered_thenPodsMountWhatCertManagerWillWrite() throws IOException {
         Chart chart =
-                Chart.strict(
-                        helm.set("tls.enabled", true)
-                                .set("tls.certManager.issuerRef.name", "ours")
-                                .call());
+                helm.set("tls.enabled", true)
+                        .set("tls.certManager.issuerRef.name", "ours")
+                        .render();
         JsonNode spec = chart.custom("Certificate").path("spec");
         String secret = spec.path("secretName").asText();
         var written =
@@ -120,7 +119,7 @@ class ChartSecurityTest {
                                 secret + "/ca.crt",
                                 "c"));
 
-        assertThat(written.files(chart.shards().getFirst().getSpec().getTemplate().getSpec()))
+        assertThat(written.files(Chart.pod(chart.shards().getFirst())))
                 .containsValues("a", "b", "c");
         assertThat(spec.path("dnsNames"))
                 .map(JsonNode::asText)
@@ -151,7 +150,6 @@ class ChartSecurityTest {
 
     private static Map<String, String> nodeFiles(String manifests) throws IOException {
         Chart chart = Chart.strict(manifests);
-        return new Volumes(chart, Map.of())
-                .files(chart.shards().getFirst().getSpec().getTemplate().getSpec());
+        return new Volumes(chart, Map.of()).files(Chart.pod(chart.shards().getFirst()));
     }
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.deploy;
 
+import static dev.dunlin.deploy.Chart.container;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.marcnuri.helm.LintResult;
 import dev.dunlin.testkit.Words;
@@ -55,8 +55,7 @@ class ChartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {DEFAULT, PRODUCTION, SMALLEST, SECURE})
-    void givenAnyValues_whenRendered_thenObjectsAreKnownLabelledAndNamedOnce(String values)
-            throws JsonProcessingException {
+    void givenAnyValues_whenRendered_thenObjectsAreKnownLabelledAndNamedOnce(String values) {
         Chart chart = Chart.rendered(values);
 
         assertThat(chart.objects())
@@ -88,8 +87,7 @@ class ChartTest {
     }
 
     @Test
-    void givenShardsAndReplicas_whenRendered_thenEachShardIsAStatefulSetOfItsOwn()
-            throws JsonProcessingException {
+    void givenShardsAndReplicas_whenRendered_thenEachShardIsAStatefulSetOfItsOwn() {
         assertThat(Chart.rendered(DEFAULT).shards())
                 .extracting(set -> set.getMetadata().getName(), set -> set.getSpec().getReplicas())
                 .containsExactly(
@@ -103,23 +101,22 @@ class ChartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {DEFAULT, PRODUCTION, SMALLEST, SECURE})
-    void givenANode_whenItAnnouncesItself_thenThatIsAServiceForItsPodAlone(String values)
-            throws JsonProcessingException {
+    void givenANode_whenItAnnouncesItself_thenThatIsAServiceForItsPodAlone(String values) {
         Chart chart = Chart.rendered(values);
         String domain = values.equals(PRODUCTION) ? "prod.example" : "cluster.local";
 
         for (StatefulSet shard : chart.shards()) {
             Service headless = chart.named(Service.class, shard.getSpec().getServiceName());
             assertThat(headless.getSpec().getClusterIP()).isEqualTo("None");
-            assertThat(node(shard).getEnv())
+            assertThat(container(shard).getEnv())
                     .anySatisfy(env -> {
                         assertThat(env.getName()).isEqualTo("POD_NAME");
                         assertThat(env.getValueFrom().getFieldRef().getFieldPath())
                                 .isEqualTo("metadata.name");
                     });
             String host = "$(POD_NAME).shop.svc." + domain;
-            assertThat(argument(node(shard), "--cluster-announce-hostname")).isEqualTo(host);
-            assertThat(argument(node(shard), "--cluster-announce-ip")).isEqualTo(host);
+            assertThat(argument(container(shard), "--cluster-announce-hostname")).isEqualTo(host);
+            assertThat(argument(container(shard), "--cluster-announce-ip")).isEqualTo(host);
             for (String pod : pods(shard)) {
                 Service own = chart.named(Service.class, pod);
                 assertThat(own.getSpec().getClusterIP()).as("one that stays").isNull();
@@ -140,22 +137,20 @@ class ChartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {DEFAULT, PRODUCTION})
-    void givenTheControlPlane_whenToldItsSeeds_thenTheyAreAllPodsShardByShard(String values)
-            throws JsonProcessingException {
+    void givenTheControlPlane_whenToldItsSeeds_thenTheyAreAllPodsShardByShard(String values) {
         Chart chart = Chart.rendered(values);
         List<String> hostnames = new ArrayList<>();
         for (StatefulSet shard : chart.shards()) {
             for (String name : pods(shard)) {
                 hostnames.add(
-                        argument(node(shard), "--cluster-announce-hostname")
+                        argument(container(shard), "--cluster-announce-hostname")
                                         .replace("$(POD_NAME)", name)
                                 + ":"
-                                + node(shard).getPorts().getFirst().getContainerPort());
+                                + container(shard).getPorts().getFirst().getContainerPort());
             }
         }
 
-        Container control =
-                control(chart).getSpec().getTemplate().getSpec().getContainers().getFirst();
+        Container control = container(control(chart));
 
         assertThat(argument(control, "--seeds")).isEqualTo(String.join(",", hostnames));
         assertThat(argument(control, "--ensure-shards"))
@@ -166,8 +161,7 @@ class ChartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {DEFAULT, PRODUCTION})
-    void givenAShard_whenDisrupted_thenItsOneBudgetKeepsAllButOnePod(String values)
-            throws JsonProcessingException {
+    void givenAShard_whenDisrupted_thenItsOneBudgetKeepsAllButOnePod(String values) {
         Chart chart = Chart.rendered(values);
         List<PodDisruptionBudget> budgets = chart.all(PodDisruptionBudget.class);
 
@@ -181,9 +175,8 @@ class ChartTest {
     }
 
     @Test
-    void givenNoReplicas_whenABudgetIsWanted_thenTheMachineCanBeDrained()
-            throws JsonProcessingException {
-        Chart chart = Chart.strict(Chart.helm(SMALLEST).set("pdb.enabled", true).call());
+    void givenNoReplicas_whenABudgetIsWanted_thenTheMachineCanBeDrained() {
+        Chart chart = Chart.helm(SMALLEST).set("pdb.enabled", true).render();
 
         assertThat(chart.all(PodDisruptionBudget.class))
                 .hasSize(3)
@@ -195,10 +188,9 @@ class ChartTest {
     @ValueSource(strings = {DEFAULT, PRODUCTION, SMALLEST, SECURE})
     void givenAnyPod_whenRendered_thenItPassesTheRestrictedPodSecurityStandard(
             String values, @TempDir Path temp) throws IOException {
-        Chart chart = Chart.strict(Chart.withTestPod(values, temp).call());
+        Chart chart = Chart.withTestPod(values, temp).render();
         List<PodSpec> pods = new ArrayList<>();
-        chart.all(StatefulSet.class)
-                .forEach(set -> pods.add(set.getSpec().getTemplate().getSpec()));
+        chart.all(StatefulSet.class).forEach(set -> pods.add(Chart.pod(set)));
         pods.add(chart.all(Pod.class).getFirst().getSpec());
         for (PodSpec pod : pods) {
             assertThat(pod.getSecurityContext().getRunAsNonRoot()).isTrue();
@@ -215,12 +207,11 @@ class ChartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {DEFAULT, PRODUCTION, SMALLEST, SECURE})
-    void givenAnyPod_whenRendered_thenSelectorsPortsAndVolumesFitTogether(String values)
-            throws JsonProcessingException {
+    void givenAnyPod_whenRendered_thenSelectorsPortsAndVolumesFitTogether(String values) {
         Chart chart = Chart.rendered(values);
 
         for (StatefulSet set : chart.all(StatefulSet.class)) {
-            PodSpec pod = set.getSpec().getTemplate().getSpec();
+            PodSpec pod = Chart.pod(set);
             List<String> volumes = new ArrayList<>();
             pod.getVolumes().forEach(volume -> volumes.add(volume.getName()));
             set.getSpec()
@@ -243,10 +234,9 @@ class ChartTest {
     }
 
     @Test
-    void givenALargeMemoryLimit_whenANodeStarts_thenItMayLoadAsLongAsThatTakes()
-            throws JsonProcessingException {
-        Probe small = node(Chart.rendered(DEFAULT).shards().getFirst()).getStartupProbe();
-        Probe large = node(Chart.rendered(PRODUCTION).shards().getFirst()).getStartupProbe();
+    void givenALargeMemoryLimit_whenANodeStarts_thenItMayLoadAsLongAsThatTakes() {
+        Probe small = container(Chart.rendered(DEFAULT).shards().getFirst()).getStartupProbe();
+        Probe large = container(Chart.rendered(PRODUCTION).shards().getFirst()).getStartupProbe();
 
         assertThat(small.getFailureThreshold() * small.getPeriodSeconds()).isEqualTo(300);
         // 64 GiB at 100 MB/s.
@@ -254,10 +244,9 @@ class ChartTest {
     }
 
     @Test
-    void givenProbes_whenRendered_thenTheyAskThePortOnWhichTheNodeAnswers()
-            throws JsonProcessingException {
-        Chart chart = Chart.strict(Chart.helm(DEFAULT).set("probes.port", 9999).call());
-        Container node = node(chart.shards().getFirst());
+    void givenProbes_whenRendered_thenTheyAskThePortOnWhichTheNodeAnswers() {
+        Chart chart = Chart.helm(DEFAULT).set("probes.port", 9999).render();
+        Container node = container(chart.shards().getFirst());
 
         assertThat(conf(chart).lines()).contains("http-port 9999");
         assertThat(node.getPorts())
@@ -277,17 +266,16 @@ class ChartTest {
     }
 
     @Test
-    void givenTheControlPlane_whenItMayRestartPods_thenItAloneHasATokenAndNamesWhatItMayTouch()
-            throws JsonProcessingException {
+    void givenTheControlPlane_whenItMayRestartPods_thenItAloneHasATokenAndNamesWhatItMayTouch() {
         Chart chart = Chart.rendered(DEFAULT);
-        PodSpec control = control(chart).getSpec().getTemplate().getSpec();
+        PodSpec control = Chart.pod(control(chart));
 
         assertThat(control.getAutomountServiceAccountToken()).isTrue();
         assertThat(control.getServiceAccountName()).isEqualTo("orders-db-dunlin-control");
         assertThat(argument(control.getContainers().getFirst(), "--kubernetes"))
                 .isEqualTo("orders-db-dunlin");
         for (StatefulSet shard : chart.shards()) {
-            PodSpec pod = shard.getSpec().getTemplate().getSpec();
+            PodSpec pod = Chart.pod(shard);
             assertThat(pod.getAutomountServiceAccountToken()).isFalse();
             assertThat(pod.getServiceAccountName()).isEqualTo("orders-db-dunlin");
             assertThat(shard.getSpec().getUpdateStrategy().getType()).isEqualTo("OnDelete");
@@ -318,16 +306,14 @@ class ChartTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"controlPlane.kubernetes", "controlPlane.enabled", "serviceAccount.create"})
-    void givenNoRightsForTheControlPlane_whenRendered_thenKubernetesRestartsPods(String off)
-            throws JsonProcessingException {
-        Chart chart = Chart.strict(Chart.helm(DEFAULT).set(off, false).call());
+    void givenNoRightsForTheControlPlane_whenRendered_thenKubernetesRestartsPods(String off) {
+        Chart chart = Chart.helm(DEFAULT).set(off, false).render();
 
         assertThat(chart.all(Role.class)).isEmpty();
         assertThat(chart.all(RoleBinding.class)).isEmpty();
         assertThat(chart.all(StatefulSet.class))
-                .noneMatch(set ->
-                        set.getSpec().getTemplate().getSpec().getAutomountServiceAccountToken())
-                .noneMatch(set -> node(set).getArgs().contains("--kubernetes"));
+                .noneMatch(set -> Chart.pod(set).getAutomountServiceAccountToken())
+                .noneMatch(set -> container(set).getArgs().contains("--kubernetes"));
         assertThat(chart.shards())
                 .allMatch(
                         set -> set.getSpec().getUpdateStrategy().getType().equals("RollingUpdate"));
@@ -336,8 +322,8 @@ class ChartTest {
     @ParameterizedTest
     @CsvSource({"Ordered, OnDelete", "OnDelete, OnDelete", "RollingUpdate, RollingUpdate"})
     void givenAnUpdateStrategy_whenRendered_thenTheStatefulSetSaysWhoRestartsItsPods(
-            String value, String type) throws JsonProcessingException {
-        Chart chart = Chart.strict(Chart.helm(DEFAULT).set("updateStrategy", value).call());
+            String value, String type) {
+        Chart chart = Chart.helm(DEFAULT).set("updateStrategy", value).render();
 
         assertThat(chart.shards())
                 .allMatch(set -> set.getSpec().getUpdateStrategy().getType().equals(type))
@@ -349,8 +335,7 @@ class ChartTest {
     }
 
     @Test
-    void givenTheValuesOfAChartBefore_whenReused_thenWhatIsNewHasItsDefault()
-            throws JsonProcessingException {
+    void givenTheValuesOfAChartBefore_whenReused_thenWhatIsNewHasItsDefault() {
         Chart installed = Chart.rendered(DEFAULT);
         HelmTemplate reused = Chart.helm(DEFAULT).given(installed.stored());
         for (String added :
@@ -362,13 +347,12 @@ class ChartTest {
             reused.set(added, "null");
         }
 
-        assertThat(Chart.strict(reused.call()).objects()).isEqualTo(installed.objects());
+        assertThat(reused.render().objects()).isEqualTo(installed.objects());
     }
 
     @Test
     void
-            givenLargerVolumesThanBefore_whenUpgraded_thenTheStatefulSetStaysAsItMustAndNotesTellTheWay()
-                    throws JsonProcessingException {
+            givenLargerVolumesThanBefore_whenUpgraded_thenTheStatefulSetStaysAsItMustAndNotesTellTheWay() {
         String set = "orders-db-dunlin-shard-1";
         String size = "\"resources\":{\"requests\":{\"storage\":\"8Gi\"}}";
         HelmTemplate larger =
@@ -393,7 +377,7 @@ class ChartTest {
                                         """
                                                 .formatted(set, size)));
 
-        Chart chart = Chart.strict(larger.call());
+        Chart chart = larger.render();
 
         assertThat(chart.shards())
                 .extracting(
@@ -406,14 +390,13 @@ class ChartTest {
     }
 
     @Test
-    void givenAFirstSize_whenLargerVolumesAreRenderedWithoutLookups_thenOnlyTheAnnotationChanges()
-            throws JsonProcessingException {
+    void givenAFirstSize_whenLargerVolumesAreRenderedWithoutLookups_thenOnlyTheAnnotationChanges() {
         var larger =
                 Chart.helm(DEFAULT)
                         .set("persistence.initialSize", "8Gi")
                         .set("persistence.size", "20Gi");
 
-        assertThat(Chart.strict(larger.call()).shards())
+        assertThat(larger.render().shards())
                 .extracting(
                         shard -> volumeSize(shard),
                         shard -> shard.getMetadata().getAnnotations().get("dunlin.io/volume-size"))
@@ -421,8 +404,7 @@ class ChartTest {
     }
 
     @Test
-    void givenANewControlPlane_whenRendered_thenAPodThatCannotStartIsReplaced()
-            throws JsonProcessingException {
+    void givenANewControlPlane_whenRendered_thenAPodThatCannotStartIsReplaced() {
         assertThat(control(Chart.rendered(DEFAULT)).getSpec().getPodManagementPolicy())
                 .isEqualTo("Parallel");
     }
@@ -430,8 +412,7 @@ class ChartTest {
     @ParameterizedTest
     @CsvSource({"OrderedReady, , true", "Parallel, Parallel, false"})
     void givenAnExistingControlPlane_whenUpgraded_thenItsPodPolicyStays(
-            String existing, @Nullable String rendered, boolean advice)
-            throws JsonProcessingException {
+            String existing, @Nullable String rendered, boolean advice) {
         String name = "orders-db-dunlin-control";
         HelmTemplate upgrade =
                 Chart.helm(DEFAULT)
@@ -443,7 +424,7 @@ class ChartTest {
                                         """
                                                 .formatted(name, existing)));
 
-        assertThat(control(Chart.strict(upgrade.call())).getSpec().getPodManagementPolicy())
+        assertThat(control(upgrade.render()).getSpec().getPodManagementPolicy())
                 .isEqualTo(rendered);
         assertThat(upgrade.notes().contains(name + " --cascade=orphan")).isEqualTo(advice);
     }
@@ -451,11 +432,11 @@ class ChartTest {
     @ParameterizedTest
     @CsvSource({"assigned, ", "1000680000, 1000680000"})
     void givenAUserId_whenRendered_thenAllPodsHaveItOrLeaveItToThePlatform(
-            String value, @Nullable Long id) throws JsonProcessingException {
-        Chart chart = Chart.strict(Chart.helm(DEFAULT).set("userId", value).call());
+            String value, @Nullable Long id) {
+        Chart chart = Chart.helm(DEFAULT).set("userId", value).render();
 
         assertThat(chart.all(StatefulSet.class))
-                .map(set -> set.getSpec().getTemplate().getSpec().getSecurityContext())
+                .map(set -> Chart.pod(set).getSecurityContext())
                 .extracting(
                         pod -> pod.getRunAsUser(),
                         pod -> pod.getRunAsGroup(),
@@ -465,22 +446,20 @@ class ChartTest {
     }
 
     @Test
-    void givenMuchMemory_whenANodeEnds_thenItHasTheTimeToSaveIt() throws JsonProcessingException {
+    void givenMuchMemory_whenANodeEnds_thenItHasTheTimeToSaveIt() {
         assertThat(graceSeconds(Chart.rendered(DEFAULT))).isEqualTo(60);
         // 48 GiB at 50 MB/s, and half a minute to hand over.
         assertThat(graceSeconds(Chart.rendered(PRODUCTION))).isEqualTo(1060);
         assertThat(
                         graceSeconds(
-                                Chart.strict(
-                                        Chart.helm(PRODUCTION)
-                                                .set("terminationGracePeriodSeconds", 45)
-                                                .call())))
+                                Chart.helm(PRODUCTION)
+                                        .set("terminationGracePeriodSeconds", 45)
+                                        .render()))
                 .isEqualTo(45);
     }
 
     @Test
-    void givenDirectives_whenRendered_thenRedisConfHasThemInItsOwnForm()
-            throws JsonProcessingException {
+    void givenDirectives_whenRendered_thenRedisConfHasThemInItsOwnForm() {
         assertThat(conf(Chart.rendered(PRODUCTION)).lines())
                 .contains(
                         "port 7001",
@@ -502,8 +481,8 @@ class ChartTest {
     }
 
     @Test
-    void givenJvmOptions_whenRendered_thenTheyStandBesideTheHeap() throws JsonProcessingException {
-        assertThat(node(Chart.rendered(DEFAULT).shards().getFirst()).getCommand())
+    void givenJvmOptions_whenRendered_thenTheyStandBesideTheHeap() {
+        assertThat(container(Chart.rendered(DEFAULT).shards().getFirst()).getCommand())
                 .containsExactly(
                         "/opt/java/bin/java",
                         "@/opt/dunlin/java.options",
@@ -511,13 +490,12 @@ class ChartTest {
                         "-XX:MaxDirectMemorySize=245m", // 12 % of 2 GiB
                         "-XX:+UseSerialGC");
         // With two garbage collectors selected, the JVM would not start.
-        assertThat(node(Chart.rendered(PRODUCTION).shards().getFirst()).getCommand())
+        assertThat(container(Chart.rendered(PRODUCTION).shards().getFirst()).getCommand())
                 .endsWith("-Xmx512m", "-XX:MaxDirectMemorySize=7864m", "-XX:+UseZGC", "-Xlog:gc");
     }
 
     @Test
-    void givenAnotherChartVersion_whenUpgraded_thenPodsOfTheSameConfigurationStay()
-            throws JsonProcessingException {
+    void givenAnotherChartVersion_whenUpgraded_thenPodsOfTheSameConfigurationStay() {
         for (StatefulSet set : Chart.rendered(DEFAULT).all(StatefulSet.class)) {
             assertThat(set.getSpec().getTemplate().getMetadata().getLabels())
                     .doesNotContainKeys("helm.sh/chart", "app.kubernetes.io/version");
@@ -525,17 +503,16 @@ class ChartTest {
     }
 
     @Test
-    void givenAChangedDirective_whenRendered_thenThePodsChangeToo() throws JsonProcessingException {
+    void givenAChangedDirective_whenRendered_thenThePodsChangeToo() {
         Chart before = Chart.rendered(DEFAULT);
-        Chart after = Chart.strict(Chart.helm(DEFAULT).set("cluster.nodeTimeoutMs", 2000).call());
+        Chart after = Chart.helm(DEFAULT).set("cluster.nodeTimeoutMs", 2000).render();
 
         assertThat(checksum(after)).isNotEqualTo(checksum(before));
         assertThat(checksum(Chart.rendered(DEFAULT))).isEqualTo(checksum(before));
     }
 
     @Test
-    void givenRemovedShardsAreKept_whenRendered_thenAllThatTheyNeedIsKept()
-            throws JsonProcessingException {
+    void givenRemovedShardsAreKept_whenRendered_thenAllThatTheyNeedIsKept() {
         assertThat(Chart.rendered(DEFAULT).objects())
                 .filteredOn(ChartTest::isKept)
                 .extracting(ChartTest::identity)
@@ -554,8 +531,7 @@ class ChartTest {
     }
 
     @Test
-    void givenObjectsThatHelmKeeps_whenRendered_thenArgoCdDoesNotPruneThem()
-            throws JsonProcessingException {
+    void givenObjectsThatHelmKeeps_whenRendered_thenArgoCdDoesNotPruneThem() {
         assertThat(Chart.rendered(DEFAULT).objects())
                 .filteredOn(ChartTest::isKept)
                 .isNotEmpty()
@@ -565,8 +541,7 @@ class ChartTest {
     }
 
     @Test
-    void givenTheSmallestValues_whenRendered_thenNothingOptionalIsThere()
-            throws JsonProcessingException {
+    void givenTheSmallestValues_whenRendered_thenNothingOptionalIsThere() {
         Chart chart = Chart.rendered(SMALLEST);
 
         assertThat(chart.all(StatefulSet.class)).hasSize(3);
@@ -574,7 +549,7 @@ class ChartTest {
         assertThat(chart.all(PodDisruptionBudget.class)).isEmpty();
         assertThat(chart.shards())
                 .allSatisfy(shard -> {
-                    PodSpec pod = shard.getSpec().getTemplate().getSpec();
+                    PodSpec pod = Chart.pod(shard);
                     assertThat(pod.getServiceAccountName()).isEqualTo("default");
                     assertThat(pod.getAffinity()).isNull();
                     assertThat(pod.getTopologySpreadConstraints()).isEmpty();
@@ -583,8 +558,7 @@ class ChartTest {
     }
 
     @Test
-    void givenANetworkPolicy_whenRendered_thenTheBusIsForPeersAndGrpcForOperators()
-            throws JsonProcessingException {
+    void givenANetworkPolicy_whenRendered_thenTheBusIsForPeersAndGrpcForOperators() {
         Chart chart = Chart.rendered(PRODUCTION);
 
         NetworkPolicy nodes = chart.named(NetworkPolicy.class, "orders-nodes");
@@ -657,7 +631,7 @@ class ChartTest {
 
     private static boolean serves(StatefulSet set, Service service) {
         List<String> ports = new ArrayList<>();
-        node(set).getPorts().forEach(port -> ports.add(port.getName()));
+        container(set).getPorts().forEach(port -> ports.add(port.getName()));
         // Kubernetes gives each pod of a StatefulSet its own name as a label.
         Map<String, String> labels =
                 new HashMap<>(set.getSpec().getTemplate().getMetadata().getLabels());
@@ -688,12 +662,7 @@ class ChartTest {
     }
 
     private static long graceSeconds(Chart chart) {
-        return chart.shards()
-                .getFirst()
-                .getSpec()
-                .getTemplate()
-                .getSpec()
-                .getTerminationGracePeriodSeconds();
+        return Chart.pod(chart.shards().getFirst()).getTerminationGracePeriodSeconds();
     }
 
     private static StatefulSet control(Chart chart) {
@@ -701,10 +670,6 @@ class ChartTest {
                 .filter(set -> set.getMetadata().getName().endsWith("-control"))
                 .findFirst()
                 .orElseThrow();
-    }
-
-    private static Container node(StatefulSet set) {
-        return set.getSpec().getTemplate().getSpec().getContainers().getFirst();
     }
 
     private static String argument(Container container, String name) {

@@ -5,6 +5,7 @@ import com.marcnuri.helm.DryRun;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.InstallCommand;
 import com.marcnuri.helm.TemplateCommand;
+import dev.dunlin.testkit.Io;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -72,6 +73,11 @@ final class HelmTemplate {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /// {@return the same as objects}
+    Chart render() {
+        return Io.get(() -> Chart.strict(call()));
     }
 
     /// {@return the notes that Helm prints after an installation}

@@ -4,9 +4,11 @@ package dev.dunlin.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Authority;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
+import dev.dunlin.testkit.Words;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -16,7 +18,6 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,8 +26,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,7 +66,7 @@ class ImageIT {
                         .set("console.port", Ports.free())
                         // The machine may be busy with other things.
                         .set("cluster.nodeTimeoutMs", 10_000);
-        chart = Chart.strict(helm.call());
+        chart = helm.render();
         kubernetes = new FakeKubernetes(objects);
         kubeconfig = Files.writeString(temp.resolve("kubeconfig"), kubernetes.config());
         hosts = temp.resolve("hosts");
@@ -94,11 +93,7 @@ class ImageIT {
     @Test
     void givenNoPasswordAndNoReplicas_whenThePodsStart_thenTheyFormTheClusterAndServe()
             throws IOException, InterruptedException {
-        chart =
-                Chart.strict(
-                        helm.set("cluster.replicas", 0)
-                                .set("cluster.acceptNoReplica", true)
-                                .call());
+        chart = helm.set("cluster.replicas", 0).set("cluster.acceptNoReplica", true).render();
 
         startAll();
 
@@ -118,10 +113,7 @@ class ImageIT {
         secrets.put("login/bus-secret", "planted-secret-of-the-bus");
         secrets.put("users/users.acl", "user reader on >planted-reader ~* +@read");
         secrets.put("callers/tokens", "viewer alice planted-token-of-alice");
-        chart =
-                Chart.strict(
-                        helm.withValuesFile(Path.of("src/test/resources/values/secure.yaml"))
-                                .call());
+        chart = helm.withValuesFile(Path.of("src/test/resources/values/secure.yaml")).render();
 
         startAll();
 
@@ -152,7 +144,7 @@ class ImageIT {
         for (StatefulSet set : chart.all(StatefulSet.class)) {
             for (int i = 0; i < set.getSpec().getReplicas(); i++) {
                 String name = set.getMetadata().getName() + "-" + i;
-                pods.put(name, process(name, set.getSpec().getTemplate().getSpec()));
+                pods.put(name, process(name, Chart.pod(set)));
             }
         }
         for (String path : List.of("/live", "/ready", "/metrics")) {
@@ -223,43 +215,37 @@ class ImageIT {
 
     /// {@return what redis-cli prints when it asks the first node}
     private String redisCli(List<String> options, String words) throws IOException {
-        String start = "redis-cli --no-auth-warning -h 127.0.10.10 -p " + port;
-        List<String> command = new ArrayList<>(List.of(start.split(" ", -1)));
-        command.addAll(options);
-        command.addAll(List.of(words.split(" ", -1)));
-        Process process = Programs.builder(command).redirectErrorStream(true).start();
-        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        return Programs.output(
+                "",
+                Words.of("redis-cli --no-auth-warning -h 127.0.10.10 -p {}", port),
+                options,
+                Words.of(words));
     }
 
-    private void await(String what, Condition condition) throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
-        while (!condition.holds()) {
-            boolean late = System.nanoTime() - deadline > 0;
-            if (late || !pods.values().stream().allMatch(PodProcess::isAlive)) {
-                var outputs = new ArrayList<String>();
-                for (PodProcess pod : pods.values()) {
-                    outputs.add(pod.output());
-                }
-                throw new AssertionError(
-                        "not so: "
-                                + what
-                                + (late ? "" : ", and a program has ended")
-                                + "\n"
-                                + String.join("\n", outputs));
+    /// Fails at once if a program ends. A failure shows the output of each pod.
+    private void await(String what, Await.Condition condition) throws IOException {
+        try {
+            Await.until(
+                    what,
+                    START_SECONDS * 1000L,
+                    () -> {
+                        assertThat(pods.values())
+                                .as("no program has ended")
+                                .allMatch(PodProcess::isAlive);
+                        return condition.holds();
+                    });
+        } catch (AssertionError failure) {
+            var outputs = new ArrayList<String>();
+            for (PodProcess pod : pods.values()) {
+                outputs.add(pod.output());
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
+            throw new AssertionError(
+                    "not so: " + what + "\n" + String.join("\n", outputs), failure);
         }
     }
 
-    private interface Condition {
-        boolean holds() throws IOException;
-    }
-
     private PodSpec controlPod() {
-        return chart.named(StatefulSet.class, "orders-db-dunlin-control")
-                .getSpec()
-                .getTemplate()
-                .getSpec();
+        return Chart.pod(chart.named(StatefulSet.class, "orders-db-dunlin-control"));
     }
 
     /// The control plane's Redis client asks DNS itself and would not find the names of the hosts file, so it gets addresses.

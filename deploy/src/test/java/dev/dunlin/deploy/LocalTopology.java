@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.deploy;
 
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Programs;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
@@ -15,8 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Runs what a rendered chart describes as containers on this machine: a container per pod with its command,
@@ -26,8 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class LocalTopology implements AutoCloseable {
     /// The default of `probes.port`.
     private static final int HTTP_PORT = 8080;
-
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final String name = "dunlin-topology-" + ProcessHandle.current().pid();
     // A network of our own in 10.213.0.0/16, where nothing else is expected.
@@ -49,7 +47,7 @@ final class LocalTopology implements AutoCloseable {
         this.chart = chart;
         this.config = temp.resolve("config");
         writeConfig();
-        Docker.must(List.of("network", "create", "--subnet", subnet + "0/24", name));
+        Programs.run("docker", "network", "create", "--subnet", subnet + "0/24", name);
         try {
             for (StatefulSet set : chart.all(StatefulSet.class)) {
                 for (int i = 0; i < set.getSpec().getReplicas(); i++) {
@@ -83,37 +81,30 @@ final class LocalTopology implements AutoCloseable {
     }
 
     void kill(Pod pod) throws IOException {
-        Docker.must(List.of("kill", "--signal", "KILL", containerName(pod)));
+        Programs.run("docker", "kill", "--signal", "KILL", containerName(pod));
     }
 
     void startAgain(Pod pod) throws IOException {
-        Docker.must(List.of("start", containerName(pod)));
+        Programs.run("docker", "start", containerName(pod));
     }
 
     /// Waits until `condition` holds.
     ///
     /// @throws AssertionError with the ends of all logs when it does not within `seconds`
-    void await(String what, int seconds, Condition condition) throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        while (!condition.holds()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError(what + " did not happen in " + seconds + " s\n" + logs());
-            }
-            LockSupport.parkNanos(POLL_NANOS);
+    void await(String what, int seconds, Await.Condition condition) throws IOException {
+        try {
+            Await.until(what, seconds * 1000L, condition);
+        } catch (AssertionError late) {
+            throw new AssertionError(late.getMessage() + "\n" + logs(), late);
         }
-    }
-
-    /// Something to wait for.
-    interface Condition {
-        boolean holds() throws IOException;
     }
 
     @Override
     public void close() throws IOException {
         for (Pod pod : pods.values()) {
-            Docker.run("rm", "--force", "--volumes", containerName(pod));
+            Programs.output("", "docker", "rm", "--force", "--volumes", containerName(pod));
         }
-        Docker.run("network", "rm", name);
+        Programs.output("", "docker", "network", "rm", name);
     }
 
     private String containerName(Pod pod) {
@@ -124,7 +115,7 @@ final class LocalTopology implements AutoCloseable {
         var logs = new StringBuilder();
         for (Pod pod : pods.values()) {
             logs.append("--- ").append(pod.name()).append('\n');
-            logs.append(Docker.run("logs", "--tail", "15", containerName(pod)).output());
+            logs.append(Programs.output("", "docker", "logs", "--tail", "15", containerName(pod)));
             logs.append('\n');
         }
         return logs.toString();
@@ -136,7 +127,7 @@ final class LocalTopology implements AutoCloseable {
                 pod,
                 pod + "." + Chart.NAMESPACE + ".svc.cluster.local",
                 subnet + (10 + pods.size()),
-                set.getSpec().getTemplate().getSpec().getContainers().getFirst(),
+                Chart.container(set),
                 set.getMetadata().getLabels().containsKey("dunlin.io/shard"));
     }
 
@@ -166,7 +157,7 @@ final class LocalTopology implements AutoCloseable {
             }
             run.add(expanded);
         }
-        Docker.must(run);
+        Programs.run("docker", run);
     }
 
     private static Map<String, String> environment(Pod pod) {

@@ -95,12 +95,7 @@ class LocalTopologyTest {
     }
 
     private static boolean allReady(LocalTopology topology) {
-        for (Pod pod : topology.nodes()) {
-            if (!topology.isReady(pod)) {
-                return false;
-            }
-        }
-        return true;
+        return topology.nodes().stream().allMatch(topology::isReady);
     }
 
     private static boolean allWhole(LocalTopology topology) {

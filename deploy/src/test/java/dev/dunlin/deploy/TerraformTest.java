@@ -79,10 +79,9 @@ class TerraformTest {
 
     @Test
     void givenOnlyDefaults_whenTheModuleFillsTheChart_thenTheChartTakesThem() throws IOException {
-        Path values = temp.resolve("values.yaml");
-        YAML.writeValue(values.toFile(), defaults());
+        HelmTemplate helm = helmWith(defaults());
 
-        Chart chart = Chart.strict(Chart.helm("default.yaml").withValuesFile(values).call());
+        Chart chart = helm.render();
 
         assertThat(chart.shards())
                 .extracting(set -> set.getMetadata().getName())
@@ -106,11 +105,9 @@ class TerraformTest {
     @Test
     void givenKeepShardsIsFalse_whenTheModuleFillsTheChart_thenDestroyLeavesNoObject()
             throws IOException {
-        Path values = temp.resolve("values.yaml");
-        YAML.writeValue(values.toFile(), values(Map.of("keep_shards", false)));
+        HelmTemplate helm = helmWith(values(Map.of("keep_shards", false)));
 
-        assertThat(Chart.helm("default.yaml").withValuesFile(values).call())
-                .doesNotContain("helm.sh/resource-policy");
+        assertThat(helm.call()).doesNotContain("helm.sh/resource-policy");
     }
 
     @Test
@@ -125,23 +122,20 @@ class TerraformTest {
                             assertThat(inputs).containsKey(use.group(1));
                             return use.group(1).equals("backup_url") ? "s3://safe" : "given";
                         });
-        Path values = temp.resolve("values.yaml");
-        YAML.writeValue(
-                values.toFile(),
-                values(Map.of("replicas", requireNonNull(call("production").get("replicas")))));
+        HelmTemplate helm =
+                helmWith(
+                        values(
+                                Map.of(
+                                        "replicas",
+                                        requireNonNull(call("production").get("replicas")))));
 
         Chart chart =
-                Chart.strict(
-                        Chart.helm("default.yaml")
-                                .withValuesFile(values)
-                                .withValuesFile(
-                                        Files.writeString(temp.resolve("extra.yaml"), extra))
-                                .call());
+                helm.withValuesFile(Files.writeString(temp.resolve("extra.yaml"), extra)).render();
 
         assertThat(chart.shards())
                 .allSatisfy(set -> {
                     assertThat(set.getSpec().getReplicas()).isEqualTo(3);
-                    assertThat(set.getSpec().getTemplate().getSpec().getTopologySpreadConstraints())
+                    assertThat(Chart.pod(set).getTopologySpreadConstraints())
                             .map(spread ->
                                     spread.getTopologyKey() + " " + spread.getWhenUnsatisfiable())
                             .containsExactly("topology.kubernetes.io/zone DoNotSchedule");
@@ -154,6 +148,12 @@ class TerraformTest {
                         "ServiceAccount dunlin-backup",
                         "ServiceMonitor dunlin",
                         "PrometheusRule dunlin");
+    }
+
+    private HelmTemplate helmWith(Map<String, Object> values) throws IOException {
+        Path file = temp.resolve("values.yaml");
+        YAML.writeValue(file.toFile(), values);
+        return Chart.helm("default.yaml").withValuesFile(file);
     }
 
     /// {@return the arguments that an example gives to the module}
