@@ -12,14 +12,15 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RawRespClientTest {
     private static final long SEED = Long.getLong("seed", 20_261_122L);
-    private static final Duration TIMEOUT = Duration.ofMillis(300);
+
+    /// No test that gets a reply may depend on how fast it comes.
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @ParameterizedTest
     @ValueSource(
@@ -98,7 +99,7 @@ class RawRespClientTest {
     @Test
     void givenNobodyListens_whenInvoked_thenTheOutcomeIsFail() throws Exception {
         InetSocketAddress nobody;
-        try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (var server = listen()) {
             nobody = (InetSocketAddress) server.getLocalSocketAddress();
         }
         try (var client = new RawRespClient(nobody, null, TIMEOUT)) {
@@ -108,23 +109,17 @@ class RawRespClientTest {
 
     @Test
     void givenASilentServer_whenTheTimeoutPasses_thenTheOutcomeIsInfo() throws Exception {
-        try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                var client =
-                        new RawRespClient(
-                                (InetSocketAddress) server.getLocalSocketAddress(),
-                                null,
-                                TIMEOUT)) {
+        try (var server = listen();
+                var client = clientOf(server, Duration.ofMillis(300))) {
             assertThat(client.invoke("SET", "a", "1")).isInstanceOf(Outcome.Info.class);
         }
     }
 
     @Test
     void givenPipelinedCommands_whenReceived_thenRepliesComeInOrder() throws Exception {
-        try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (var server = listen()) {
             Thread peer = answer(server, "+one\r\n+two\r\n".getBytes(StandardCharsets.US_ASCII));
-            try (var client =
-                    new RawRespClient(
-                            (InetSocketAddress) server.getLocalSocketAddress(), null, TIMEOUT)) {
+            try (var client = clientOf(server, TIMEOUT)) {
                 assertThat(client.send("GET", "a")).isEmpty();
                 assertThat(client.send("GET", "b")).isEmpty();
                 assertThat(client.receive()).isEqualTo(new Outcome.Ok(new Reply.Simple("one")));
@@ -136,11 +131,9 @@ class RawRespClientTest {
 
     @Test
     void givenAnUnknownOutcome_whenReceivingAgain_thenItStaysUnknown() throws Exception {
-        try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (var server = listen()) {
             Thread peer = answer(server, "+one\r\n".getBytes(StandardCharsets.US_ASCII));
-            try (var client =
-                    new RawRespClient(
-                            (InetSocketAddress) server.getLocalSocketAddress(), null, TIMEOUT)) {
+            try (var client = clientOf(server, TIMEOUT)) {
                 assertThat(client.send("GET", "a")).isEmpty();
                 assertThat(client.send("GET", "b")).isEmpty();
                 assertThat(client.receive().isOk()).isTrue();
@@ -156,11 +149,9 @@ class RawRespClientTest {
     }
 
     private static Outcome invokeAgainst(byte[] reply) throws Exception {
-        try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (var server = listen()) {
             Thread peer = answer(server, reply);
-            try (var client =
-                    new RawRespClient(
-                            (InetSocketAddress) server.getLocalSocketAddress(), null, TIMEOUT)) {
+            try (var client = clientOf(server, TIMEOUT)) {
                 return client.invoke("GET", "a");
             } finally {
                 peer.join();
@@ -168,24 +159,27 @@ class RawRespClientTest {
         }
     }
 
+    private static ServerSocket listen() throws IOException {
+        return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    }
+
+    private static RawRespClient clientOf(ServerSocket server, Duration timeout) {
+        return new RawRespClient((InetSocketAddress) server.getLocalSocketAddress(), null, timeout);
+    }
+
     // Reads one byte, sends the reply, and ends the stream.
-    private static Thread answer(ServerSocket server, byte[] reply) throws InterruptedException {
-        var listening = new CountDownLatch(1);
-        Thread peer =
-                Thread.ofVirtual()
-                        .start(() -> {
-                            listening.countDown();
-                            try (Socket socket = server.accept()) {
-                                if (socket.getInputStream().read() >= 0) {
-                                    socket.getOutputStream().write(reply);
-                                    socket.shutdownOutput();
-                                    socket.getInputStream().readAllBytes();
-                                }
-                            } catch (IOException _) {
-                                // The client closed the connection first, as some tests want.
-                            }
-                        });
-        listening.await();
-        return peer;
+    private static Thread answer(ServerSocket server, byte[] reply) {
+        return Thread.ofVirtual()
+                .start(() -> {
+                    try (Socket socket = server.accept()) {
+                        if (socket.getInputStream().read() >= 0) {
+                            socket.getOutputStream().write(reply);
+                            socket.shutdownOutput();
+                            socket.getInputStream().readAllBytes();
+                        }
+                    } catch (IOException _) {
+                        // The client closed the connection first, as some tests want.
+                    }
+                });
     }
 }
