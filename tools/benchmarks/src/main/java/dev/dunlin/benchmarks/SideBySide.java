@@ -236,7 +236,6 @@ public final class SideBySide implements Callable<Integer> {
     @Option(
             names = "--tolerate",
             paramLabel = "PERCENT",
-            defaultValue = "8",
             description =
                     "How much of a core others may use before a round is thrown away. Default: 8. With more, trust only"
                             + " CPU us/op, and that for a first look.")
@@ -268,7 +267,6 @@ public final class SideBySide implements Callable<Integer> {
     @Option(
             names = "--pin",
             paramLabel = "SERVER,GENERATOR",
-            defaultValue = "auto",
             description = "Two cores, or none. Default: 0,1 where there are two.")
     private String pin = "auto";
 
@@ -367,12 +365,7 @@ public final class SideBySide implements Callable<Integer> {
             }
             if (!deployed && !cells.isEmpty()) {
                 var test = new ThroughputBenchmark(running, pinning, effort);
-                report.throughputHead();
-                for (Workload cell : cells) {
-                    ThroughputResult result = test.run(cell);
-                    throughput.add(result);
-                    report.throughput(result, effort.rounds());
-                }
+                throughput.addAll(test.runAll(cells, report));
             }
             if (asksFor(STALL)) {
                 stall = new StallBenchmark(running, pinning, effort).run();

@@ -9,22 +9,20 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.benchmarks.run.DataSet;
 import dev.dunlin.benchmarks.run.Effort;
 import dev.dunlin.testkit.Needs;
+import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
 import dev.dunlin.testkit.Words;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @SystemTest
 class SideBySideTest {
-
     /// Short measurements, because these tests check the tables and not the figures. For the same reason they pass `--tolerate 1000`,
     /// so that no round is repeated when the machine is busy.
     private static final Effort QUICK = shortened(Effort.quick());
@@ -56,20 +54,11 @@ class SideBySideTest {
 
     @Test
     void givenTls_whenBatchesTakeManyRecords_thenEveryReplyIsRead() {
-        String options =
-                "--tls --quick --pin none --wait 0 --tolerate 1000 --rounds 1 --keys 100 -t get -P 16 -c 2 -d 20000";
         Run run =
-                run(
-                        Stream.concat(
-                                        Stream.of(options.split(" ", -1)),
-                                        Stream.of(
-                                                "--server",
-                                                "one=" + Needs.program("redis-server"),
-                                                "--results",
-                                                results.toString()))
-                                .toArray(String[]::new));
+                measure(
+                        "--tls --tolerate 1000 --keys 100 -t get -P 16 -c 2 -d 20000 --server {}",
+                        redis("one"));
 
-        assertThat(run.exitCode).as(run.output).isZero();
         assertThat(run.output).contains("over TLS", "GET");
         assertThat(run("--tls", "--test", "memory").output).contains("commands only");
     }
@@ -77,19 +66,11 @@ class SideBySideTest {
     @Test
     void givenAServerByName_whenItsStartIsMeasured_thenItsRequestsHaveWaitedSomeTime()
             throws IOException {
-        Run run =
-                run(
-                        Words.of(
-                                "--quick --pin none --wait 0 --rounds 1 --tolerate 1000 --test start,start_member --beside redis-server"
-                                        + " --server {} --results {} --keep kept",
-                                "other=" + Needs.program("redis-server"),
-                                results));
+        measure(
+                "--tolerate 1000 --test start,start_member --beside redis-server --server {} --keep kept",
+                redis("other"));
 
-        assertThat(run.exitCode).as(run.output).isZero();
-        JsonNode starts =
-                new ObjectMapper()
-                        .readTree(results.resolve("kept/kept.json").toFile())
-                        .at("/starts");
+        JsonNode starts = kept("kept").at("/starts");
         assertThat(starts.findValuesAsText("server"))
                 .containsExactly("redis-server", "other", "redis-server", "other");
         assertThat(starts.findValuesAsText("member"))
@@ -100,22 +81,12 @@ class SideBySideTest {
     @Test
     void givenDeployed_whenMeasured_thenTheReplicaHasItsCpuTimeAndTheCacheEvicts()
             throws IOException {
-        String options =
-                "--deployed --quick --pin none --wait 0 --rounds 1 --keys 20000 --keep deployed --server one="
-                        + Needs.program("redis-server")
-                        + " --results "
-                        + results;
+        Run run = measure("--deployed --keys 20000 --keep deployed --server {}", redis("one"));
 
-        Run run = run(options.split(" ", -1));
-
-        assertThat(run.exitCode).as(run.output).isZero();
         assertThat(run.output)
                 .contains("1 MB", "at a fixed rate")
                 .containsPattern("one evicted [1-9]");
-        JsonNode cells =
-                new ObjectMapper()
-                        .readTree(results.resolve("kept/deployed.json").toFile())
-                        .at("/throughput");
+        JsonNode cells = kept("deployed").at("/throughput");
         assertThat(cells.findValuesAsText("command")).startsWith("SET").endsWith("MIXED");
         assertThat(cells.get(0).findValue("replicaCpuMicros").asDouble()).isPositive();
         assertThat(run("--deployed", "--test", "memory").output).contains("commands only");
@@ -131,21 +102,14 @@ class SideBySideTest {
 
     @Test
     void givenTwoRedisServers_whenMeasured_thenTablesAndFileHaveBoth() throws IOException {
-        Needs.that(
-                Files.isExecutable(Needs.program("redis-server")), "redis-server is not installed");
-
         Run run =
-                run(
-                        Words.of(
-                                "--quick --pin none --wait 0 --rounds 1 --keys 1000 --load-keys 20000 --tolerate 1000 --test"
-                                        + " hset,evalsha_jobs,publish_100,memory,stall,eviction --pipeline 16 --results {} --keep {} --server {}"
-                                        + " --server {}",
-                                results,
-                                "a run",
-                                "one=" + Needs.program("redis-server"),
-                                "two=" + Needs.program("redis-server")));
+                measure(
+                        "--keys 1000 --load-keys 20000 --tolerate 1000 --test"
+                                + " hset,evalsha_jobs,publish_100,memory,stall,eviction --pipeline 16 --keep {} --server {} --server {}",
+                        "a run",
+                        redis("one"),
+                        redis("two"));
 
-        assertThat(run.exitCode).as(run.output).isZero();
         assertThat(run.output)
                 .contains(
                         "one: 7.",
@@ -156,7 +120,7 @@ class SideBySideTest {
                         "stall:",
                         "eviction: 1,000 keys");
         assertThat(run.output).contains("allkeys-lru", "allkeys-lfu");
-        JsonNode json = new ObjectMapper().readTree(results.resolve("kept/a-run.json").toFile());
+        JsonNode json = kept("a-run");
         assertThat(json.at("/servers").size()).isEqualTo(2);
         assertThat(json.at("/throughput/0/servers/1/name").asText()).isEqualTo("two");
         // Redis 7.0 needs a dictEntry, two sds headers, a robj and its table slot:
@@ -167,23 +131,13 @@ class SideBySideTest {
 
     @Test
     void givenTwoRedisServers_whenKeepingDataIsMeasured_thenEachTestHasBoth() throws IOException {
-        Needs.that(
-                Files.isExecutable(Needs.program("redis-server")), "redis-server is not installed");
+        measure(
+                "--tolerate 1000 --keys 1000 --load-keys 20000 --test"
+                        + " bgsave,rewrite,load,aof --pipeline 16 --keep kept --server {} --server {}",
+                redis("one"),
+                redis("two"));
 
-        Run run =
-                run(
-                        Words.of(
-                                "--quick --pin none --wait 0 --rounds 1 --tolerate 1000 --keys 1000 --load-keys 20000 --test"
-                                        + " bgsave,rewrite,load,aof --pipeline 16 --results {} --keep kept --server {} --server {}",
-                                results,
-                                "one=" + Needs.program("redis-server"),
-                                "two=" + Needs.program("redis-server")));
-
-        assertThat(run.exitCode).as(run.output).isZero();
-        JsonNode json =
-                new ObjectMapper()
-                        .readTree(results.resolve("kept/kept.json").toFile())
-                        .at("/persistence");
+        JsonNode json = kept("kept").at("/persistence");
         assertThat(json.at("/background").size()).isEqualTo(4);
         assertThat(json.at("/loads").size()).isEqualTo(6);
         assertThat(json.at("/writes").size()).isEqualTo(2);
@@ -197,6 +151,22 @@ class SideBySideTest {
             assertThat(load.at("/bytes").asLong()).isGreaterThan(20_000);
             assertThat(load.at("/seconds/0").asDouble()).isPositive();
         }
+    }
+
+    /// Measures one short round, which must succeed. See [Words#of] for the arguments.
+    private Run measure(String options, Object... arguments) {
+        String[] common = Words.of("--quick --pin none --wait 0 --rounds 1 --results {}", results);
+        Run run = run(Programs.words(common, Words.of(options, arguments)));
+        assertThat(run.exitCode).as(run.output).isZero();
+        return run;
+    }
+
+    private static String redis(String name) {
+        return name + "=" + Needs.program("redis-server");
+    }
+
+    private JsonNode kept(String name) throws IOException {
+        return new ObjectMapper().readTree(results.resolve("kept/" + name + ".json").toFile());
     }
 
     private static double overhead(JsonNode json, int server) {

@@ -78,7 +78,7 @@ public final class LoadGenerator implements AutoCloseable {
     ///
     /// @throws WrongReply at the first reply that the command cannot have
     public LoadResult measure(Duration warmUp, Duration measured, Meter meter) throws IOException {
-        return measure(warmUp, measured, () -> true, meter);
+        return measureWhile(warmUp, () -> true, measured, meter);
     }
 
     /// Sends random keys for `warmUp` and then for a measured window that ends when `goesOn` returns false, or after `longest`.
@@ -86,12 +86,6 @@ public final class LoadGenerator implements AutoCloseable {
     /// @param goesOn called in every turn of the loop
     public LoadResult measureWhile(
             Duration warmUp, BooleanSupplier goesOn, Duration longest, Meter meter)
-            throws IOException {
-        return measure(warmUp, longest, goesOn, meter);
-    }
-
-    private LoadResult measure(
-            Duration warmUp, Duration longest, BooleanSupplier goesOn, Meter meter)
             throws IOException {
         numbers =
                 workload.command() == Command.MIXED

@@ -6,8 +6,8 @@ import java.io.IOException;
 /// Reads other figures of a measured window, exactly when it opens and closes.
 public interface Meter {
     /// Called once, after the warm-up; the time it takes is not part of the window.
-    void windowOpened() throws IOException;
+    default void windowOpened() throws IOException {}
 
     /// Called once, when the window is over and requests are still in flight.
-    void windowClosed() throws IOException;
+    default void windowClosed() throws IOException {}
 }

@@ -26,8 +26,13 @@ public record Workload(Command command, int pipeline, int clients, int valueByte
     /// {@return the load that fills this one's keyspace, fast, or null when it needs none}
     public @Nullable Workload loading() {
         Command loader = command.loader();
-        int loadPipeline = Math.min(64, VALUE_BYTES_MAX / valueBytes);
-        return loader == null ? null : new Workload(loader, loadPipeline, 16, valueBytes, keys);
+        return loader == null ? null : filling(loader, valueBytes, keys);
+    }
+
+    /// {@return a load that sends `loader` as fast as possible}
+    public static Workload filling(Command loader, int valueBytes, long keys) {
+        return new Workload(
+                loader, Math.min(64, VALUE_BYTES_MAX / valueBytes), 16, valueBytes, keys);
     }
 
     /// {@return this load of SET, with WAITAOF after each}

@@ -21,18 +21,9 @@ import java.util.List;
 /// one core. Memory is watched in separate rounds, because reading it takes the kernel longer than a write may take.
 public final class BackgroundBenchmark {
     private static final int VALUE_BYTES = 32;
-    private static final int FILL_CLIENTS = 16;
-    private static final int FILL_PIPELINE = 64;
     private static final double NANOS_PER_MILLI = 1e6;
 
-    private static final Meter NO_METER =
-            new Meter() {
-                @Override
-                public void windowOpened() {}
-
-                @Override
-                public void windowClosed() {}
-            };
+    private static final Meter NO_METER = new Meter() {};
 
     private final Pinning pinning;
     private final Effort effort;
@@ -56,7 +47,7 @@ public final class BackgroundBenchmark {
             for (ServerSpec spec : specs) {
                 ServerProcess server = ServerProcess.start(spec, pinning, work.directives());
                 servers.add(server);
-                fill(server);
+                server.fill(Workload.filling(Command.SET, VALUE_BYTES, effort.loadKeys()));
             }
             return rounds(servers, work);
         } finally {
@@ -132,9 +123,6 @@ public final class BackgroundBenchmark {
                             public void windowOpened() {
                                 watch.start();
                             }
-
-                            @Override
-                            public void windowClosed() {}
                         });
         watch.join();
         return during;
@@ -142,15 +130,6 @@ public final class BackgroundBenchmark {
 
     private Workload writes() {
         return new Workload(Command.SET, pipeline, clients, VALUE_BYTES, effort.loadKeys());
-    }
-
-    private void fill(ServerProcess server) throws IOException {
-        var all =
-                new Workload(
-                        Command.SET, FILL_PIPELINE, FILL_CLIENTS, VALUE_BYTES, effort.loadKeys());
-        try (var generator = new LoadGenerator(server.port(), all)) {
-            generator.sendAll();
-        }
     }
 
     private static BackgroundResult.Window window(LoadResult load) {

@@ -12,13 +12,7 @@ public enum BackgroundWork {
     BGREWRITEAOF(
             "aof_rewrite_in_progress",
             "aof_last_bgrewrite_status",
-            Map.of(
-                    "appendonly",
-                    "yes",
-                    "appendfsync",
-                    "everysec",
-                    "auto-aof-rewrite-percentage",
-                    "0"));
+            PersistenceTests.appendOnly("everysec"));
 
     private final String field;
     private final String statusField;

@@ -91,23 +91,12 @@ public final class DeployedBenchmark {
     private List<ThroughputResult> measure(
             List<ServerProcess> primaries, List<Workload> cells, boolean whole) throws IOException {
         var test = new ThroughputBenchmark(primaries, pinning, effort);
-        List<ThroughputResult> results = new ArrayList<>();
         report.note("");
         report.note(
                 "deployed: cluster mode, appendfsync everysec, maxmemory, epoll, and a replica on the generator's core");
-        report.throughputHead();
-        for (Workload cell : cells) {
-            long keys = Math.min(cell.keys(), DATA_BYTES_MAX / cell.valueBytes());
-            add(
-                    results,
-                    test.run(
-                            new Workload(
-                                    cell.command(),
-                                    cell.pipeline(),
-                                    cell.clients(),
-                                    cell.valueBytes(),
-                                    keys)));
-        }
+        List<ThroughputResult> results =
+                test.runAll(
+                        cells.stream().map(DeployedBenchmark::withLimitedData).toList(), report);
         if (whole) {
             report.note("at a fixed rate; latencies count from when a request was due");
             add(
@@ -133,6 +122,12 @@ public final class DeployedBenchmark {
             }
         }
         return results;
+    }
+
+    private static Workload withLimitedData(Workload cell) {
+        long keys = Math.min(cell.keys(), DATA_BYTES_MAX / cell.valueBytes());
+        return new Workload(
+                cell.command(), cell.pipeline(), cell.clients(), cell.valueBytes(), keys);
     }
 
     private void add(List<ThroughputResult> results, ThroughputResult result) {

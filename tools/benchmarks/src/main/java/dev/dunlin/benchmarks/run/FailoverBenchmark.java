@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,19 +42,15 @@ public final class FailoverBenchmark {
                 results.get(i).millis().add(measure(specs.get(i), i == specs.size() - 1));
             }
         }
-        report.note("");
-        report.note(
-                "ms from SIGKILL of the primary to the next write, with a timeout of "
-                        + TIMEOUT_MS
-                        + " ms");
+        report.title(
+                "ms from SIGKILL of the primary to the next write, with a timeout of %d ms",
+                TIMEOUT_MS);
         for (FailoverResult result : results) {
-            report.note(
-                    String.format(
-                            Locale.ROOT,
-                            "%-16s median %5.0f   rounds %s",
-                            result.server(),
-                            Median.of(result.millis(), Long::doubleValue),
-                            result.millis()));
+            report.line(
+                    "%-16s median %5.0f   rounds %s",
+                    result.server(),
+                    Median.of(result.millis(), Long::doubleValue),
+                    result.millis());
         }
         return results;
     }

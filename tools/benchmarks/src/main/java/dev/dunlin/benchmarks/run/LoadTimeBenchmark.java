@@ -2,7 +2,6 @@
 package dev.dunlin.benchmarks.run;
 
 import dev.dunlin.benchmarks.load.Command;
-import dev.dunlin.benchmarks.load.LoadGenerator;
 import dev.dunlin.benchmarks.load.Workload;
 import dev.dunlin.benchmarks.os.Pinning;
 import dev.dunlin.benchmarks.server.Directories;
@@ -18,8 +17,6 @@ import java.util.List;
 /// How long servers take from the start of the process until they answer, with millions of keys to load. Files are in the page cache.
 public final class LoadTimeBenchmark {
     private static final int VALUE_BYTES = 32;
-    private static final int FILL_CLIENTS = 16;
-    private static final int FILL_PIPELINE = 64;
     private static final String DUMP = "dump.rdb";
 
     private final Pinning pinning;
@@ -110,16 +107,7 @@ public final class LoadTimeBenchmark {
     private void write(Path folder, ServerSpec spec, LoadedFile file)
             throws IOException, InterruptedException {
         try (var server = ServerProcess.startIn(folder, spec, pinning, file.directives())) {
-            var all =
-                    new Workload(
-                            Command.SET,
-                            FILL_PIPELINE,
-                            FILL_CLIENTS,
-                            VALUE_BYTES,
-                            effort.loadKeys());
-            try (var generator = new LoadGenerator(server.port(), all)) {
-                generator.sendAll();
-            }
+            server.fill(Workload.filling(Command.SET, VALUE_BYTES, effort.loadKeys()));
             if (!file.appends()) {
                 server.control().ask("SAVE");
             }

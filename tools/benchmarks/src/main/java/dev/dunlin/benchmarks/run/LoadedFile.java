@@ -29,14 +29,6 @@ public enum LoadedFile {
     }
 
     Map<String, String> directives() {
-        return appends
-                ? Map.of(
-                        "appendonly",
-                        "yes",
-                        "appendfsync",
-                        "no",
-                        "auto-aof-rewrite-percentage",
-                        "0")
-                : Map.of();
+        return appends ? PersistenceTests.appendOnly("no") : Map.of();
     }
 }

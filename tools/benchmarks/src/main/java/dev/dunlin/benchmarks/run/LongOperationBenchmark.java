@@ -2,7 +2,6 @@
 package dev.dunlin.benchmarks.run;
 
 import dev.dunlin.benchmarks.load.Command;
-import dev.dunlin.benchmarks.load.LoadGenerator;
 import dev.dunlin.benchmarks.load.LongRequest;
 import dev.dunlin.benchmarks.load.ProbeResult;
 import dev.dunlin.benchmarks.load.Workload;
@@ -61,10 +60,7 @@ public final class LongOperationBenchmark {
             ServerProcess server, LongOperation operation, long elements) throws IOException {
         server.control().ask("FLUSHALL");
         for (Command loader : operation.loaders()) {
-            var workload = new Workload(loader, 64, 16, VALUE_BYTES, elements);
-            try (var generator = new LoadGenerator(server.port(), workload)) {
-                generator.sendAll();
-            }
+            server.fill(Workload.filling(loader, VALUE_BYTES, elements));
         }
         ProbeResult probe = LongRequest.send(server.port(), operation.request());
         return probe.latenciesNanos().getMaxValue() / NANOS_PER_MILLI;

@@ -81,15 +81,14 @@ final class LosslessBenchmark {
     private List<ThroughputResult> measure(
             Set<ServerProcess> waiting, List<Command> commands, int pipeline) throws IOException {
         List<ServerProcess> primaries = shards.stream().map(Shard::primary).toList();
-        var test = new ThroughputBenchmark(primaries, waiting, pinning, effort);
-        report.throughputHead();
-        List<ThroughputResult> results = new ArrayList<>();
-        for (Command command : commands) {
-            results.add(
-                    test.run(new Workload(command, pipeline, clients, VALUE_BYTES, effort.keys())));
-            report.throughput(results.getLast(), effort.rounds());
-        }
-        return results;
+        List<Workload> cells =
+                Grid.cross(
+                        commands,
+                        List.of(pipeline),
+                        List.of(clients),
+                        List.of(VALUE_BYTES),
+                        effort.keys());
+        return new ThroughputBenchmark(primaries, waiting, pinning, effort).runAll(cells, report);
     }
 
     private boolean knows(ServerSpec spec, String command)

@@ -9,15 +9,13 @@ import dev.dunlin.benchmarks.server.ServerProcess;
 import dev.dunlin.benchmarks.server.ServerSpec;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /// Measures the bytes per key, or element, beyond the payload that a client asked to store.
 ///
 /// The baseline is the server after a load that leaves no keys behind, so that
 /// code, threads and buffers which any load brings in are not counted as data.
 public final class MemoryBenchmark {
-    private static final long CLIENTS_GONE_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final Duration CLIENTS_GONE_MAX = Duration.ofSeconds(30);
 
     private final Pinning pinning;
     private final Effort effort;
@@ -35,7 +33,7 @@ public final class MemoryBenchmark {
     public MemoryResult run(ServerSpec spec, DataSet data, long items)
             throws IOException, InterruptedException {
         try (var server = ServerProcess.start(spec, pinning)) {
-            var oneKey = new Workload(Command.SET, 64, 16, data.valueBytes(), 1);
+            Workload oneKey = Workload.filling(Command.SET, data.valueBytes(), 1);
             try (var generator = new LoadGenerator(server.port(), oneKey)) {
                 generator.measure(
                         effort.warmUp(), Duration.ZERO, new WindowMeter(server.pid(), pinning));
@@ -44,16 +42,9 @@ public final class MemoryBenchmark {
             awaitClientsGone(server);
             long usedBase = server.usedBytes();
             long residentBase = server.residentBytes();
-            var all =
-                    new Workload(
-                            data.loader(),
-                            64,
-                            16,
-                            data.valueBytes(),
-                            items * data.requestsPerItem());
-            try (var generator = new LoadGenerator(server.port(), all)) {
-                generator.sendAll();
-            }
+            server.fill(
+                    Workload.filling(
+                            data.loader(), data.valueBytes(), items * data.requestsPerItem()));
             awaitClientsGone(server);
             long stored = Long.parseLong(server.control().ask("DBSIZE"));
             if (stored != data.keys(items)) {
@@ -73,12 +64,8 @@ public final class MemoryBenchmark {
 
     /// Waits until the connections of the load are closed, whose buffers must count neither as baseline nor as data.
     private static void awaitClientsGone(ServerProcess server) throws IOException {
-        long deadline = System.nanoTime() + CLIENTS_GONE_MAX_NANOS;
-        while (!server.control().info("clients", "connected_clients").equals("1")) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new IOException(server.name() + " still counts closed connections");
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+        if (!server.control().awaitInfo("clients", "connected_clients", "1", CLIENTS_GONE_MAX)) {
+            throw new IOException(server.name() + " still counts closed connections");
         }
     }
 }

@@ -96,7 +96,6 @@ public final class PersistenceTests {
 
     private List<DurableWrites> writes(String appendfsync, int clients, List<Integer> pipelines)
             throws IOException, InterruptedException {
-        List<DurableWrites> all = new ArrayList<>();
         List<ServerProcess> servers = new ArrayList<>();
         try {
             for (ServerSpec spec : specs) {
@@ -104,25 +103,21 @@ public final class PersistenceTests {
             }
             report.note("");
             report.note("appendonly yes, appendfsync " + appendfsync);
-            report.throughputHead();
+            List<Workload> cells =
+                    Grid.cross(
+                            List.of(Command.SET),
+                            pipelines,
+                            List.of(clients),
+                            List.of(VALUE_BYTES),
+                            effort.keys());
             var test = new ThroughputBenchmark(servers, pinning, effort);
-            for (int pipeline : pipelines) {
-                ThroughputResult result =
-                        test.run(
-                                new Workload(
-                                        Command.SET,
-                                        pipeline,
-                                        clients,
-                                        VALUE_BYTES,
-                                        effort.keys()));
-                report.throughput(result, effort.rounds());
-                all.add(new DurableWrites(appendfsync, result));
-            }
+            return test.runAll(cells, report).stream()
+                    .map(result -> new DurableWrites(appendfsync, result))
+                    .toList();
         } finally {
             for (ServerProcess server : servers.reversed()) {
                 server.close();
             }
         }
-        return all;
     }
 }

@@ -7,7 +7,6 @@ import dev.dunlin.benchmarks.os.Pinning;
 import dev.dunlin.benchmarks.server.ServerSpec;
 import dev.dunlin.benchmarks.server.Shard;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Measures SET and GET on the primary port of a shard with three nodes: at the primary, and through a replica that relays.
@@ -38,16 +37,13 @@ public final class RelayBenchmark {
                             effort.withReplicas());
             report.note("");
             report.note("the primary port; the relay and both replicas share the generator's core");
-            report.throughputHead();
-            List<ThroughputResult> results = new ArrayList<>();
-            for (Command command : List.of(Command.SET, Command.GET)) {
-                results.add(
-                        test.run(
-                                new Workload(
-                                        command, PIPELINE, CLIENTS, VALUE_BYTES, effort.keys())));
-                report.throughput(results.getLast(), effort.rounds());
-            }
-            return results;
+            return test.runAll(
+                    List.of(
+                            new Workload(
+                                    Command.SET, PIPELINE, CLIENTS, VALUE_BYTES, effort.keys()),
+                            new Workload(
+                                    Command.GET, PIPELINE, CLIENTS, VALUE_BYTES, effort.keys())),
+                    report);
         }
     }
 }

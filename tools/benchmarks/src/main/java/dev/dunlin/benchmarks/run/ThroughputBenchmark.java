@@ -56,8 +56,19 @@ public final class ThroughputBenchmark {
         this.effort = effort;
     }
 
+    /// Measures the workloads in their order, and prints their table.
+    public List<ThroughputResult> runAll(List<Workload> cells, Report report) throws IOException {
+        report.throughputHead();
+        List<ThroughputResult> results = new ArrayList<>();
+        for (Workload cell : cells) {
+            results.add(run(cell));
+            report.throughput(results.getLast(), effort.rounds());
+        }
+        return results;
+    }
+
     /// {@return the clean rounds of one workload, fewer than wanted when the machine was too busy}
-    public ThroughputResult run(Workload workload) throws IOException {
+    ThroughputResult run(Workload workload) throws IOException {
         for (ServerProcess server : servers) {
             prepare(server, workload);
             warmUp(server, workload);
@@ -198,9 +209,7 @@ public final class ThroughputBenchmark {
         if (loading == null) {
             return;
         }
-        try (var generator = server.connect(loading)) {
-            generator.sendAll();
-        }
+        server.fill(loading);
         server.settle();
         loaded.put(server, loading);
     }

@@ -7,14 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /// Keeps the append-only files of a server from filling the disk and the page cache between two rounds.
 final class AppendOnlyFiles {
     private static final long REWRITE_ABOVE_BYTES = 2L << 30;
     private static final Duration REWRITE_MAX = Duration.ofMinutes(2);
-    private static final Duration POLL = Duration.ofMillis(20);
 
     private AppendOnlyFiles() {}
 
@@ -36,13 +34,9 @@ final class AppendOnlyFiles {
 
     private static void rewrite(ControlClient server) throws IOException {
         server.ask("BGREWRITEAOF");
-        long deadline = System.nanoTime() + REWRITE_MAX.toNanos();
-        while (!server.info("persistence", "aof_rewrite_in_progress").equals("0")) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new IOException(
-                        "BGREWRITEAOF has not ended within " + REWRITE_MAX.toSeconds() + " s");
-            }
-            LockSupport.parkNanos(POLL.toNanos());
+        if (!server.awaitInfo("persistence", "aof_rewrite_in_progress", "0", REWRITE_MAX)) {
+            throw new IOException(
+                    "BGREWRITEAOF has not ended within " + REWRITE_MAX.toSeconds() + " s");
         }
     }
 }

@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 
 /// A plain blocking client for the questions around a measurement: is it up, how much memory, how many keys.
 ///
@@ -17,6 +19,7 @@ import java.net.Socket;
 public final class ControlClient implements AutoCloseable {
     private static final int TIMEOUT_MS = 60_000;
     private static final int REPLY_BYTES_MAX = 1 << 20;
+    private static final long POLL_NANOS = 20_000_000;
 
     private final RespClient client;
 
@@ -67,6 +70,19 @@ public final class ControlClient implements AutoCloseable {
             }
         }
         throw new IOException("INFO " + section + " has no field " + field);
+    }
+
+    /// {@return whether a field of INFO got this value in time}
+    public boolean awaitInfo(String section, String field, String value, Duration limit)
+            throws IOException {
+        long deadline = System.nanoTime() + limit.toNanos();
+        while (!info(section, field).equals(value)) {
+            if (System.nanoTime() - deadline > 0) {
+                return false;
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        return true;
     }
 
     @Override

@@ -202,12 +202,8 @@ public final class ServerProcess implements AutoCloseable {
     /// Deletes all keys, and waits until their memory is free.
     public void flush() throws IOException {
         control.ask("FLUSHALL", "SYNC");
-        long deadline = System.nanoTime() + START_MAX.toNanos();
-        while (!control.info("memory", "lazyfree_pending_objects").equals("0")) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new IOException(name() + " does not free the deleted keys");
-            }
-            LockSupport.parkNanos(10_000_000);
+        if (!control.awaitInfo("memory", "lazyfree_pending_objects", "0", START_MAX)) {
+            throw new IOException(name() + " does not free the deleted keys");
         }
     }
 
@@ -219,6 +215,13 @@ public final class ServerProcess implements AutoCloseable {
     /// {@return the clients of `workload`, connected}
     public LoadGenerator connect(Workload workload) throws IOException {
         return new LoadGenerator(loadPort, tls, workload);
+    }
+
+    /// Sends every key of `workload` once.
+    public void fill(Workload workload) throws IOException {
+        try (var generator = connect(workload)) {
+            generator.sendAll();
+        }
     }
 
     /// {@return the process that serves; it is not the launcher's when that started a child}

@@ -12,14 +12,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class LoadGeneratorTest {
-    private static final Meter NO_METER =
-            new Meter() {
-                @Override
-                public void windowOpened() {}
-
-                @Override
-                public void windowClosed() {}
-            };
+    private static final Meter NO_METER = new Meter() {};
 
     @Test
     void givenAKeyspace_whenAllIsSent_thenEveryKeyArrives() throws IOException {
@@ -90,9 +83,6 @@ class LoadGeneratorTest {
                                         public void windowOpened() throws IOException {
                                             server.close();
                                         }
-
-                                        @Override
-                                        public void windowClosed() {}
                                     }))
                     .isInstanceOf(IOException.class);
         }

@@ -24,13 +24,7 @@ class ReplyReaderTest {
             byte[] bytes = one.repeat(count).getBytes(US_ASCII);
             var reader = new ReplyReader(bulks ? "$" : "+", 6);
 
-            int ended = 0;
-            int at = 0;
-            while (at < bytes.length) {
-                int step = 1 + random.nextInt(Math.min(40, bytes.length - at));
-                ended += read(reader, Arrays.copyOfRange(bytes, at, at + step));
-                at += step;
-            }
+            int ended = readInPieces(reader, bytes, random);
 
             assertThat(ended).as("seed %d", seed).isEqualTo(count);
         }
@@ -69,13 +63,7 @@ class ReplyReaderTest {
         for (long seed = 0; seed < 300; seed++) {
             var random = new Random(seed);
             var reader = new ReplyReader("*", ReplyReader.ANY_LENGTH);
-            int ended = 0;
-            int at = 0;
-            while (at < bytes.length) {
-                int step = 1 + random.nextInt(Math.min(40, bytes.length - at));
-                ended += read(reader, Arrays.copyOfRange(bytes, at, at + step));
-                at += step;
-            }
+            int ended = readInPieces(reader, bytes, random);
 
             assertThat(ended).as("seed %d", seed).isEqualTo(60);
         }
@@ -88,6 +76,18 @@ class ReplyReaderTest {
                                 new ReplyReader("*", ReplyReader.ANY_LENGTH),
                                 "*2\r\n:1\r\n-ERR no\r\n".getBytes(US_ASCII)))
                 .isInstanceOf(WrongReply.class);
+    }
+
+    private static int readInPieces(ReplyReader reader, byte[] bytes, Random random)
+            throws WrongReply {
+        int ended = 0;
+        int at = 0;
+        while (at < bytes.length) {
+            int step = 1 + random.nextInt(Math.min(40, bytes.length - at));
+            ended += read(reader, Arrays.copyOfRange(bytes, at, at + step));
+            at += step;
+        }
+        return ended;
     }
 
     private static int read(ReplyReader reader, byte[] bytes) throws WrongReply {

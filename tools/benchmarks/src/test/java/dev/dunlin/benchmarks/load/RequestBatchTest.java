@@ -47,8 +47,8 @@ class RequestBatchTest {
         String push = "*3\r\n$5\r\nRPUSH\r\n$4\r\nlpop\r\n$1\r\nx\r\n";
         String pop = "*2\r\n$4\r\nLPOP\r\n$4\r\nlpop\r\n";
 
-        assertThat(text(RequestBatch.of(workload, 0))).isEqualTo(push + pop + push);
-        assertThat(text(RequestBatch.of(workload, 1))).isEqualTo(pop + push + pop);
+        assertThat(patched(RequestBatch.of(workload, 0))).isEqualTo(push + pop + push);
+        assertThat(patched(RequestBatch.of(workload, 1))).isEqualTo(pop + push + pop);
     }
 
     @Test
@@ -95,10 +95,6 @@ class RequestBatchTest {
 
     private static String get(String number) {
         return "*2\r\n$3\r\nGET\r\n$16\r\nkey:" + number + "\r\n";
-    }
-
-    private static String text(RequestBatch batch) {
-        return patched(batch);
     }
 
     private static String patched(Workload workload, long... numbers) {
