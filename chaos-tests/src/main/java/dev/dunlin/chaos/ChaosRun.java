@@ -269,14 +269,8 @@ public final class ChaosRun implements Callable<Integer> {
     }
 
     private Durability durability() {
-        return options.named(
-                        "durability",
-                        List.of(durabilityName),
-                        name ->
-                                Stream.of(Durability.values())
-                                        .filter(mode -> mode.word().equals(name))
-                                        .toList(),
-                        Stream.of(Durability.values()).map(Durability::word))
+        List<Durability> modes = List.of(Durability.values());
+        return options.chosen("durability", List.of(durabilityName), modes, Durability::word)
                 .getFirst();
     }
 
@@ -368,18 +362,15 @@ public final class ChaosRun implements Callable<Integer> {
                                         + scenario.name
                                         + " --seed "
                                         + runSeed;
-                        report.add(
-                                Runner.run(
-                                        new RunPlan(
-                                                ScenarioRun.of(scenario),
-                                                server,
-                                                where,
-                                                settings.withDurability(
-                                                        durability().on(server.kind())),
-                                                runSeed,
-                                                report.nextDir(server, scenario.name),
-                                                replay),
-                                        clusters));
+                        RunPlan plan =
+                                report.nextPlan(
+                                        ScenarioRun.of(scenario),
+                                        server,
+                                        where,
+                                        settings.withDurability(durability().on(server.kind())),
+                                        runSeed,
+                                        replay);
+                        report.add(Runner.run(plan, clusters));
                     }
                 }
             }

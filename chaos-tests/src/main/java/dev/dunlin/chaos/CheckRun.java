@@ -67,8 +67,7 @@ final class CheckRun implements Callable<Integer> {
                         "the history has operations of a cluster",
                         judge.measures().containsKey(Measure.FAILOVERS)
                                 && judge.measures().getOrDefault(Measure.OPERATIONS, 0.0) > 0,
-                        "",
-                        List.of()));
+                        ""));
         claims.forEach(claim -> ConsoleReport.lines(claim).forEach(out::println));
         Verdict verdict = claims.stream().map(Claim::verdict).reduce(Verdict.PASS, Verdict::worse);
         out.printf(

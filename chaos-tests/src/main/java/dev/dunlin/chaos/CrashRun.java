@@ -12,7 +12,6 @@ import dev.dunlin.chaos.crash.Summaries;
 import dev.dunlin.chaos.report.Report;
 import dev.dunlin.chaos.report.Series;
 import dev.dunlin.chaos.run.Clusters;
-import dev.dunlin.chaos.run.Experiment;
 import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.run.RunPlan;
 import dev.dunlin.chaos.run.RunResult;
@@ -28,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -75,38 +73,30 @@ final class CrashRun implements Callable<Integer> {
                             + " Default: kill.")
     private List<String> crashes = List.of("kill");
 
-    @Option(
-            names = "--runs",
-            paramLabel = "N",
-            defaultValue = "20",
-            description = "Crashes of each kind. Default: 20.")
+    @Option(names = "--runs", paramLabel = "N", description = "Crashes of each kind. Default: 20.")
     private int runs = 20;
 
     @Option(
             names = "--clients",
             paramLabel = "N",
-            defaultValue = "4",
             description = "Connections that write. Default: 4.")
     private int clients = 4;
 
     @Option(
             names = {"-P", "--pipeline"},
             paramLabel = "N",
-            defaultValue = "32",
             description = "Most operations a client has on their way. Default: 32.")
     private int pipeline = 32;
 
     @Option(
             names = "--load-ms",
             paramLabel = "MS",
-            defaultValue = "1500",
             description = "Longest time of writing before a crash. Default: 1500.")
     private int loadMs = 1500;
 
     @Option(
             names = "--filler",
             paramLabel = "KEYS",
-            defaultValue = "100000",
             description =
                     "Keys of 100 bytes that lie there unchanged, so that snapshots take a while. Default: 100000.")
     private int filler = 100_000;
@@ -114,7 +104,6 @@ final class CrashRun implements Callable<Integer> {
     @Option(
             names = "--runs-per-folder",
             paramLabel = "N",
-            defaultValue = "10",
             description = "Crashes that one set of files goes through. Default: 10.")
     private int runsPerFolder = 10;
 
@@ -133,7 +122,6 @@ final class CrashRun implements Callable<Integer> {
     @Option(
             names = "--out",
             paramLabel = "DIR",
-            defaultValue = "target/crash",
             description =
                     "Folder for index.html, summary.json, and histories and files of bad runs. Default: target/crash.")
     private Path out = Path.of("target/crash");
@@ -143,17 +131,10 @@ final class CrashRun implements Callable<Integer> {
         List<Setting> wantedSettings =
                 settings.isEmpty()
                         ? List.of(Setting.values())
-                        : options.named(
-                                "setting",
-                                settings,
-                                name -> Setting.named(name).stream().toList(),
-                                Stream.of(Setting.values()).map(Setting::label));
+                        : options.chosen(
+                                "setting", settings, List.of(Setting.values()), Setting::label);
         List<Crash> wantedCrashes =
-                options.named(
-                        "crash",
-                        crashes,
-                        name -> Crash.named(name).stream().toList(),
-                        Stream.of(Crash.values()).map(Crash::label));
+                options.chosen("crash", crashes, List.of(Crash.values()), Crash::label);
         List<ServerUnderTest> servers = options.servers();
         options.requireBetween("--runs", runs, 1, RUNS_MAX);
         options.requireBetween("--clients", clients, 1, 64);
@@ -224,16 +205,13 @@ final class CrashRun implements Callable<Integer> {
                 replay.append(" --directive ").append(ServerOptions.quoted(name + "=" + value)));
         try (var nodes = new Clusters(runsPerFolder)) {
             for (int number = 1; number <= runs; number++) {
-                Experiment experiment =
-                        CrashSchedule.experiment(setting, crash, load, loadMs, number);
-                var plan =
-                        new RunPlan(
-                                experiment,
+                RunPlan plan =
+                        report.nextPlan(
+                                CrashSchedule.experiment(setting, crash, load, loadMs, number),
                                 server,
                                 "process",
                                 CrashSchedule.settings(setting, crash, directives),
                                 seed + number,
-                                report.nextDir(server, experiment.name()),
                                 replay + " --runs " + number);
                 RunResult result = Runner.run(plan, nodes);
                 report.add(result);

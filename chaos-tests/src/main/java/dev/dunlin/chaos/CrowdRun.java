@@ -40,31 +40,24 @@ final class CrowdRun implements Callable<Integer> {
 
     @Mixin private final ServerOptions options = new ServerOptions();
 
-    @Option(
-            names = "--minutes",
-            paramLabel = "N",
-            defaultValue = "5",
-            description = "How long. Default: 5.")
+    @Option(names = "--minutes", paramLabel = "N", description = "How long. Default: 5.")
     private int minutes = 5;
 
     @Option(
             names = "--memory",
             paramLabel = "MIB",
-            defaultValue = "512",
             description = "What the node may take in all. Default: 512.")
     private int memoryMib = 512;
 
     @Option(
             names = "--connections",
             paramLabel = "N",
-            defaultValue = "2000",
             description = "Idle connections, besides some 25 busy ones. Default: 2000.")
     private int connections = 2000;
 
     @Option(
             names = "--file-handles",
             paramLabel = "N",
-            defaultValue = "0",
             description =
                     "Limit of open files for the node (ulimit -n). Default: that of this shell.")
     private int fileDescriptors;
@@ -72,7 +65,6 @@ final class CrowdRun implements Callable<Integer> {
     @Option(
             names = "--pause",
             paramLabel = "MS",
-            defaultValue = "1",
             description = "Pause of a client between two commands. Default: 1.")
     private int pauseMs = 1;
 
@@ -110,17 +102,10 @@ final class CrowdRun implements Callable<Integer> {
             for (ServerUnderTest server : servers) {
                 Experiment experiment =
                         Crowd.experiment(plan, line -> report.note(server.label() + " " + line));
-                report.add(
-                        Runner.run(
-                                new RunPlan(
-                                        experiment,
-                                        server,
-                                        "process",
-                                        plan.settings(),
-                                        0,
-                                        report.nextDir(server, experiment.name()),
-                                        ServerOptions.replayOf("crowd", server) + arguments),
-                                nodes));
+                String replay = ServerOptions.replayOf("crowd", server) + arguments;
+                RunPlan run =
+                        report.nextPlan(experiment, server, "process", plan.settings(), 0, replay);
+                report.add(Runner.run(run, nodes));
             }
         }
         return ExitCode.of(report.end(Verdict.PASS));

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -45,7 +44,8 @@ import picocli.CommandLine.Option;
             "  chaos disk --side-by-side --setting always,everysec --fault full"
         })
 final class DiskRun implements Callable<Integer> {
-    private static final List<String> SETTINGS = List.of("always", "everysec", "no", "rdb");
+    private static final List<Setting> SETTINGS =
+            List.of(Setting.ALWAYS, Setting.EVERYSEC, Setting.NO, Setting.RDB);
     private static final int REPEAT_MAX = 1000;
 
     @Mixin private final ServerOptions options = new ServerOptions();
@@ -55,7 +55,7 @@ final class DiskRun implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             description = "always, everysec, no, rdb. Default: all.")
-    private List<String> settings = SETTINGS;
+    private List<String> settings = SETTINGS.stream().map(Setting::label).toList();
 
     @Option(
             names = "--fault",
@@ -64,17 +64,12 @@ final class DiskRun implements Callable<Integer> {
             description = "full, read-only, stall. Default: all.")
     private List<String> faults = List.of("full", "read-only", "stall");
 
-    @Option(
-            names = "--repeat",
-            paramLabel = "N",
-            defaultValue = "1",
-            description = "Runs of each. Default: 1.")
+    @Option(names = "--repeat", paramLabel = "N", description = "Runs of each. Default: 1.")
     private int repeat = 1;
 
     @Option(
             names = "--out",
             paramLabel = "DIR",
-            defaultValue = "target/disk",
             description =
                     "Folder for index.html, summary.json, and files of bad runs. Default: target/disk.")
     private Path out = Path.of("target/disk");
@@ -82,19 +77,9 @@ final class DiskRun implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         List<Setting> wantedSettings =
-                options.named(
-                        "setting",
-                        settings,
-                        name ->
-                                Setting.named(name).filter(_ -> SETTINGS.contains(name)).stream()
-                                        .toList(),
-                        SETTINGS.stream());
+                options.chosen("setting", settings, SETTINGS, Setting::label);
         List<DiskFault> wantedFaults =
-                options.named(
-                        "fault",
-                        faults,
-                        name -> DiskFault.named(name).stream().toList(),
-                        Stream.of(DiskFault.values()).map(DiskFault::label));
+                options.chosen("fault", faults, List.of(DiskFault.values()), DiskFault::label);
         options.requireBetween("--repeat", repeat, 1, REPEAT_MAX);
         List<ServerUnderTest> servers = options.servers();
         var report =
@@ -135,18 +120,11 @@ final class DiskRun implements Callable<Integer> {
                         + setting.label()
                         + " --fault "
                         + fault.label();
+        RunPlan plan =
+                report.nextPlan(
+                        experiment, server, "process", DiskSchedule.settings(setting), 0, replay);
         try (var nodes = new Clusters(1)) {
-            report.add(
-                    Runner.run(
-                            new RunPlan(
-                                    experiment,
-                                    server,
-                                    "process",
-                                    DiskSchedule.settings(setting),
-                                    0,
-                                    report.nextDir(server, experiment.name()),
-                                    replay),
-                            nodes));
+            report.add(Runner.run(plan, nodes));
         }
     }
 }

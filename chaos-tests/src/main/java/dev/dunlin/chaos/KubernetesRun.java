@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -93,7 +94,6 @@ final class KubernetesRun implements Callable<Integer> {
     @Option(
             names = "--outside",
             paramLabel = "ADDRESS",
-            defaultValue = "",
             description =
                     "Install with external.enabled. The clients run on this computer, and start at the NodePort of the machine with this address.")
     private String outside = "";
@@ -101,7 +101,6 @@ final class KubernetesRun implements Callable<Integer> {
     @Option(
             names = "--client-prefix",
             paramLabel = "COMMAND",
-            defaultValue = "",
             description =
                     "Runs the program that follows with the network and the names of the cluster, so that clients need no image.")
     private String clientPrefix = "";
@@ -109,7 +108,6 @@ final class KubernetesRun implements Callable<Integer> {
     @Option(
             names = "--client-image",
             paramLabel = "NAME:TAG",
-            defaultValue = "python:3.13",
             description =
                     "Without --client-prefix clients run in pods: Lettuce in one of the chart's image, redis-py in one of this, which"
                             + " has python3 with pip. Default: python:3.13.")
@@ -118,7 +116,6 @@ final class KubernetesRun implements Callable<Integer> {
     @Option(
             names = "--client-timeout",
             paramLabel = "SECONDS",
-            defaultValue = "0",
             description =
                     "How long clients wait for a reply. Default: what their libraries do, which is up to a minute when a machine vanishes.")
     private int clientTimeoutSeconds;
@@ -126,42 +123,36 @@ final class KubernetesRun implements Callable<Integer> {
     @Option(
             names = "--client-machine",
             paramLabel = "NAME",
-            defaultValue = "",
             description = "The machine whose network the clients use. It is never stopped.")
     private String clientMachine = "";
 
     @Option(
             names = "--image",
             paramLabel = "NAME:TAG",
-            defaultValue = "",
             description = "Image to begin with. Default: the chart's.")
     private String image = "";
 
     @Option(
             names = "--new-image",
             paramLabel = "NAME:TAG",
-            defaultValue = "",
             description = "Image for the step 'image'.")
     private String newImage = "";
 
     @Option(
             names = "--archive",
             paramLabel = "FILE",
-            defaultValue = "",
             description = "Archive with images that --load brings to the machines first.")
     private String archive = "";
 
     @Option(
             names = "--load",
             paramLabel = "COMMAND",
-            defaultValue = "",
             description = "Shell line that gives all machines the images in $ARCHIVE.")
     private String load = "";
 
     @Option(
             names = "--namespace",
             paramLabel = "NAME",
-            defaultValue = "",
             description =
                     "Namespace to make, and to remove at the end. Default: trial- and a number.")
     private String namespace = "";
@@ -176,21 +167,18 @@ final class KubernetesRun implements Callable<Integer> {
     @Option(
             names = "--machine-stop",
             paramLabel = "COMMAND",
-            defaultValue = "",
             description = "Shell line that ends $MACHINE at once, as if its power had gone.")
     private String machineStop = "";
 
     @Option(
             names = "--machine-start",
             paramLabel = "COMMAND",
-            defaultValue = "",
             description = "Shell line that brings $MACHINE back.")
     private String machineStart = "";
 
     @Option(
             names = "--kill",
             paramLabel = "COMMAND",
-            defaultValue = "",
             description =
                     "Shell line that sends signal 9 to the node of pod $POD, whose uid is $POD_UID, on $MACHINE.")
     private String kill = "";
@@ -204,7 +192,6 @@ final class KubernetesRun implements Callable<Integer> {
     @Option(
             names = "--gap",
             paramLabel = "MS",
-            defaultValue = "500",
             description =
                     "Longest time in which a client may not be able to write during planned work. Default: 500. Where few cores are"
                             + " shared by everything, starting pods alone cost as much; a failover costs 2000 or more.")
@@ -213,14 +200,12 @@ final class KubernetesRun implements Callable<Integer> {
     @Option(
             names = "--deadline",
             paramLabel = "SECONDS",
-            defaultValue = "600",
             description = "How long a change may take until all is quiet again. Default: 600.")
     private int deadlineSeconds = 600;
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "table|json",
-            defaultValue = "table",
             description = "What to print at the end. Default: table.")
     private String output = "table";
 
@@ -233,7 +218,6 @@ final class KubernetesRun implements Callable<Integer> {
     @Option(
             names = "--out",
             paramLabel = "DIR",
-            defaultValue = "target/kubernetes",
             description = "Folder for index.html, histories and logs. Default: target/kubernetes.")
     private Path out = Path.of("target/kubernetes");
 
@@ -357,9 +341,6 @@ final class KubernetesRun implements Callable<Integer> {
     }
 
     private picocli.CommandLine commandLine() {
-        if (spec == null) {
-            throw new IllegalStateException("not started by picocli");
-        }
-        return spec.commandLine();
+        return Objects.requireNonNull(spec, "not started by picocli").commandLine();
     }
 }

@@ -109,17 +109,15 @@ final class MixRounds {
             Durability mode = plain.options().durability().on(server.kind());
             Experiment experiment = mix.experiment(faults, mix.roundLength(), setup.describe(mode));
             String command = replay.apply(server) + setup.options(mode);
-            RunResult result =
-                    Runner.run(
-                            new RunPlan(
-                                    experiment,
-                                    server,
-                                    target,
-                                    settings(setup).withDurability(mode),
-                                    seed,
-                                    report.nextDir(server, experiment.name()),
-                                    command + mix.replayOptions(seed)),
-                            clusters);
+            RunPlan plan =
+                    report.nextPlan(
+                            experiment,
+                            server,
+                            target,
+                            settings(setup).withDurability(mode),
+                            seed,
+                            command + mix.replayOptions(seed));
+            RunResult result = Runner.run(plan, clusters);
             report.add(result);
             if (result.decides() && result.verdict() != Verdict.PASS) {
                 clusters.removeAll();

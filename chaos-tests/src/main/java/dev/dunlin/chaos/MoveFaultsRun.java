@@ -163,20 +163,16 @@ final class MoveFaultsRun implements Callable<Integer> {
                                 run < runs;
                                 run = begun.getAndIncrement()) {
                             MigrationFault fault = matrix.get(run % matrix.size());
-                            report.add(
-                                    Runner.run(
-                                            new RunPlan(
-                                                    MigrationSchedule.experiment(
-                                                            fault,
-                                                            Duration.ofMillis(outageMs),
-                                                            maxmemory),
-                                                    server,
-                                                    where,
-                                                    settings,
-                                                    seed + run,
-                                                    report.nextDir(server, fault.name()),
-                                                    replay(server, fault, seed + run)),
-                                            own));
+                            RunPlan plan =
+                                    report.nextPlan(
+                                            MigrationSchedule.experiment(
+                                                    fault, Duration.ofMillis(outageMs), maxmemory),
+                                            server,
+                                            where,
+                                            settings,
+                                            seed + run,
+                                            replay(server, fault, seed + run));
+                            report.add(Runner.run(plan, own));
                         }
                     }
                 };

@@ -87,6 +87,16 @@ final class ServerOptions {
         return names.stream().map(find).flatMap(List::stream).distinct().toList();
     }
 
+    /// {@return the choices that have these names; see [#named]}
+    <T> List<T> chosen(
+            String what, List<String> names, List<T> choices, Function<T, String> nameOf) {
+        return named(
+                what,
+                names,
+                name -> choices.stream().filter(each -> nameOf.apply(each).equals(name)).toList(),
+                choices.stream().map(nameOf));
+    }
+
     void requireBetween(String option, long value, long min, long max) {
         if (value < min || value > max) {
             throw usage(option + " must be between " + min + " and " + max);
@@ -109,9 +119,6 @@ final class ServerOptions {
     }
 
     private CommandLine commandLine() {
-        if (command == null) {
-            throw new IllegalStateException("not started by picocli");
-        }
-        return command.commandLine();
+        return Objects.requireNonNull(command, "not started by picocli").commandLine();
     }
 }

@@ -49,14 +49,8 @@ class ChaosRunTest {
     @Test
     void givenAServerThatEndsAtOnce_whenStarted_thenTheVerdictIsHarnessAndAReportSaysWhy()
             throws Exception {
-        int exitCode =
-                ChaosRun.execute(
-                        "--server=/bin/false",
-                        "--environment=process",
-                        "--scenario=kill-primary",
-                        "--out=" + dir);
+        assertHarness("--environment=process", "--scenario=kill-primary");
 
-        assertThat(exitCode).isEqualTo(ExitCode.HARNESS);
         assertThat(Files.readString(dir.resolve("index.html"))).contains("ended while starting");
         assertThat(Files.readString(dir.resolve("summary.json"))).contains("HARNESS");
     }
@@ -64,14 +58,8 @@ class ChaosRunTest {
     @Test
     void givenAnEnvironmentThatCannotDoIt_whenAskedByName_thenTheVerdictIsHarness()
             throws Exception {
-        int exitCode =
-                ChaosRun.execute(
-                        "--server=/bin/false",
-                        "--environment=process",
-                        "--scenario=minority-partition",
-                        "--out=" + dir);
+        assertHarness("--environment=process", "--scenario=minority-partition");
 
-        assertThat(exitCode).isEqualTo(ExitCode.HARNESS);
         assertThat(Files.readString(dir.resolve("summary.json")))
                 .contains("minority-partition needs");
     }
@@ -98,15 +86,15 @@ class ChaosRunTest {
     @Test
     void givenATargetWithoutPartitions_whenAMixNeedsThem_thenTheVerdictIsHarness()
             throws Exception {
-        int exitCode =
-                ChaosRun.execute(
-                        "--server=/bin/false",
-                        "--target=process",
-                        "--nemesis=partition,kill",
-                        "--out=" + dir);
+        assertHarness("--target=process", "--nemesis=partition,kill");
 
-        assertThat(exitCode).isEqualTo(ExitCode.HARNESS);
         assertThat(Files.readString(dir.resolve("summary.json")))
                 .contains("process cannot do here: partition-majority");
+    }
+
+    /// Runs the suite with a server that ends at once.
+    private void assertHarness(String where, String what) {
+        assertThat(ChaosRun.execute("--server=/bin/false", where, what, "--out=" + dir))
+                .isEqualTo(ExitCode.HARNESS);
     }
 }

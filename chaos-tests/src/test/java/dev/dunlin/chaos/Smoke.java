@@ -2,6 +2,7 @@
 package dev.dunlin.chaos;
 
 import dev.dunlin.chaos.cluster.ClusterSettings;
+import dev.dunlin.chaos.cluster.PrivateDisk;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
 import dev.dunlin.chaos.cluster.Targets;
 import dev.dunlin.chaos.report.Report;
@@ -40,8 +41,15 @@ public final class Smoke {
         Needs.without(obstacle);
     }
 
+    /// The same for a private disk.
+    public static void assumeDisk() {
+        Optional<String> obstacle = PrivateDisk.obstacle();
+        obstacle.ifPresent(Smoke::shout);
+        Needs.without(obstacle);
+    }
+
     /// {@return the control group; skips the test loudly when it is not installed}
-    static ServerUnderTest redis() {
+    public static ServerUnderTest redis() {
         ServerUnderTest redis = ServerUnderTest.redis();
         if (!redis.executes()) {
             shout(redis.executable() + " is not installed");

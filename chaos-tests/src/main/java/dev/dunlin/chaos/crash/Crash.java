@@ -6,10 +6,8 @@ import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.nemesis.DiskFaults;
 import dev.dunlin.chaos.nemesis.Fault;
 import dev.dunlin.chaos.nemesis.ProcessFaults;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 
 /// How a node dies.
 public enum Crash {
@@ -24,11 +22,6 @@ public enum Crash {
 
     Crash(String story) {
         this.story = story;
-    }
-
-    /// {@return the crash of this name; empty when there is none}
-    public static Optional<Crash> named(String name) {
-        return Arrays.stream(values()).filter(each -> each.label().equals(name)).findFirst();
     }
 
     /// {@return its name on the command line}

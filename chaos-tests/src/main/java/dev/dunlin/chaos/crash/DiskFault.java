@@ -5,9 +5,7 @@ import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.nemesis.DiskFaults;
 import dev.dunlin.chaos.nemesis.Fault;
-import java.util.Arrays;
 import java.util.Locale;
-import java.util.Optional;
 
 /// What happens to the disk under a node.
 public enum DiskFault {
@@ -17,11 +15,6 @@ public enum DiskFault {
     READ_ONLY,
     /// Writes and syncs hang for three seconds.
     STALL;
-
-    /// {@return the fault of this name; empty when there is none}
-    public static Optional<DiskFault> named(String name) {
-        return Arrays.stream(values()).filter(each -> each.label().equals(name)).findFirst();
-    }
 
     /// {@return its name on the command line}
     public String label() {
@@ -33,15 +26,12 @@ public enum DiskFault {
             case FULL -> {
                 // The usual heal would start a node that has ended, and so hide that.
                 Fault full = DiskFaults.full(cluster, node);
-                yield new Fault(
+                yield Fault.alwaysEffective(
                         full.name(),
                         full.subject(),
                         full.detail(),
                         full.inject(),
-                        () -> {
-                            node.disk().free();
-                            return true;
-                        });
+                        () -> node.disk().free());
             }
             case READ_ONLY -> DiskFaults.readOnly(cluster, node);
             case STALL -> DiskFaults.stall(node);

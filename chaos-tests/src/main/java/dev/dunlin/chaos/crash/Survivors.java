@@ -5,7 +5,6 @@ import dev.dunlin.chaos.client.PipelineClient;
 import dev.dunlin.chaos.client.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -55,13 +54,11 @@ final class Survivors {
         if (!(reply instanceof Reply.Array(List<Reply> items)) || items.size() != keys.size()) {
             throw new IOException("MGET answered " + reply.asText());
         }
-        Map<String, String> found = new HashMap<>();
         for (int index = 0; index < keys.size(); index++) {
             if (items.get(index) instanceof Reply.Bulk(String text)) {
-                found.put(keys.get(index), text);
+                facts.put(keys.get(index), text);
             }
         }
-        facts.putAll(found);
     }
 
     private static List<String> strings(Reply reply) throws IOException {

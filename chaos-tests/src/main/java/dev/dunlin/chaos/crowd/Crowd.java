@@ -115,7 +115,7 @@ public final class Crowd implements Workload {
                 var monitor = new PipelineClient(node.address(), TIMEOUT)) {
             monitor.ask("PING");
             var overload =
-                    new Fault(
+                    Fault.alwaysEffective(
                             "overload",
                             node.name(),
                             plan.connections + " connections",
@@ -125,7 +125,6 @@ public final class Crowd implements Workload {
                                 if (problems.isEmpty()) {
                                     workers.stopAll();
                                 }
-                                return true;
                             });
             run.nemesis().inject(overload);
             monitor(node, monitor);

@@ -16,16 +16,4 @@ public record HistoryHeader(
         long nodeTimeoutMs,
         long originEpochMs,
         boolean syncsAlways,
-        boolean strict) {
-    /// The header of a run that is checked by the rules of asynchronous replication.
-    public HistoryHeader(
-            long seed,
-            String scenario,
-            String server,
-            String environment,
-            long nodeTimeoutMs,
-            long originEpochMs,
-            boolean syncsAlways) {
-        this(seed, scenario, server, environment, nodeTimeoutMs, originEpochMs, syncsAlways, false);
-    }
-}
+        boolean strict) {}

@@ -51,16 +51,26 @@ public final class Recorder implements AutoCloseable {
         return System.nanoTime() - originNs;
     }
 
-    /// Appends a fault or an observation.
-    public Event record(
-            int process,
-            Event.Kind kind,
-            String function,
-            String key,
-            @Nullable String value,
-            String node,
-            @Nullable String detail) {
-        return append(process, kind, "", function, key, value, node, Event.NO_ENTRY, detail);
+    /// Appends a step of the fault with this number.
+    public Event fault(
+            Event.Kind kind, String function, String nodes, int number, @Nullable String detail) {
+        String value = Integer.toString(number);
+        return append(Event.NEMESIS, kind, "", function, nodes, value, "-", Event.NO_ENTRY, detail);
+    }
+
+    /// Appends something that was seen from outside.
+    public void observe(
+            String function, String nodes, @Nullable String value, @Nullable String detail) {
+        append(
+                Event.OBSERVER,
+                Event.Kind.INFO,
+                "",
+                function,
+                nodes,
+                value,
+                "-",
+                Event.NO_ENTRY,
+                detail);
     }
 
     /// Appends the invocation of a client's operation.

@@ -30,8 +30,13 @@ public final class Namespace implements AutoCloseable {
 
     /// Creates the namespace. Fails when it exists already, because it then belongs to somebody else.
     public static Namespace create(String name, String release) {
-        Shell.run(SHORT, Map.of(), List.of("kubectl", "create", "namespace", name));
+        run("kubectl", "create", "namespace", name);
         return new Namespace(name, release);
+    }
+
+    /// Runs a command that must succeed within [#SHORT], and returns its output.
+    public static String run(String... command) {
+        return Shell.run(SHORT, Map.of(), List.of(command));
     }
 
     public String name() {
@@ -49,19 +54,7 @@ public final class Namespace implements AutoCloseable {
     /// {@return all values of the release, the chart's own included}
     public JsonNode values() {
         return json(
-                Shell.run(
-                        SHORT,
-                        Map.of(),
-                        List.of(
-                                "helm",
-                                "get",
-                                "values",
-                                release,
-                                "--all",
-                                "--namespace",
-                                name,
-                                "-o",
-                                "json")));
+                run("helm", "get", "values", release, "--all", "--namespace", name, "-o", "json"));
     }
 
     /// Runs kubectl in this namespace; it must succeed.

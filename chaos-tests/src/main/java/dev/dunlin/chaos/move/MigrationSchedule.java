@@ -153,15 +153,12 @@ public final class MigrationSchedule implements Schedule {
         try (var helper = new Workers();
                 NodeProbe probe = run.cluster().probe(source.node())) {
             var halt =
-                    new Fault(
+                    Fault.alwaysEffective(
                             "halt-migration",
                             source.node().name(),
                             cell.step().word,
                             () -> source.call("DEBUG", HALT, cell.step().word),
-                            () -> {
-                                probe.invoke("DEBUG", HALT, "off");
-                                return true;
-                            });
+                            () -> probe.invoke("DEBUG", HALT, "off"));
             run.nemesis().inject(halt);
             migrateUntilStep(run, source, shards.other());
             fault =
@@ -276,15 +273,12 @@ public final class MigrationSchedule implements Schedule {
         return switch (cell.kind()) {
             case KILL -> new Fault("kill", CLUSTERCTL, "SIGKILL", tool::close, () -> true);
             case PAUSE ->
-                    new Fault(
+                    Fault.alwaysEffective(
                             "pause",
                             CLUSTERCTL,
                             "SIGSTOP",
                             () -> tool.signal("STOP"),
-                            () -> {
-                                tool.signal("CONT");
-                                return true;
-                            });
+                            () -> tool.signal("CONT"));
             case PARTITION -> isolate(run.cluster(), CLUSTERCTL, Network.HOST);
         };
     }

@@ -70,6 +70,11 @@ public final class ClusterctlFaults {
             String detail,
             Supplier<Clusterctl.Result> procedure) {
         context.holdFor(0);
+        return held(subject, detail, procedure);
+    }
+
+    /// {@return the same, but the fault lasts for its scheduled duration}
+    static Fault held(String subject, String detail, Supplier<Clusterctl.Result> procedure) {
         var done = new AtomicBoolean();
         return new Fault(
                 "clusterctl",
@@ -80,7 +85,7 @@ public final class ClusterctlFaults {
     }
 
     /// {@return the result; the fault is not injected if the command was refused}
-    static Clusterctl.Result requireAccepted(Clusterctl.Result result) {
+    private static Clusterctl.Result requireAccepted(Clusterctl.Result result) {
         NotInjectedException.require(!result.isRefused(), result.summary());
         return result;
     }

@@ -25,7 +25,7 @@ public final class DiskFaults {
                     nodes.forEach(node -> node.disk().cutPower());
                     nodes.forEach(ChaosNode::kill);
                 };
-        return new Fault(
+        return Fault.alwaysEffective(
                 "power-cut",
                 String.join(",", Fault.names(nodes)),
                 "unsynced writes are lost",
@@ -58,27 +58,24 @@ public final class DiskFaults {
 
     /// Blocks all writes and syncs until the heal.
     public static Fault stall(ChaosNode node) {
-        return new Fault(
+        return Fault.alwaysEffective(
                 "disk-stall",
                 node.name(),
                 "the file system is frozen",
                 () -> node.disk().freeze(),
-                () -> {
-                    node.disk().thaw();
-                    return true;
-                });
+                () -> node.disk().thaw());
     }
 
     /// Makes the file system read-only. The heal kills the node, mounts the disk again and starts the node.
     public static Fault readOnly(Cluster cluster, ChaosNode node) {
-        return new Fault(
+        return Fault.alwaysEffective(
                 "disk-read-only",
                 node.name(),
                 "the file system is read-only",
                 () -> node.disk().failReadOnly(),
                 () -> {
                     node.kill();
-                    return reboot(cluster, List.of(node));
+                    reboot(cluster, List.of(node));
                 });
     }
 
@@ -98,9 +95,8 @@ public final class DiskFaults {
         return context.onNode(DiskFaults::stall);
     }
 
-    private static boolean reboot(Cluster cluster, List<ChaosNode> nodes) {
+    private static void reboot(Cluster cluster, List<ChaosNode> nodes) {
         nodes.forEach(node -> node.disk().remount());
         ProcessFaults.start(cluster, nodes);
-        return true;
     }
 }

@@ -15,6 +15,12 @@ import java.util.function.BooleanSupplier;
 /// @param heal ends the fault; false if the fault had no effect
 public record Fault(
         String name, String subject, String detail, Runnable inject, BooleanSupplier heal) {
+    /// {@return a fault that cannot fail to have an effect}
+    public static Fault alwaysEffective(
+            String name, String subject, String detail, Runnable inject, Runnable heal) {
+        return new Fault(name, subject, detail, inject, () -> true).afterHeal(heal);
+    }
+
     /// {@return the same fault under another name}
     public Fault named(String other) {
         return new Fault(other, subject, detail, inject, heal);

@@ -178,6 +178,11 @@ public final class FaultContext {
         holdMs = millis;
     }
 
+    /// Lets a node that was killed start at once, or within two node timeouts.
+    void holdForRestart() {
+        holdFor(random.nextBoolean() ? 0 : random.nextLong(2 * nodeTimeoutMs()));
+    }
+
     /// Waits for the fault's duration, or until the schedule ends.
     void hold() {
         Deadline.sleep(Math.min(holdMs, end.remainingMs()));
@@ -185,7 +190,7 @@ public final class FaultContext {
 
     /// {@return whether nodes keep every acknowledged write through a crash}
     boolean isDurable() {
-        return Reservations.isDurable(cluster.settings().directives());
+        return cluster.settings().syncsAlways();
     }
 
     /// A node that crashed stays down. A heal that started it would hide the crash.

@@ -88,10 +88,7 @@ final class FileFaults {
     }
 
     private Fault restartNode() {
-        context.holdFor(
-                context.random.nextBoolean()
-                        ? 0
-                        : context.random.nextLong(2 * context.nodeTimeoutMs()));
+        context.holdForRestart();
         return fault(
                 List.of(node),
                 () -> {

@@ -19,7 +19,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /// Commands of clusterctl that change roles, processes or the mode, and keep the members.
 final class MaintenanceFaults {
@@ -44,25 +45,15 @@ final class MaintenanceFaults {
         context.reserveShard();
         ChaosNode node = context.victim();
         String address = Clusterctl.addressOf(node);
-        var done = new AtomicBoolean();
-        Runnable inject =
+        Supplier<Result> drain =
                 () -> {
                     operator.awaitCalm();
-                    Result result =
-                            operator.attempt(
-                                    DRAIN, address, "--settle", "0", "--slots-per-second", "1");
-                    done.set(ClusterctlFaults.requireAccepted(result).isDone());
+                    return operator.attempt(
+                            DRAIN, address, "--settle", "0", "--slots-per-second", "1");
                 };
-        return new Fault(
-                "clusterctl",
-                node.name(),
-                "drain, uncordon",
-                inject,
-                () -> {
-                    // The mark ends with this round's control plane, so a refusal does no harm.
-                    operator.attempt(UNCORDON, address);
-                    return done.get();
-                });
+        // The mark ends with this round's control plane, so a refusal to uncordon does no harm.
+        return ClusterctlFaults.held(node.name(), "drain, uncordon", drain)
+                .afterHeal(() -> operator.attempt(UNCORDON, address));
     }
 
     /// The command of `--exec` writes an address into a file, and waits until the harness has restarted that node and deleted the file.
@@ -157,27 +148,19 @@ final class MaintenanceFaults {
             ClusterctlCommand back,
             String... backOptions) {
         Operator operator = context.admin.operator;
-        var done = new AtomicBoolean();
-        Runnable inject =
+        Supplier<Result> change =
                 () -> {
                     operator.awaitCalm();
-                    Result result =
-                            operator.attempt(DURABILITY_LOSSLESS, options.toArray(String[]::new));
-                    done.set(ClusterctlFaults.requireAccepted(result).isDone());
+                    return operator.attempt(DURABILITY_LOSSLESS, options.toArray(String[]::new));
                 };
-        return new Fault(
-                "clusterctl",
-                "-",
-                "durability lossless " + String.join(" ", options),
-                inject,
+        String problem = "clusterctl " + back.words + " does not succeed; see clusterctl.log";
+        BooleanSupplier changeBack =
                 () -> {
-                    context.admin.await(
-                            "clusterctl " + back.words + " does not succeed; see clusterctl.log",
-                            () -> {
-                                operator.awaitCalm();
-                                return operator.attempt(back, backOptions).isDone();
-                            });
-                    return done.get();
-                });
+                    operator.awaitCalm();
+                    return operator.attempt(back, backOptions).isDone();
+                };
+        return ClusterctlFaults.held(
+                        "-", "durability lossless " + String.join(" ", options), change)
+                .afterHeal(() -> context.admin.await(problem, changeBack));
     }
 }

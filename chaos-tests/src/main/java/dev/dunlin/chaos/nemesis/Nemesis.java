@@ -88,7 +88,7 @@ public final class Nemesis {
 
     /// Records what a fault has seen of a node.
     void observe(String function, String node, String value) {
-        recorder.record(Event.OBSERVER, Event.Kind.INFO, function, node, value, "-", null);
+        recorder.observe(function, node, value, null);
     }
 
     /// Records a fault that could not be prepared.
@@ -100,14 +100,6 @@ public final class Nemesis {
 
     private long record(
             Event.Kind kind, String function, String subject, int number, @Nullable String detail) {
-        return recorder.record(
-                        Event.NEMESIS,
-                        kind,
-                        function,
-                        subject,
-                        Integer.toString(number),
-                        "-",
-                        detail)
-                .timeNs();
+        return recorder.fault(kind, function, subject, number, detail).timeNs();
     }
 }

@@ -23,14 +23,7 @@ public final class NetworkFaults {
 
     /// Drops all packets on these links.
     public static Fault cut(Cluster cluster, String name, String subject, Set<Link> links) {
-        return filter(
-                        cluster,
-                        subject,
-                        "drop on " + links.size() + " links",
-                        links,
-                        Channel.ALL,
-                        DROP)
-                .named(name);
+        return dropAll(cluster, subject, "drop on " + links.size() + " links", links).named(name);
     }
 
     /// Drops the packets of one channel on these links.
@@ -58,13 +51,11 @@ public final class NetworkFaults {
                 inbound
                         ? Grudge.deaf(island, rest(context, node))
                         : Grudge.mute(island, rest(context, node));
-        return filter(
+        return dropAll(
                 context.cluster,
                 node.name(),
                 inbound ? "drop packets from other nodes" : "drop packets to other nodes",
-                links,
-                Channel.ALL,
-                DROP);
+                links);
     }
 
     static Fault bridge(FaultContext context) {
@@ -72,24 +63,16 @@ public final class NetworkFaults {
         String detail =
                 nodes.get(nodes.size() / 2)
                         + " is the only node that reaches the nodes before and after it";
-        return filter(
-                context.cluster,
-                String.join(",", nodes),
-                detail,
-                Grudge.bridge(nodes),
-                Channel.ALL,
-                DROP);
+        return dropAll(context.cluster, String.join(",", nodes), detail, Grudge.bridge(nodes));
     }
 
     static Fault ring(FaultContext context) {
         List<String> nodes = shuffled(context);
-        return filter(
+        return dropAll(
                 context.cluster,
                 String.join(",", nodes),
                 "a ring in this order",
-                Grudge.ring(nodes),
-                Channel.ALL,
-                DROP);
+                Grudge.ring(nodes));
     }
 
     static Fault bus(FaultContext context) {
@@ -126,13 +109,11 @@ public final class NetworkFaults {
         ChaosNode node = context.primary();
         List<String> rest = rest(context, node);
         rest.add("B");
-        return filter(
+        return dropAll(
                 context.cluster,
                 node.name(),
                 "cut off with the clients of group A",
-                Grudge.isolate(List.of(node.name(), "A"), rest),
-                Channel.ALL,
-                DROP);
+                Grudge.isolate(List.of(node.name(), "A"), rest));
     }
 
     static Fault delay(FaultContext context) {
@@ -185,6 +166,10 @@ public final class NetworkFaults {
                 Grudge.isolate(island, rest),
                 channel,
                 DROP);
+    }
+
+    private static Fault dropAll(Cluster cluster, String subject, String detail, Set<Link> links) {
+        return filter(cluster, subject, detail, links, Channel.ALL, DROP);
     }
 
     private static Fault filter(

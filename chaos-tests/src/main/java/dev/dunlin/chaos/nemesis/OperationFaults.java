@@ -73,7 +73,7 @@ final class OperationFaults {
                                 cluster.removeNode(node);
                                 cluster.nodes().forEach(other -> admin.forgetOn(other, id));
                             };
-                    return new Fault(
+                    return Fault.alwaysEffective(
                             "remove-node",
                             node.name(),
                             "a replica of shard " + context.shard,
@@ -83,7 +83,6 @@ final class OperationFaults {
                                 ProcessFaults.start(cluster, List.of(replacement));
                                 admin.join(replacement, context.shard);
                                 admin.forget(id);
-                                return true;
                             });
                 });
     }

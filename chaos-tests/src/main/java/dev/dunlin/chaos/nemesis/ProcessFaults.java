@@ -16,28 +16,17 @@ public final class ProcessFaults {
     }
 
     static Fault kill(Cluster cluster, List<ChaosNode> nodes) {
-        return new Fault(
+        return Fault.alwaysEffective(
                 "kill",
                 String.join(",", Fault.names(nodes)),
                 "SIGKILL",
                 () -> nodes.forEach(ChaosNode::kill),
-                () -> {
-                    start(cluster, nodes);
-                    return true;
-                });
+                () -> start(cluster, nodes));
     }
 
     /// SIGSTOP, healed by SIGCONT. The node's sockets stay open, and its kernel keeps accepting bytes.
     public static Fault pause(ChaosNode node) {
-        return new Fault(
-                "pause",
-                node.name(),
-                "SIGSTOP",
-                node::pause,
-                () -> {
-                    node.resume();
-                    return true;
-                });
+        return Fault.alwaysEffective("pause", node.name(), "SIGSTOP", node::pause, node::resume);
     }
 
     static Fault killNode(FaultContext context) {

@@ -37,12 +37,6 @@ final class Reservations {
         return ALL_OPERATIONS + id + "/";
     }
 
-    /// {@return whether a node with these directives keeps every acknowledged write through a crash}
-    static boolean isDurable(Map<String, String> directives) {
-        return "yes".equalsIgnoreCase(directives.get("appendonly"))
-                && "always".equalsIgnoreCase(directives.get("appendfsync"));
-    }
-
     /// {@return the holder of a conflicting scope; empty if `holder` has the scope now}
     synchronized Optional<String> reserve(String scope, String holder) {
         for (Map.Entry<String, String> held : holders.entrySet()) {

@@ -120,10 +120,7 @@ final class RestartFaults {
 
     private static Fault restart(
             FaultContext context, ChaosNode node, String detail, Runnable changeFiles) {
-        context.holdFor(
-                context.random.nextBoolean()
-                        ? 0
-                        : context.random.nextLong(2 * context.nodeTimeoutMs()));
+        context.holdForRestart();
         var changed = new AtomicBoolean();
         Runnable inject =
                 () -> {

@@ -4,7 +4,6 @@ package dev.dunlin.chaos.report;
 import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.run.RunResult;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -65,12 +64,7 @@ final class Comparison {
         if (labels.size() != 2) {
             return List.of();
         }
-        Map<String, List<RunResult>> byScenario = new LinkedHashMap<>();
-        for (RunResult result : results) {
-            byScenario
-                    .computeIfAbsent(result.plan().experiment().name(), _ -> new ArrayList<>())
-                    .add(result);
-        }
+        Map<String, List<RunResult>> byScenario = Series.byExperiment(results);
         List<Row> rows = new ArrayList<>();
         byScenario.forEach((scenario, runs) -> {
             for (Measure measure : Measure.values()) {

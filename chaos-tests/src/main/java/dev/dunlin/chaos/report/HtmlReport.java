@@ -10,10 +10,8 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -195,12 +193,7 @@ final class HtmlReport {
 
     // One server, several runs: the spread of its failovers is the interesting part.
     private void distributions(StringBuilder out, List<RunResult> results) {
-        Map<String, List<RunResult>> byScenario = new LinkedHashMap<>();
-        for (RunResult result : results) {
-            byScenario
-                    .computeIfAbsent(result.plan().experiment().name(), _ -> new ArrayList<>())
-                    .add(result);
-        }
+        Map<String, List<RunResult>> byScenario = Series.byExperiment(results);
         if (byScenario.values().stream().noneMatch(runs -> runs.size() > 1)) {
             return;
         }

@@ -37,8 +37,7 @@ final class JunitXml {
     private static void suite(StringBuilder xml, RunResult result) {
         List<Claim> claims = new ArrayList<>(result.claims());
         if (result.failure() != null) {
-            claims.add(
-                    Claim.guard("the run can be carried out", false, result.failure(), List.of()));
+            claims.add(Claim.guard("the run can be carried out", false, result.failure()));
         }
         List<String> tags =
                 claims.stream()

@@ -4,7 +4,9 @@ package dev.dunlin.chaos.report;
 import dev.dunlin.chaos.cluster.ClusterSettings;
 import dev.dunlin.chaos.cluster.Durability;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
+import dev.dunlin.chaos.run.Experiment;
 import dev.dunlin.chaos.run.Measure;
+import dev.dunlin.chaos.run.RunPlan;
 import dev.dunlin.chaos.run.RunResult;
 import dev.dunlin.chaos.run.Verdict;
 import java.io.IOException;
@@ -72,12 +74,17 @@ public final class Report {
         return mode.isStrict() ? ", durability " + mode.word() : "";
     }
 
-    /// {@return the directory for the files of the next run}
-    public synchronized Path nextDir(ServerUnderTest server, String experiment) {
-        return dir.resolve(
-                "%03d-%s-%s"
-                        .formatted(++dirs, server.label(), experiment)
-                        .replaceAll("[^A-Za-z0-9._-]", "-"));
+    /// {@return the plan of the next run, with a directory of its own for its files}
+    public synchronized RunPlan nextPlan(
+            Experiment experiment,
+            ServerUnderTest server,
+            String target,
+            ClusterSettings settings,
+            long runSeed,
+            String replay) {
+        String name = "%03d-%s-%s".formatted(++dirs, server.label(), experiment.name());
+        Path runDir = dir.resolve(name.replaceAll("[^A-Za-z0-9._-]", "-"));
+        return new RunPlan(experiment, server, target, settings, runSeed, runDir, replay);
     }
 
     /// Notes something that was asked for but cannot run.

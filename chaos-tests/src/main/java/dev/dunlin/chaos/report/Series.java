@@ -7,6 +7,8 @@ import dev.dunlin.chaos.run.Verdict;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// The runs of one experiment against one server, taken together.
@@ -15,16 +17,21 @@ public final class Series {
 
     /// {@return the runs in groups, in order of their first run}
     public static Collection<List<RunResult>> of(List<RunResult> results) {
-        return results.stream()
-                .collect(
-                        Collectors.groupingBy(
-                                run ->
-                                        List.of(
-                                                run.plan().experiment().name(),
-                                                run.plan().server().label()),
-                                LinkedHashMap::new,
-                                Collectors.toList()))
+        return group(
+                        results,
+                        run -> List.of(run.plan().experiment().name(), run.plan().server().label()))
                 .values();
+    }
+
+    /// {@return the runs of all servers by the name of their experiment, in order of their first run}
+    static Map<String, List<RunResult>> byExperiment(List<RunResult> results) {
+        return group(results, run -> run.plan().experiment().name());
+    }
+
+    private static <K> Map<K, List<RunResult>> group(
+            List<RunResult> results, Function<RunResult, K> key) {
+        return results.stream()
+                .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
     }
 
     /// {@return the worst verdict}

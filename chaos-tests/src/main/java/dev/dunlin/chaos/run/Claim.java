@@ -99,6 +99,11 @@ public record Claim(
         return new Claim("guard", promise, held ? Status.HELD : Status.BLIND, finding, witness);
     }
 
+    /// The same without a witness.
+    public static Claim guard(String promise, boolean held, String finding) {
+        return guard(promise, held, finding, List.of());
+    }
+
     /// A loss that stock Redis is known to show; not finding it means that the harness is blind.
     public static Claim control(String expectation, boolean found, String finding) {
         return new Claim(

@@ -60,8 +60,7 @@ public final class HistoryJudge {
                 Claim.guard(
                         "a fault took effect",
                         faults > 0,
-                        faults + " of " + history.faults().size(),
-                        List.of()));
+                        faults + " of " + history.faults().size()));
         measures.put(Measure.FAULTS, (double) faults);
         measures.put(
                 Measure.OPERATIONS,

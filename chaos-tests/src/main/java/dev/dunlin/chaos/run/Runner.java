@@ -117,14 +117,7 @@ public final class Runner {
                             .or(() ->
                                     formed.flatMap(
                                             cluster -> cluster.awaitConverged(run.settleLimit())));
-            recorder.record(
-                    Event.OBSERVER,
-                    Event.Kind.INFO,
-                    Event.FINAL_READS,
-                    "all",
-                    null,
-                    "-",
-                    unsettled.orElse(null));
+            recorder.observe(Event.FINAL_READS, "all", null, unsettled.orElse(null));
             plan.experiment().workloads().forEach(workload -> workload.readBack(run));
             var state = new FinalState(run);
             state.readJournals();
@@ -188,8 +181,7 @@ public final class Runner {
                 !workloads.isEmpty() && idle.isEmpty(),
                 idle.isEmpty()
                         ? "in " + workloads.size() + " workloads"
-                        : "not in " + String.join(", ", idle),
-                List.of());
+                        : "not in " + String.join(", ", idle));
     }
 
     private static long ms(long startNs) {

@@ -5,6 +5,7 @@ import dev.dunlin.chaos.checker.StaleReads;
 import dev.dunlin.chaos.cluster.ServerKind;
 import dev.dunlin.chaos.history.History;
 import dev.dunlin.chaos.history.Operation;
+import dev.dunlin.chaos.run.Claim;
 import dev.dunlin.chaos.run.Evidence;
 import dev.dunlin.chaos.run.Measure;
 import java.util.HashSet;
@@ -90,7 +91,12 @@ public record Failover(
         return writes.stream().filter(new HashSet<>(evidence.lost())::contains).count();
     }
 
-    static List<String> lines(List<Operation> operations) {
-        return operations.stream().map(Operation::describe).toList();
+    /// {@return a promise about data that each of `found` breaks}
+    ///
+    /// @param what follows their number in the finding
+    Claim none(String id, String promise, List<Operation> found, String what) {
+        List<String> witness = found.stream().map(Operation::describe).toList();
+        return Claim.safety(
+                kind(), id, promise, found.isEmpty(), found.size() + " " + what, witness);
     }
 }

@@ -16,7 +16,7 @@ final class Gaps {
         Map<String, Long> lastNs = new HashMap<>();
         long longestNs = 0;
         for (Operation operation : history.operations()) {
-            String tag = operation.key().substring(0, operation.key().indexOf('}') + 1);
+            String tag = operation.tag();
             if (!operation.write()
                     || !operation.ok()
                     || !tags.test(tag)

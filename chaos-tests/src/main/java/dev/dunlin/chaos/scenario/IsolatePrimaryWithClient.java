@@ -115,7 +115,7 @@ final class IsolatePrimaryWithClient extends Scenario {
                         : stage.nodeTimeouts(3).minusMillis(elapsedMs));
         Nemesis.Completion heal = stage.nemesis().heal(fault);
         stage.awaitSettled();
-        return new FaultWindow(primary, cut.startNs(), cut.doneNs(), promotedNs, heal.startNs());
+        return new FaultWindow(primary, cut, promotedNs, heal.startNs());
     }
 
     @Override
@@ -123,13 +123,11 @@ final class IsolatePrimaryWithClient extends Scenario {
         List<Claim> claims = new ArrayList<>();
         claims.add(ackWindow(failover));
         claims.add(
-                Claim.safety(
-                        failover.kind(),
+                failover.none(
                         "C2",
                         "an isolated primary acknowledges nothing after its successor has",
-                        failover.zombieAcks().isEmpty(),
-                        failover.zombieAcks().size() + " acknowledged",
-                        Failover.lines(failover.zombieAcks())));
+                        failover.zombieAcks(),
+                        "acknowledged"));
         claims.add(Witness.notStale(failover, "an isolated primary"));
         if (failover.kind() == ServerKind.REDIS) {
             double nodeTimeoutMs = failover.nodeTimeoutMs();

@@ -33,12 +33,7 @@ final class KillPrimary extends Scenario {
         stage.nemesis().abandon(fault);
         long promotedNs = stage.awaitPromotion(probes);
         Cluster.pass(Duration.ofSeconds(1));
-        return new FaultWindow(
-                stage.primary().name(),
-                kill.startNs(),
-                kill.doneNs(),
-                promotedNs,
-                FaultWindow.NEVER);
+        return new FaultWindow(stage.primary().name(), kill, promotedNs, FaultWindow.NEVER);
     }
 
     @Override

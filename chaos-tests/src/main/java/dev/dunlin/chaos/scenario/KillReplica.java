@@ -32,12 +32,7 @@ final class KillReplica extends Scenario {
         Nemesis.Completion kill = stage.nemesis().inject(fault);
         stage.nemesis().abandon(fault);
         Cluster.pass(stage.nodeTimeouts(2));
-        return new FaultWindow(
-                replica.name(),
-                kill.startNs(),
-                kill.doneNs(),
-                FaultWindow.NEVER,
-                FaultWindow.NEVER);
+        return new FaultWindow(replica.name(), kill, FaultWindow.NEVER, FaultWindow.NEVER);
     }
 
     @Override

@@ -48,12 +48,7 @@ final class MinorityPartition extends Scenario {
         Cluster.pass(stage.nodeTimeouts(3));
         Nemesis.Completion heal = stage.nemesis().heal(fault);
         stage.awaitSettled();
-        return new FaultWindow(
-                stage.primary().name(),
-                cut.startNs(),
-                cut.doneNs(),
-                FaultWindow.NEVER,
-                heal.startNs());
+        return new FaultWindow(stage.primary().name(), cut, FaultWindow.NEVER, heal.startNs());
     }
 
     @Override
@@ -61,13 +56,11 @@ final class MinorityPartition extends Scenario {
         double gapMs = failover.measure(Measure.OTHER_SHARDS_GAP_MS);
         return List.of(
                 IsolatePrimaryWithClient.ackWindow(failover),
-                Claim.safety(
-                        failover.kind(),
+                failover.none(
                         "C3",
                         "with no failover nothing is lost",
-                        failover.evidence().lost().isEmpty(),
-                        failover.evidence().lost().size() + " lost",
-                        Failover.lines(failover.evidence().lost())),
+                        failover.evidence().lost(),
+                        "lost"),
                 Claim.liveness(
                         "C6",
                         "shards on the majority side go on without a gap of a node timeout",

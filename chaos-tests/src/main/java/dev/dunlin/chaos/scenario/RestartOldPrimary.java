@@ -42,16 +42,14 @@ final class RestartOldPrimary extends Scenario {
         Nemesis.Completion kill = stage.nemesis().inject(fault);
         long promotedNs = stage.awaitPromotion(probes);
         if (promotedNs == FaultWindow.NEVER) {
-            return new FaultWindow(
-                    primary, kill.startNs(), kill.doneNs(), promotedNs, FaultWindow.NEVER);
+            return new FaultWindow(primary, kill, promotedNs, FaultWindow.NEVER);
         }
         Witness.overwrite(stage, probes);
         stage.workers().start("believer", stopped -> believe(stage, stopped));
         Cluster.pass(Duration.ofMillis(500));
         Nemesis.Completion restart = stage.nemesis().heal(fault);
         stage.awaitSettled();
-        return new FaultWindow(
-                primary, kill.startNs(), kill.doneNs(), promotedNs, restart.startNs());
+        return new FaultWindow(primary, kill, promotedNs, restart.startNs());
     }
 
     @Override
@@ -64,13 +62,11 @@ final class RestartOldPrimary extends Scenario {
                         "the old primary comes back as a replica",
                         replica,
                         returned + (replica ? " is a replica" : " never became a replica")),
-                Claim.safety(
-                        failover.kind(),
+                failover.none(
                         "C2",
                         "a returning old primary acknowledges no write",
-                        failover.zombieAcks().isEmpty(),
-                        failover.zombieAcks().size() + " acknowledged",
-                        Failover.lines(failover.zombieAcks())),
+                        failover.zombieAcks(),
+                        "acknowledged"),
                 Witness.notStale(failover, "a returning old primary"));
     }
 

@@ -44,15 +44,13 @@ final class TimingClaims {
                 Claim.guard(
                         "the fault was in place at once",
                         faultMs <= FAULT_NODE_TIMEOUTS_MAX * failover.nodeTimeoutMs(),
-                        "%.0f ms".formatted(faultMs),
-                        List.of()));
+                        "%.0f ms".formatted(faultMs)));
         double stallMs = failover.measure(Measure.STALL_MS);
         claims.add(
                 Claim.guard(
                         "the machine did not stall for half a node timeout",
                         stallMs <= STALL_NODE_TIMEOUTS_MAX * failover.nodeTimeoutMs(),
-                        "worst wake-up %.0f ms late".formatted(stallMs),
-                        List.of()));
+                        "worst wake-up %.0f ms late".formatted(stallMs)));
         return claims;
     }
 
@@ -72,7 +70,7 @@ final class TimingClaims {
                         || failover.measure(Measure.STALL_MS)
                                 >= STALL_NODE_TIMEOUTS_BLAMED * failover.nodeTimeoutMs();
         return machine
-                ? Claim.guard(promise, held, finding, List.of())
+                ? Claim.guard(promise, held, finding)
                 : Claim.liveness("C6", promise, held, finding);
     }
 
@@ -88,7 +86,7 @@ final class TimingClaims {
                         : "no replica accepted a write within ten node timeouts";
         if (failover.kind() == ServerKind.REDIS) {
             // Stock Redis is known to fail over; if it does not, the harness is at fault.
-            return Claim.guard("a replica takes over", promoted, finding, List.of());
+            return Claim.guard("a replica takes over", promoted, finding);
         }
         double limitMs = FAILOVER_NODE_TIMEOUTS_MAX * failover.nodeTimeoutMs();
         if (!promoted) {
@@ -129,7 +127,6 @@ final class TimingClaims {
                 "before the fault every writer gets %.0f acknowledgements a second"
                         .formatted(OK_PER_SECOND_MIN),
                 rate >= OK_PER_SECOND_MIN,
-                "%.0f a second each, %d writers".formatted(rate, writers.size()),
-                List.of());
+                "%.0f a second each, %d writers".formatted(rate, writers.size()));
     }
 }

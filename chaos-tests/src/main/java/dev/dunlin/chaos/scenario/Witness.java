@@ -34,13 +34,11 @@ final class Witness {
 
     /// {@return the claim that `who` answers no read with an outdated value}
     static Claim notStale(Failover failover, String who) {
-        return Claim.safety(
-                failover.kind(),
+        return failover.none(
                 "C7",
                 who + " answers no read with an outdated value",
-                failover.stale().isEmpty(),
-                failover.stale().size() + " stale reads",
-                Failover.lines(failover.stale().stream().map(StaleReads.BadRead::read).toList()));
+                failover.stale().stream().map(StaleReads.BadRead::read).toList(),
+                "stale reads");
     }
 
     /// Writes a newer value through the promoted node; a later read of an older one is stale.

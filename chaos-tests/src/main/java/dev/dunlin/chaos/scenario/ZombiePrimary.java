@@ -62,11 +62,7 @@ final class ZombiePrimary extends Scenario {
                 stage.nemesis().heal(fault);
                 earlyWrites.forEach(early::await);
                 return new FaultWindow(
-                        stage.primary().name(),
-                        pause.startNs(),
-                        pause.doneNs(),
-                        promotedNs,
-                        stage.recorder().nowNs());
+                        stage.primary().name(), pause, promotedNs, stage.recorder().nowNs());
             }
             Witness.overwrite(stage, probes);
             List<JudgedClient.Pending> writes = send(stage, writer, "zombie", WRITES);
@@ -84,28 +80,20 @@ final class ZombiePrimary extends Scenario {
             piped.forEach(pipeline::await);
             hammer(stage, writer, reader);
             stage.awaitSettled();
-            return new FaultWindow(
-                    stage.primary().name(),
-                    pause.startNs(),
-                    pause.doneNs(),
-                    promotedNs,
-                    wake.startNs());
+            return new FaultWindow(stage.primary().name(), pause, promotedNs, wake.startNs());
         }
     }
 
     @Override
     public List<Claim> judge(Failover failover) {
         List<Claim> claims = new ArrayList<>();
-        int acks = failover.zombieAcks().size();
         long lost = failover.lostOf(failover.zombieAcks());
         claims.add(
-                Claim.safety(
-                        failover.kind(),
+                failover.none(
                         "C2",
                         "a frozen primary acknowledges nothing after its successor has",
-                        acks == 0,
-                        acks + " acknowledged, " + lost + " of them lost",
-                        Failover.lines(failover.zombieAcks())));
+                        failover.zombieAcks(),
+                        "acknowledged, " + lost + " of them lost"));
         claims.add(Witness.notStale(failover, "a frozen primary"));
         if (failover.kind() == ServerKind.REDIS) {
             claims.add(

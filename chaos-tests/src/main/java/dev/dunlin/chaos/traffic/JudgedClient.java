@@ -36,10 +36,6 @@ public final class JudgedClient implements KeyClient {
             Request request, Event invoke, Optional<Outcome> unsent, boolean entryFollows) {}
 
     /// A client that talks to the node called `node` through `socket`, which it owns.
-    public JudgedClient(Recorder recorder, RawRespClient socket, String node) {
-        this(recorder, socket, node, Durability.ASYNC);
-    }
-
     JudgedClient(Recorder recorder, RawRespClient socket, String node, Durability mode) {
         this.waits = mode == Durability.ASYNC_WAIT;
         this.readsAlone = mode == Durability.LOSSLESS;

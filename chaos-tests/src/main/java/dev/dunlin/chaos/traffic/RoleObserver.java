@@ -39,11 +39,11 @@ public final class RoleObserver implements Workers.Body {
                 if (!role.equals(last)) {
                     last = role;
                     exited = false;
-                    record(Event.ROLE, role);
+                    recorder.observe(Event.ROLE, node.name(), role, shard);
                 }
                 if (!exited && role.equals(Event.SILENT) && hasExited()) {
                     exited = true;
-                    record(Event.EXIT, "");
+                    recorder.observe(Event.EXIT, node.name(), "", shard);
                 }
             }
         }
@@ -52,10 +52,6 @@ public final class RoleObserver implements Workers.Body {
     /// Asks twice, because the harness may kill or start the node between two questions.
     private boolean hasExited() {
         return IntStream.range(0, 2).allMatch(_ -> node.isExpectedToRun() && !node.isRunning());
-    }
-
-    private void record(String function, String value) {
-        recorder.record(Event.OBSERVER, Event.Kind.INFO, function, node.name(), value, "-", shard);
     }
 
     private static String describe(NodeLine myself) {

@@ -2,11 +2,8 @@
 package dev.dunlin.chaos.trial;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.dunlin.chaos.cluster.Shell;
 import dev.dunlin.chaos.kubernetes.Namespace;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -17,16 +14,7 @@ final class Machines {
     static Optional<String> toSpare(Trial trial) {
         JsonNode pods =
                 Namespace.json(
-                        Shell.run(
-                                Namespace.SHORT,
-                                Map.of(),
-                                List.of(
-                                        "kubectl",
-                                        "get",
-                                        "pods",
-                                        "--all-namespaces",
-                                        "-o",
-                                        "json")));
+                        Namespace.run("kubectl", "get", "pods", "--all-namespaces", "-o", "json"));
         Set<String> shared = shared(pods, trial.namespace().name());
         shared.add(trial.settings().clientMachine());
         return trial.primaries().stream()

@@ -156,7 +156,7 @@ final class Steps {
                 },
                 () -> {
                     trial.tell("kubectl uncordon " + machine);
-                    Shell.run(Namespace.SHORT, Map.of(), List.of("kubectl", "uncordon", machine));
+                    Namespace.run("kubectl", "uncordon", machine);
                 });
         // Volumes may be tied to the machine, so pods may have to wait for it.
         trial.awaitWriting();

@@ -15,7 +15,6 @@ import dev.dunlin.chaos.run.RunPlan;
 import dev.dunlin.chaos.run.RunResult;
 import dev.dunlin.chaos.run.Runner;
 import dev.dunlin.chaos.run.Verdict;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -83,22 +82,20 @@ public final class TrialRounds {
                 new Experiment(
                         step.name(), step.title(), List.copyOf(trial.clients().all()), schedule);
         var server = ServerUnderTest.dunlin(trial.settings().chart());
-        Path dir = report.nextDir(server, step.name());
-        RunResult result =
-                Runner.run(
-                        new RunPlan(
-                                experiment,
-                                server,
-                                KubernetesTarget.NAME,
-                                trial.clusterSettings(),
-                                trial.settings().seed(),
-                                dir,
-                                ""));
+        RunPlan plan =
+                report.nextPlan(
+                        experiment,
+                        server,
+                        KubernetesTarget.NAME,
+                        trial.clusterSettings(),
+                        trial.settings().seed(),
+                        "");
+        RunResult result = Runner.run(plan);
         if (Thread.currentThread().isInterrupted()) {
             throw new HarnessException("interrupted");
         }
         if (result.verdict() != Verdict.PASS) {
-            trial.saveEvidence(dir);
+            trial.saveEvidence(plan.dir());
         }
         report.add(result);
         schedule.describe(result, entry);

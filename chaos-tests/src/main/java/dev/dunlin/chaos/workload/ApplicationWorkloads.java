@@ -211,7 +211,7 @@ final class ApplicationWorkloads {
         long id = action < 2 ? session.unique() : session.recent();
         long amount = 1L + Math.floorMod(id * 37, 100);
         if (action == 4) {
-            readBalance(session);
+            DataWorkloads.readCounter(session);
         } else {
             session.call(
                     "pay",
@@ -224,10 +224,6 @@ final class ApplicationWorkloads {
                     id,
                     amount);
         }
-    }
-
-    static void readBalance(Session session) {
-        DataWorkloads.readCounter(session);
     }
 
     private static String withDefaults(Reply reply, String separator, String... defaults) {

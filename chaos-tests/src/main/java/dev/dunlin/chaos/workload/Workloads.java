@@ -32,7 +32,7 @@ public final class Workloads {
         new WorkloadType("bank-lua",      "transfers between accounts in a script",                        100, ApplicationWorkloads::transferByScript, ApplicationWorkloads::readAccounts),
         new WorkloadType("bank-multi",    "transfers between accounts with WATCH and MULTI",               100, ApplicationWorkloads::transferByMulti, ApplicationWorkloads::readAccounts),
         new WorkloadType("stock",         "orders and cancellations of 20 items",                          60,  ApplicationWorkloads::stock, ApplicationWorkloads::readStock),
-        new WorkloadType("payment",       "payments with idempotency keys, sent several times",            60,  ApplicationWorkloads::payment, ApplicationWorkloads::readBalance),
+        new WorkloadType("payment",       "payments with idempotency keys, sent several times",            60,  ApplicationWorkloads::payment, DataWorkloads::readCounter),
         new WorkloadType("expiry",        "SET with a TTL, and GET before and after it ends",              6,   DataWorkloads::expiry, DataWorkloads::get),
         new WorkloadType("replica-reads", "RPUSH on the primary, LRANGE on replicas",                      60,  DataWorkloads::replicaReads, DataWorkloads::readList));
     // spotless:on

@@ -54,7 +54,7 @@ class LinearizableTest {
             var random = new SplittableRandom(seed);
             List<Operation> tiny = tiny(random);
 
-            boolean expected = someOrderWorks(tiny, new ArrayList<>(), null);
+            boolean expected = someOrderWorks(tiny, null);
             CheckResult result = Linearizable.check(DataModels.REGISTER, tiny);
 
             assertThat(result instanceof CheckResult.Valid)
@@ -182,8 +182,7 @@ class LinearizableTest {
         return index == count ? null : "v" + index;
     }
 
-    private static boolean someOrderWorks(
-            List<Operation> left, List<Operation> done, @Nullable String value) {
+    private static boolean someOrderWorks(List<Operation> left, @Nullable String value) {
         if (left.stream().noneMatch(Operation::ok)) {
             return true;
         }
@@ -193,7 +192,7 @@ class LinearizableTest {
             if (!mustWait && legal) {
                 List<Operation> rest = new ArrayList<>(left);
                 rest.remove(next);
-                if (someOrderWorks(rest, done, next.write() ? next.value() : value)) {
+                if (someOrderWorks(rest, next.write() ? next.value() : value)) {
                     return true;
                 }
             }

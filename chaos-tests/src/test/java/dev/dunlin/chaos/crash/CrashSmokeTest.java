@@ -4,7 +4,6 @@ package dev.dunlin.chaos.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.chaos.Smoke;
-import dev.dunlin.chaos.cluster.PrivateDisk;
 import dev.dunlin.chaos.cluster.ServerKind;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
 import dev.dunlin.chaos.run.Clusters;
@@ -12,7 +11,6 @@ import dev.dunlin.chaos.run.RunPlan;
 import dev.dunlin.chaos.run.RunResult;
 import dev.dunlin.chaos.run.Runner;
 import dev.dunlin.chaos.run.Verdict;
-import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +19,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,19 +36,19 @@ class CrashSmokeTest {
     @ParameterizedTest
     @EnumSource(Setting.class)
     void givenRedis_whenItIsKilled_thenItKeepsWhatItsSettingPromises(Setting setting) {
-        assertThat(run(redis(), setting, Crash.KILL)).containsOnly(Verdict.PASS);
+        assertThat(run(Smoke.redis(), setting, Crash.KILL)).containsOnly(Verdict.PASS);
     }
 
     @Test
     void givenRedis_whenItsLastWriteIsTorn_thenOnlyThatIsGone() {
-        assertThat(run(redis(), Setting.ALWAYS, Crash.TORN)).containsOnly(Verdict.PASS);
+        assertThat(run(Smoke.redis(), Setting.ALWAYS, Crash.TORN)).containsOnly(Verdict.PASS);
     }
 
     @Test
     void givenRedis_whenThePowerIsCut_thenWhatItSyncedIsThere() {
-        assumeDisk();
+        Smoke.assumeDisk();
 
-        assertThat(run(redis(), Setting.ALWAYS, Crash.POWER)).containsOnly(Verdict.PASS);
+        assertThat(run(Smoke.redis(), Setting.ALWAYS, Crash.POWER)).containsOnly(Verdict.PASS);
     }
 
     @ParameterizedTest
@@ -64,7 +61,7 @@ class CrashSmokeTest {
 
     @Test
     void givenDunlin_whenThePowerIsCut_thenAtMostTheLastSecondIsGone() {
-        assumeDisk();
+        Smoke.assumeDisk();
 
         assertThat(run(Smoke.dunlin(), Setting.EVERYSEC, Crash.POWER)).containsOnly(Verdict.PASS);
     }
@@ -78,7 +75,7 @@ class CrashSmokeTest {
 
     @Test
     void givenAServerThatDoesNotSync_whenThePowerIsCut_thenItIsCaught() throws IOException {
-        assumeDisk();
+        Smoke.assumeDisk();
         ServerUnderTest liar = liar("--appendfsync no");
 
         assertThat(run(liar, Setting.ALWAYS, Crash.POWER)).contains(Verdict.SAFETY);
@@ -111,23 +108,9 @@ class CrashSmokeTest {
     private ServerUnderTest liar(String directive) throws IOException {
         Path script = dir.resolve("liar");
         Files.writeString(
-                script, "#!/bin/sh\nexec " + redis().executable() + " \"$@\" " + directive + "\n");
+                script,
+                "#!/bin/sh\nexec " + Smoke.redis().executable() + " \"$@\" " + directive + "\n");
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
         return new ServerUnderTest(ServerKind.OTHER, "liar", script);
-    }
-
-    private static ServerUnderTest redis() {
-        ServerUnderTest redis = ServerUnderTest.redis();
-        if (!redis.executes()) {
-            System.err.println("NOT RUN: " + redis.executable() + " is not installed");
-        }
-        Needs.program("redis-server");
-        return redis;
-    }
-
-    private static void assumeDisk() {
-        Optional<String> obstacle = PrivateDisk.obstacle();
-        obstacle.ifPresent(reason -> System.err.println("NOT RUN: " + reason));
-        Needs.without(obstacle);
     }
 }

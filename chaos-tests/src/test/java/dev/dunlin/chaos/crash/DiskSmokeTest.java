@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.chaos.ChaosRun;
-import dev.dunlin.chaos.cluster.PrivateDisk;
+import dev.dunlin.chaos.Smoke;
 import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.SystemTest;
+import dev.dunlin.testkit.Words;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,9 +23,7 @@ class DiskSmokeTest {
 
     @BeforeAll
     static void assumeDisk() {
-        Optional<String> obstacle = PrivateDisk.obstacle();
-        obstacle.ifPresent(reason -> System.err.println("NOT RUN: " + reason));
-        Needs.without(obstacle);
+        Smoke.assumeDisk();
         Needs.program("redis-server");
     }
 
@@ -33,15 +31,9 @@ class DiskSmokeTest {
     void givenRedis_whenItsDiskIsFull_thenItRefusesAndGoesOnWhenThereIsRoom() throws IOException {
         int exitCode =
                 ChaosRun.execute(
-                        "disk",
-                        "--server",
-                        "redis",
-                        "--setting",
-                        "everysec",
-                        "--fault",
-                        "full",
-                        "--out",
-                        dir.toString());
+                        Words.of(
+                                "disk --server redis --setting everysec --fault full --out {}",
+                                dir));
 
         JsonNode run = new ObjectMapper().readTree(dir.resolve("summary.json").toFile()).get(0);
         assertThat(exitCode).isZero();

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class HistoryFileTest {
     private static final HistoryHeader HEADER =
-            new HistoryHeader(42, "bank", "dunlin", "netns", 1000, 7, true);
+            new HistoryHeader(42, "bank", "dunlin", "netns", 1000, 7, true, false);
     private static final String HEADER_LINE =
             "{\"seed\":1,\"scenario\":\"s\",\"server\":\"x\",\"environment\":\"e\",\"nodeTimeoutMs\":1,\"originEpochMs\":1}\n";
 
@@ -43,8 +43,8 @@ class HistoryFileTest {
                     Event.ENTRY_REFUSED,
                     "MOVED 1 a:1");
             recorder.invoke(0, "keys", Event.READ, "{a}2", "", "n1");
-            recorder.record(Event.NEMESIS, Event.Kind.INVOKE, "kill", "n1,n2", "1", "-", null);
-            recorder.record(Event.NEMESIS, Event.Kind.OK, "kill", "n1,n2", "1", "-", null);
+            recorder.fault(Event.Kind.INVOKE, "kill", "n1,n2", 1, null);
+            recorder.fault(Event.Kind.OK, "kill", "n1,n2", 1, null);
             recorded = recorder.history();
         }
 

@@ -25,7 +25,8 @@ public final class MadeUpHistory {
     public MadeUpHistory(boolean syncsAlways) {
         builder =
                 new HistoryBuilder(
-                        new HistoryHeader(42, "sample", "dunlin", "netns", 1000, 7, syncsAlways));
+                        new HistoryHeader(
+                                42, "sample", "dunlin", "netns", 1000, 7, syncsAlways, false));
     }
 
     /// {@return a history that begins with two shards and a fault}
@@ -122,6 +123,19 @@ public final class MadeUpHistory {
                 Event.Kind.OK,
                 result,
                 positions.merge(key.substring(0, 3), 1, Integer::sum));
+    }
+
+    /// A write that n1 has refused together with its journal entry.
+    public MadeUpHistory refused(String workload, String function, String key, String argument) {
+        return operation(
+                "n1",
+                workload,
+                function,
+                key,
+                argument,
+                Event.Kind.FAIL,
+                null,
+                Event.ENTRY_REFUSED);
     }
 
     /// WAIT confirms the last operation.

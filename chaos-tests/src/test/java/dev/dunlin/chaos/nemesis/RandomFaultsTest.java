@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 class RandomFaultsTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
-    private final List<ScheduledFault> plan =
-            RandomFaults.plan(FaultTypes.DIRECT, HOUR, 1000, RandomFaults.defaultGapMs(1000), 1);
+    private final List<ScheduledFault> plan = planOfAnHour(1);
 
     private final List<ScheduledFault> singles =
             plan.stream().filter(fault -> !FaultTypes.single(fault.name()).isPair()).toList();
@@ -22,13 +21,7 @@ class RandomFaultsTest {
 
     @Test
     void givenASeed_whenPlannedAgain_thenOnlyThatSeedGivesTheSameSchedule() {
-        assertThat(plan)
-                .isEqualTo(
-                        RandomFaults.plan(
-                                FaultTypes.DIRECT, HOUR, 1000, RandomFaults.defaultGapMs(1000), 1))
-                .isNotEqualTo(
-                        RandomFaults.plan(
-                                FaultTypes.DIRECT, HOUR, 1000, RandomFaults.defaultGapMs(1000), 2));
+        assertThat(plan).isEqualTo(planOfAnHour(1)).isNotEqualTo(planOfAnHour(2));
     }
 
     @Test
@@ -97,6 +90,11 @@ class RandomFaultsTest {
                     .contains("commit-replica-link", "file-restart-shard")
                     .containsAll(pairs);
         }
+    }
+
+    private static List<ScheduledFault> planOfAnHour(long seed) {
+        return RandomFaults.plan(
+                FaultTypes.DIRECT, HOUR, 1000, RandomFaults.defaultGapMs(1000), seed);
     }
 
     private long count(String name) {

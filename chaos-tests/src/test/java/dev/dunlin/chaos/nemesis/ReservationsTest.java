@@ -3,6 +3,7 @@ package dev.dunlin.chaos.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.chaos.cluster.ClusterSettings;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,8 +47,9 @@ class ReservationsTest {
     @CsvSource({"yes,always,true", "yes,everysec,false", "no,always,false"})
     void givenDirectives_whenJudged_thenOnlyAnAlwaysSyncedLogIsDurable(
             String log, String sync, boolean durable) {
-        assertThat(Reservations.isDurable(Map.of("appendonly", log, "appendfsync", sync)))
-                .isEqualTo(durable);
+        var settings = ClusterSettings.standalone(Map.of("appendonly", log, "appendfsync", sync));
+
+        assertThat(settings.syncsAlways()).isEqualTo(durable);
     }
 
     @ParameterizedTest

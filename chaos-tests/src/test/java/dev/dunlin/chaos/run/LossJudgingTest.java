@@ -12,6 +12,7 @@ import dev.dunlin.chaos.history.MadeUpHistory;
 import dev.dunlin.chaos.workload.Workloads;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.assertj.core.api.AbstractStringAssert;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -69,10 +70,7 @@ class LossJudgingTest {
                         .kept("n1", "{a}");
 
         assertThat(failures(unconfirmed)).isEmpty();
-        assertThat(failures(confirmed))
-                .singleElement()
-                .asString()
-                .contains("all replicas had confirmed it");
+        assertOneFailure(confirmed).contains("all replicas had confirmed it");
     }
 
     @Test
@@ -99,20 +97,14 @@ class LossJudgingTest {
     void givenWaitConfirmedAWrite_whenAFailoverLosesIt_thenItFails() {
         run.lost("n1", "{a}").confirmed().failover().kept("n4", "{a}");
 
-        assertThat(failures(run))
-                .singleElement()
-                .asString()
-                .contains("all replicas had confirmed it");
+        assertOneFailure(run).contains("all replicas had confirmed it");
     }
 
     @Test
     void givenALaterWriteToAnotherSlotIsKept_whenJudged_thenTheLossIsNoSuffix() {
         run.lost("n1", "{a}").kept("n1", "{b}").failover().kept("n4", "{a}").kept("n4", "{b}");
 
-        assertThat(failures(run))
-                .singleElement()
-                .asString()
-                .contains("a later operation of n1 was kept");
+        assertOneFailure(run).contains("a later operation of n1 was kept");
     }
 
     @Test
@@ -126,10 +118,7 @@ class LossJudgingTest {
     void givenAMigrationLosesAWrite_whenTheSourceIsReplacedMuchLater_thenItStillFails() {
         run.lost("n1", "{a}").kept("n2", "{a}").kept("n1", "{b}").failover().kept("n4", "{b}");
 
-        assertThat(failures(run))
-                .singleElement()
-                .asString()
-                .contains("a later operation of n1 was kept");
+        assertOneFailure(run).contains("a later operation of n1 was kept");
     }
 
     @Test
@@ -152,7 +141,7 @@ class LossJudgingTest {
                 .role("n1", "replica:7")
                 .kept("n4", "{a}");
 
-        assertThat(failures(run)).singleElement().asString().contains("n4 had taken over");
+        assertOneFailure(run).contains("n4 had taken over");
     }
 
     @Test
@@ -162,20 +151,14 @@ class LossJudgingTest {
                 .operation("n1", "probe", "read", "{a}k", "", OK, "old", Event.ENTRY_REFUSED)
                 .kept("n4", "{a}");
 
-        assertThat(failures(run)).singleElement().asString().contains("n4 had taken over");
+        assertOneFailure(run).contains("n4 had taken over");
     }
 
     @Test
     void givenARefusedOrRepeatedEntryInTheJournal_whenJudged_thenItFails() {
-        run.operation("n1", "probe", "write", "{a}journal", "", FAIL, null, Event.ENTRY_REFUSED)
-                .inJournal()
-                .kept("n1", "{b}")
-                .inJournal();
+        run.refused("probe", "write", "{a}journal", "").inJournal().kept("n1", "{b}").inJournal();
 
-        assertThat(failures(run))
-                .singleElement()
-                .asString()
-                .contains("refused, but is in the journal", "in the journal twice");
+        assertOneFailure(run).contains("refused, but is in the journal", "in the journal twice");
     }
 
     @Test
@@ -212,10 +195,7 @@ class LossJudgingTest {
     void givenAKeyIsNotReadAtTheEnd_whenJudged_thenItDoesNotPass() {
         run.kept("n1", "counter", "add", "{a}c", "1", "1");
 
-        assertThat(failures(run))
-                .singleElement()
-                .asString()
-                .contains("BLIND", "not read at the end");
+        assertOneFailure(run).contains("BLIND", "not read at the end");
     }
 
     @Test
@@ -226,11 +206,7 @@ class LossJudgingTest {
                 OK,
                 () -> run.observe(Event.EXIT, "n1").observe(Event.EXIT, "n2"));
 
-        assertThat(failures(run))
-                .singleElement()
-                .asString()
-                .contains("LATE", "n2 at")
-                .doesNotContain("n1 at");
+        assertOneFailure(run).contains("LATE", "n2 at").doesNotContain("n1 at");
     }
 
     @Test
@@ -241,26 +217,13 @@ class LossJudgingTest {
                         .kept("n1", "{a}")
                         .fault("partition-bus", "n1", FAIL, () -> {});
 
-        assertThat(failures(quiet))
-                .singleElement()
-                .asString()
-                .contains("BLIND", "a fault took effect");
+        assertOneFailure(quiet).contains("BLIND", "a fault took effect");
     }
 
     @Test
     void givenAWorkloadWithoutAcknowledgements_whenJudged_thenItDoesNotPass() {
         IntStream.range(0, 20)
-                .forEach(_ ->
-                        run.kept("n1", "{a}")
-                                .operation(
-                                        "n1",
-                                        "counter",
-                                        "add",
-                                        "{a}c",
-                                        "1",
-                                        FAIL,
-                                        null,
-                                        Event.ENTRY_REFUSED));
+                .forEach(_ -> run.kept("n1", "{a}").refused("counter", "add", "{a}c", "1"));
         run.healed();
         IntStream.range(0, 20).forEach(_ -> run.kept("n1", "counter", "read", "{a}c", "", "0"));
 
@@ -270,6 +233,10 @@ class LossJudgingTest {
 
         assertThat(claim.verdict()).isEqualTo(Verdict.HARNESS);
         assertThat(claim.finding()).isEqualTo("not in counter");
+    }
+
+    private static AbstractStringAssert<?> assertOneFailure(MadeUpHistory history) {
+        return assertThat(failures(history)).singleElement().asString();
     }
 
     static List<String> failures(MadeUpHistory histories) {

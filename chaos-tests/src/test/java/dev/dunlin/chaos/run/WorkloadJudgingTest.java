@@ -107,28 +107,14 @@ class WorkloadJudgingTest {
 
     @Test
     void givenTheCheckersDisagree_whenJudged_thenTheRunDoesNotPass() {
-        var none = new Porcupine.Result(1, Set.of(), Set.of());
+        Set<String> none = Set.of();
+        Set<String> key = Set.of("k");
 
-        assertThat(HistoryJudge.agreement(ServerKind.DUNLIN, Set.of(), none))
-                .extracting(Claim::verdict)
-                .containsOnly(Verdict.PASS);
-        assertThat(HistoryJudge.agreement(ServerKind.DUNLIN, Set.of("k"), none))
-                .extracting(Claim::verdict)
-                .contains(Verdict.HARNESS);
-        assertThat(
-                        HistoryJudge.agreement(
-                                ServerKind.DUNLIN,
-                                Set.of(),
-                                new Porcupine.Result(1, Set.of("k"), Set.of())))
-                .extracting(Claim::verdict)
+        assertThat(verdicts(none, new Porcupine.Result(1, none, none))).containsOnly(Verdict.PASS);
+        assertThat(verdicts(key, new Porcupine.Result(1, none, none))).contains(Verdict.HARNESS);
+        assertThat(verdicts(none, new Porcupine.Result(1, key, none)))
                 .contains(Verdict.SAFETY, Verdict.HARNESS);
-        assertThat(
-                        HistoryJudge.agreement(
-                                ServerKind.DUNLIN,
-                                Set.of(),
-                                new Porcupine.Result(1, Set.of(), Set.of("k"))))
-                .extracting(Claim::verdict)
-                .contains(Verdict.HARNESS);
+        assertThat(verdicts(none, new Porcupine.Result(1, none, key))).contains(Verdict.HARNESS);
     }
 
     @ParameterizedTest
@@ -171,32 +157,32 @@ class WorkloadJudgingTest {
                 MadeUpHistory.ofCluster()
                         .kept("n1", workload, "push", "{a}k", "1", "1")
                         .kept("n1", workload, "push", "{a}k", "2", "2")
-                        .lost("n1", workload, "push", "{a}k", "3", "3");
-        run.operation(
-                "n1", workload, "push", "{a}k", "4", Event.Kind.FAIL, null, Event.ENTRY_REFUSED);
-        run.operation(
-                        "n4",
-                        workload,
-                        Event.REPLICA_READ,
-                        "{a}k",
-                        "",
-                        Event.Kind.OK,
-                        first,
-                        Event.NO_ENTRY)
-                .sameProcess();
-        run.operation(
-                "n4",
-                workload,
-                Event.REPLICA_READ,
-                "{a}k",
-                "",
-                Event.Kind.OK,
-                second,
-                Event.NO_ENTRY);
+                        .lost("n1", workload, "push", "{a}k", "3", "3")
+                        .refused(workload, "push", "{a}k", "4");
+        readReplica(run, first);
+        readReplica(run.sameProcess(), second);
         run.failover().healed().kept("n4", workload, "read", "{a}k", "", "1,2");
 
         assertThat(LossJudgingTest.failures(run))
                 .hasSize(problem == null ? 0 : 1)
                 .allMatch(text -> text.contains(String.valueOf(problem)));
+    }
+
+    private static List<Verdict> verdicts(Set<String> ours, Porcupine.Result theirs) {
+        return HistoryJudge.agreement(ServerKind.DUNLIN, ours, theirs).stream()
+                .map(Claim::verdict)
+                .toList();
+    }
+
+    private static void readReplica(MadeUpHistory run, String result) {
+        run.operation(
+                "n4",
+                "replica-reads",
+                Event.REPLICA_READ,
+                "{a}k",
+                "",
+                Event.Kind.OK,
+                result,
+                Event.NO_ENTRY);
     }
 }
