@@ -199,11 +199,10 @@ class ClusterBusTest {
         BusNode node = start();
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), node.busPort())) {
             socket.setSoTimeout((int) TIMEOUT_MS);
-            Await.until("accepted", () -> node.linkCount() == 1);
 
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
         }
-        assertThat(node.linkCount()).isZero();
+        Await.until("the link is gone", () -> node.linkCount() == 0);
     }
 
     @Test

@@ -349,12 +349,9 @@ class InboxTest {
         harness.peer(2).silent = true;
         harness.peer(3).silent = true;
         harness.runFor(800);
-        Peer three = harness.peer(3);
-        three.configEpoch = 1;
-        harness.command(new ClusterCommand.SetSlotStable(1));
-        var collided = new Peer(3, three.slots, null, 1);
-        collided.currentEpoch = 3;
-        harness.says(2, new Unknown(harness.peer(2).header(), 9));
+        harness.peer(3).configEpoch = 1;
+
+        harness.pings(3);
 
         assertThat(harness.me().configEpoch()).isEqualTo(1);
     }

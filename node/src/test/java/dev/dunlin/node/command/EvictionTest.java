@@ -2,6 +2,7 @@
 package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Words;
@@ -376,7 +377,11 @@ class EvictionTest {
 
         servers.replicate(ours);
         servers.awaitSameData(ours, 0);
-        same("OBJECT", option, "list");
+        // An idle time grows between the two questions.
+        assertThat(servers.theirs.call("OBJECT", option, "list").integer())
+                .isCloseTo(
+                        ours.call("OBJECT", option, "list").integer(),
+                        within(option.equals("FREQ") ? 0L : 10L));
         long theirs = servers.theirs.call("OBJECT", option, "r").integer();
         assertThat(ours.call("DEBUG", "RELOAD").text()).isEqualTo("OK");
         long reloaded = ours.call("OBJECT", option, "r").integer();

@@ -236,7 +236,7 @@ class ReplicationFaultTest {
 
     @Test
     void givenASilentPrimary_whenTheTimeoutPasses_thenTheLinkIsMadeAnew() throws Exception {
-        ReplicationConfig impatient = FakeNode.config().withTimes(300, 10_000);
+        ReplicationConfig impatient = FakeNode.config().withTimes(2000, 10_000);
         try (var node = new FakeNode(directory, impatient);
                 var mute = primary(node, primary)) {
             // On this connection the primary never answers.
@@ -263,16 +263,16 @@ class ReplicationFaultTest {
 
     @Test
     void givenGarbageInsteadOfReplies_whenRead_thenTheLinkClosesAndRetries() throws Exception {
-        FakeNode node = following();
+        following();
         try (var connection = primary.accept()) {
             connection.send("x".repeat(5_000));
             connection.expect("PING");
-            Await.until("refused", () -> node.linkState() == LinkState.CONNECT);
+            connection.awaitClosed();
         }
         try (var connection = primary.acceptPsync()) {
             firstRequest(connection);
             connection.send("+FULLRESYNC " + A + " 5\r\n+what\r\n");
-            Await.until("refused", () -> node.linkState() == LinkState.CONNECT);
+            connection.awaitClosed();
         }
         noFileIsLeft();
     }

@@ -6,9 +6,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.Writer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -87,6 +89,15 @@ final class ScriptedPrimary implements AutoCloseable {
             String got = next();
             if (!got.equals(command)) {
                 throw new AssertionError("expected " + command + ", got " + got);
+            }
+        }
+
+        /// Reads until the replica has closed the connection.
+        void awaitClosed() throws IOException {
+            try {
+                in.transferTo(Writer.nullWriter());
+            } catch (SocketException _) {
+                // It has closed with bytes unread.
             }
         }
 

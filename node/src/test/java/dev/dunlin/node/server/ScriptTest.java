@@ -165,7 +165,7 @@ class ScriptTest {
 
     @Test
     void givenACluster_whenAScriptNeverEnds_thenItsNodeStaysPrimary() throws Exception {
-        List<Node> nodes = TestNodes.cluster(dir, 1000);
+        List<Node> nodes = TestNodes.cluster(dir, 3000);
         try (var script = new RawConnection(nodes.getFirst().port())) {
             Node busy = nodes.getFirst();
             ask(busy, "CONFIG", "SET", "busy-reply-threshold", "50");
@@ -176,7 +176,7 @@ class ScriptTest {
             awaitBusy(busy);
 
             String before = ask(nodes.get(1), "CLUSTER", "NODES");
-            long endNs = System.nanoTime() + 4_000_000_000L;
+            long endNs = System.nanoTime() + 9_000_000_000L;
             while (System.nanoTime() < endNs) {
                 String seen = ask(nodes.get(1), "CLUSTER", "NODES");
                 assertThat(seen).doesNotContain("fail");

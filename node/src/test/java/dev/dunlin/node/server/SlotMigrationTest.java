@@ -321,7 +321,7 @@ class SlotMigrationTest {
     }
 
     @Test
-    void givenASourceThatIsBeingReplaced_whenAMoveIsUnderWay_thenItsHeirKeepsTheSlots()
+    void givenASourceThatIsBeingReplaced_whenAMoveIsUnderWay_thenItsSuccessorKeepsTheSlots()
             throws Exception {
         startPrimaries("repl-diskless-sync-delay", "0");
         Node source = nodes.get(0);
