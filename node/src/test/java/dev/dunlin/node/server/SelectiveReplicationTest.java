@@ -6,6 +6,7 @@ import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.Repetition;
 import java.nio.file.Path;
 import java.util.List;
@@ -132,6 +133,7 @@ class SelectiveReplicationTest {
 
     @Test
     @Tag(Repetition.TAG)
+    @ExpectedErrors({"== CRITICAL ==", "replica diverged"})
     void
             givenAWriteThatNeedsAKeyThatWasNotReplicated_whenItFailsOnTheReplica_thenAFullSyncRepairsIt()
                     throws Exception {
