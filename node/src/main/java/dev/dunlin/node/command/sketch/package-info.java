@@ -3,7 +3,7 @@
 /// RedisBloom.
 ///
 /// Start with [dev.dunlin.node.command.sketch.BloomFilterCommands], then
-/// [dev.dunlin.node.command.sketch.Sketches] and [dev.dunlin.store.keyspace.SketchType].
+/// [dev.dunlin.node.command.sketch.Sketches] and [dev.dunlin.formats.sketch.SketchType].
 @NullMarked
 package dev.dunlin.node.command.sketch;
 
