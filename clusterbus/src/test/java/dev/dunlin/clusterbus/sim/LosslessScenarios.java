@@ -4,17 +4,19 @@ package dev.dunlin.clusterbus.sim;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.EngineConfig;
+import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.engine.VoterSet;
 import dev.dunlin.clusterbus.model.InSyncView;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.ShardRecord;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Runs in lossless mode that follow from a seed. Faults overlap freely. When they end, the cluster must heal without an operator,
-/// unless every member of an in-sync set has lost its data.
+/// unless every member of an in-sync set has lost its data, or a shard that was switched to async mode has only restarted replicas left.
 final class LosslessScenarios {
     private static final int FAULTS_MAX = 16;
 
@@ -304,6 +306,7 @@ final class LosslessScenarios {
         faults.introduce();
         for (int round = 0; round < 20 && !(servesAll() && cluster.allAgree()); round++) {
             acceptLosses();
+            cluster.nodes().stream().filter(node -> node.retired).forEach(this::takeOverIfAsync);
             cluster.runFor(3_000);
         }
         cluster.runUntilAllAgree(1, TimeUnit.SECONDS);
@@ -331,6 +334,24 @@ final class LosslessScenarios {
                 cluster.runFor(1_000);
             }
         }
+    }
+
+    /// In async mode a restarted replica is never elected. The operator does what docs/operations.md says.
+    private void takeOverIfAsync(SimNode gone) {
+        List<SimNode> replicas = cluster.replicasOf(gone);
+        if (replicas.stream().allMatch(LosslessScenarios::isRestartedAsyncReplica)) {
+            replicas.stream()
+                    .max(Comparator.comparingLong(node -> node.host.status().offset()))
+                    .ifPresent(node ->
+                            node.command(
+                                    new ClusterCommand.Failover(
+                                            ClusterCommand.FailoverMode.TAKEOVER)));
+        }
+    }
+
+    private static boolean isRestartedAsyncReplica(SimNode node) {
+        return node.view().inSync().record() == null
+                && node.host.status().link() == HostStatus.Link.NEVER_SYNCED;
     }
 
     private boolean isLost(ShardRecord record) {
