@@ -62,7 +62,8 @@ class ChangesTest {
                 if (ourChanges != after - before
                         && our.equals(their)
                         && !our.isError()
-                        && !OTHERWISE.contains(name)) {
+                        && !OTHERWISE.contains(name)
+                        && !(ourChanges == 1 && isSetOfExpiredKey(command, theirs))) {
                     differences.merge(
                             name,
                             "%d instead of %d: %s".formatted(ourChanges, after - before, command),
@@ -73,6 +74,14 @@ class ChangesTest {
             }
         }
         assertThat(differences).as("-Dseed=%d", SEED).isEmpty();
+    }
+
+    /// docs/compatibility.md lists this difference: as in Redis 7, SET stores a key whose expiry time is in the past.
+    private static boolean isSetOfExpiredKey(List<String> command, RespConnection server)
+            throws IOException {
+        return command.getFirst().equalsIgnoreCase("SET")
+                && command.stream().anyMatch(word -> word.matches("(?i)[EP]XAT"))
+                && server.call("TYPE", command.get(1)).string().equals("none");
     }
 
     private static long changes(RespConnection server) throws IOException {
