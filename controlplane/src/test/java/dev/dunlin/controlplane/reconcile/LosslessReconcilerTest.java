@@ -76,6 +76,7 @@ class LosslessReconcilerTest {
             if (!cluster.nodes.isEmpty()) {
                 // Every other control plane has lost its journal too.
                 installations += call % 2;
+                cluster.spreadStoredConfiguration();
                 assertThat(keep(3, LOSSLESS)).as("call %d", call).isEqualTo(CONVERGED);
                 assertLosslessFromTheStart();
             }

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A Redis Cluster in memory, with the parts that matter for workflows: own claims, epochs, open slots, keys, replicas.
@@ -456,6 +457,14 @@ public final class FakeCluster {
                     node.stored =
                             Objects.requireNonNullElse(node.stored, StoredConfiguration.EMPTY);
                 });
+    }
+
+    /// Lets every node fetch the newest stored configuration, as real nodes do when they see it in a heartbeat.
+    public void spreadStoredConfiguration() {
+        nodes.values().stream()
+                .flatMap(node -> Stream.ofNullable(node.stored))
+                .max(Comparator.comparingLong(StoredConfiguration::version))
+                .ifPresent(newest -> nodes.values().forEach(node -> node.stored = newest));
     }
 
     /// From now on, writes to these slots that were acknowledged may be missing.
