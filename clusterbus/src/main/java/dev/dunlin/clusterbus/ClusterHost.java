@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus;
 
+import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.ConfigurationStamp;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.engine.InSyncStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.wire.PublishBody;
 

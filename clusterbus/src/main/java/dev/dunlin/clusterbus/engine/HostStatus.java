@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.NodeId;
-import dev.dunlin.clusterbus.model.HistoryStamp;
 import org.jspecify.annotations.Nullable;
 
 /// What the data node knows and the engine does not: the replication status.

@@ -3,10 +3,10 @@ package dev.dunlin.clusterbus.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.DataPosition;
+import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.clusterbus.engine.failover.FailoverElection;
-import dev.dunlin.clusterbus.engine.state.DataPosition;
-import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.wire.BusMessage;
 import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.FailoverAuthAck;

@@ -3,8 +3,8 @@ package dev.dunlin.clusterbus.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.FailoverAuthAck;
 import dev.dunlin.clusterbus.wire.FailoverAuthRequest;

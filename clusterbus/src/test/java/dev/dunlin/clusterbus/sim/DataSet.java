@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.sim;
 
+import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.clusterbus.model.HistoryStamp;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.sim;
 
+import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.Event;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.HistoryStamp;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.sim;
 
+import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.SlotSet;
@@ -12,7 +13,6 @@ import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.Event;
 import dev.dunlin.clusterbus.engine.LinkId;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.PersistedState;
 import dev.dunlin.clusterbus.wire.BusMessage;

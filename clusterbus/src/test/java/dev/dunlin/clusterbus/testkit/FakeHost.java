@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.testkit;
 
+import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.ClusterHost;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.engine.InSyncStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.wire.PublishBody;
 import java.util.List;

@@ -2,6 +2,7 @@
 package dev.dunlin.node.cluster;
 
 import dev.dunlin.base.HeapBudget;
+import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.ConfigurationStamp;
@@ -14,7 +15,6 @@ import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.engine.InSyncStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.WriteLeaseView;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.HistoryStamp;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;

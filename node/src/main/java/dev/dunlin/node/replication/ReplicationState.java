@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
-import dev.dunlin.clusterbus.model.HistoryStamp;
+import dev.dunlin.base.cluster.HistoryStamp;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;

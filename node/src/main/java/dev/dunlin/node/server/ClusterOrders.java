@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.wire.PublishBody;
 import dev.dunlin.node.cluster.ClusterMember;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.failover;
 
+import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
@@ -10,7 +11,6 @@ import dev.dunlin.clusterbus.engine.membership.HeaderComposer;
 import dev.dunlin.clusterbus.engine.membership.Heartbeats;
 import dev.dunlin.clusterbus.engine.membership.Roles;
 import dev.dunlin.clusterbus.engine.state.Core;
-import dev.dunlin.clusterbus.engine.state.DataPosition;
 import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.clusterbus.wire.BusHeader;

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.state;
 
+import dev.dunlin.base.cluster.DataPosition;
+import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.engine.InSyncStatus;
-import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.Member;
 import java.util.List;

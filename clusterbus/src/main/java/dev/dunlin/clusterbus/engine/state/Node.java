@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.state;
 
+import dev.dunlin.base.cluster.DataPosition;
+import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
@@ -17,7 +19,6 @@ import dev.dunlin.clusterbus.engine.membership.PeerGossip;
 import dev.dunlin.clusterbus.engine.membership.PeerHeader;
 import dev.dunlin.clusterbus.engine.membership.PeerLinks;
 import dev.dunlin.clusterbus.engine.membership.PeerLookup;
-import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeView;
 import java.util.Objects;

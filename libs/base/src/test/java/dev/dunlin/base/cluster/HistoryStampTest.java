@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.clusterbus.model;
+package dev.dunlin.base.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.base.cluster.Ids;
-import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.testkit.Seeds;
 import org.junit.jupiter.api.Test;
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.clusterbus.model;
+package dev.dunlin.base.cluster;
 
-import dev.dunlin.base.cluster.Ids;
-import dev.dunlin.base.cluster.ShardId;
 import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.clusterbus.engine.state;
-
-import dev.dunlin.clusterbus.model.HistoryStamp;
+package dev.dunlin.base.cluster;
 
 /// How new the data of a node is, compared with that of the other nodes of its shard.
 ///
@@ -11,7 +9,7 @@ import dev.dunlin.clusterbus.model.HistoryStamp;
 /// @param epoch that of the [HistoryStamp] of the data
 public record DataPosition(long epoch, long offset) {
     /// The node has no data of this shard.
-    static final DataPosition NONE = new DataPosition(HistoryStamp.NONE.epoch(), 0);
+    public static final DataPosition NONE = new DataPosition(HistoryStamp.NONE.epoch(), 0);
 
     public boolean hasHistory() {
         return epoch != NONE.epoch;
