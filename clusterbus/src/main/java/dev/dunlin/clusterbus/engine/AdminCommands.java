@@ -127,9 +127,9 @@ final class AdminCommands {
 
     CommandResult reset(ClusterCommand.Reset command) {
         Node myself = core.myself();
-        if (myself.isPrimary() && !command.databaseEmpty()) {
-            return CommandResult.error(
-                    "CLUSTER RESET can't be called with master nodes containing keys");
+        boolean wasLost = core.isLost();
+        if (myself.isPrimary() && !command.databaseEmpty() && !wasLost) {
+ return CommandResult.error("CLUSTER RESET can't be called with master nodes containing keys");
         }
         boolean wasReplica = myself.isReplica();
         manualFailover.reset();
@@ -149,10 +149,12 @@ final class AdminCommands {
                 command.hard() || hadRecord ? ShardId.random(core.random) : myself.shardId());
         if (command.hard()) {
             core.records.clear();
+core.lost.clear();
+core.outbox.silence(false);
             core.table.resetEpochs(core.randomId());
         }
-        if (wasReplica) {
-            // Only a primary can record in its files that the keys are gone.
+        if (wasReplica || wasLost) {
+// Only a primary can record in its files that the keys are gone.
             core.outbox.host(new Effect.PromoteSelf(core.newStamp()));
             emptyDatabase();
         } else {

@@ -71,6 +71,9 @@ public sealed interface ClusterCommand {
     /// CLUSTER DURABILITY RELEASE.
     record ReleaseNode(String node) implements ClusterCommand {}
 
+    /// CLUSTER DURABILITY DECLARE-LOST.
+    record DeclareLost(String node) implements ClusterCommand {}
+
     /// CLUSTER DURABILITY ACCEPT-LOSS.
     record AcceptLoss() implements ClusterCommand {}
 

@@ -18,6 +18,7 @@ import dev.dunlin.clusterbus.engine.membership.HeaderComposer;
 import dev.dunlin.clusterbus.engine.membership.Heartbeats;
 import dev.dunlin.clusterbus.engine.membership.Links;
 import dev.dunlin.clusterbus.engine.membership.Lookups;
+import dev.dunlin.clusterbus.engine.membership.Losses;
 import dev.dunlin.clusterbus.engine.membership.Membership;
 import dev.dunlin.clusterbus.engine.membership.Publisher;
 import dev.dunlin.clusterbus.engine.membership.ReplicaMigration;
@@ -47,6 +48,7 @@ public final class ClusterEngine {
     private final Core core;
     private final Links links;
     private final Membership membership;
+    private final Losses losses;
     private final Lookups lookups;
     private final FailureDetection failures;
     private final WriteLease lease;
@@ -86,8 +88,7 @@ public final class ClusterEngine {
         core =
                 new Core(
                         StateFile.load(state, random, nowMs),
-                        state.records(),
-                        config,
+                        state, config,
                         random,
                         nowMs);
         lastTickMs = nowMs;
@@ -111,6 +112,7 @@ public final class ClusterEngine {
                 new SlotOwnership(
                         core, headers, roles, epochs, lease, strayKeys, lossless.exchange);
         failures = new FailureDetection(core, links, heartbeats, headers, lease);
+        losses = new Losses(core, links, heartbeats, membership, failures, lease);
         var gossip = new GossipRules(core, failures, membership);
         var voting = new Voting(core, headers, grants, lease, ownership, lossless.exchange);
         election =
@@ -134,10 +136,7 @@ public final class ClusterEngine {
                 new Inbox(
                         core,
                         links,
-                        heartbeats,
-                        membership,
-                        lookups,
-                        roles,
+                        heartbeats, membership, losses, lookups, roles,
                         ownership,
                         epochs,
                         failures,
@@ -163,10 +162,6 @@ public final class ClusterEngine {
         return core.myself().id();
     }
 
-    /// {@return the settings in force}
-    public EngineConfig config() {
-        return core.config;
-    }
 
     /// {@return the cluster as this node sees it now}
     public ClusterView view() {
@@ -228,7 +223,8 @@ public final class ClusterEngine {
         }
         membership.tick();
         if (!core.outbox.muted()) {
-            lookups.tick();
+            losses.tick();
+lookups.tick();
             failures.tick();
             manualFailover.tick();
             replicaMigration.tick();
@@ -281,6 +277,11 @@ public final class ClusterEngine {
     }
 
     private CommandResult run(ClusterCommand command) {
+        if (core.isLost()) {
+            return command instanceof ClusterCommand.Reset reset && reset.hard()
+                    ? adminCommands.reset(reset)
+                    : CommandResult.error("The cluster was recovered without this node. CLUSTER RESET HARD deletes its data, and lets it join again");
+        }
         if (command instanceof ClusterCommand.AddSlots add && lossless.firstSlots.handles(add)) {
             return lossless.firstSlots.add(add);
         }
@@ -305,7 +306,8 @@ public final class ClusterEngine {
             case ClusterCommand.PrepareSlots prepare -> lossless.transfers.prepare(prepare);
             case ClusterCommand.SetDurability set -> lossless.modeSwitch.set(set);
             case ClusterCommand.ReleaseNode release -> lossless.release(release);
-            case ClusterCommand.AcceptLoss _ -> lossless.acceptLoss();
+            case ClusterCommand.DeclareLost declare -> losses.declare(declare);
+case ClusterCommand.AcceptLoss _ -> lossless.acceptLoss();
             case ClusterCommand.BumpEpoch _ -> adminCommands.bumpEpoch();
             case ClusterCommand.SetConfigEpoch set -> adminCommands.setConfigEpoch(set);
             case ClusterCommand.Forget forget -> adminCommands.forget(forget);
@@ -337,7 +339,7 @@ public final class ClusterEngine {
         Effect.Persist persist =
                 core.outbox.wantsSave()
                         ? new Effect.Persist(
-                                StateFile.save(core.table, core.records.all()),
+                                StateFile.save(core.table, core.records.all(), core.lost.all()),
                                 core.outbox.wantsSync())
                         : null;
         if (!core.outbox.wantsView()) {

@@ -13,6 +13,7 @@ import dev.dunlin.clusterbus.engine.membership.GossipRules;
 import dev.dunlin.clusterbus.engine.membership.Heartbeats;
 import dev.dunlin.clusterbus.engine.membership.Links;
 import dev.dunlin.clusterbus.engine.membership.Lookups;
+import dev.dunlin.clusterbus.engine.membership.Losses;
 import dev.dunlin.clusterbus.engine.membership.Membership;
 import dev.dunlin.clusterbus.engine.membership.Roles;
 import dev.dunlin.clusterbus.engine.slots.Epochs;
@@ -49,6 +50,7 @@ final class Inbox {
     private final Links links;
     private final Heartbeats heartbeats;
     private final Membership membership;
+    private final Losses losses;
     private final Lookups lookups;
     private final Roles roles;
     private final SlotOwnership ownership;
@@ -67,8 +69,7 @@ final class Inbox {
             Links links,
             Heartbeats heartbeats,
             Membership membership,
-            Lookups lookups,
-            Roles roles,
+            Losses losses, Lookups lookups, Roles roles,
             SlotOwnership ownership,
             Epochs epochs,
             FailureDetection failures,
@@ -83,7 +84,8 @@ final class Inbox {
         this.links = links;
         this.heartbeats = heartbeats;
         this.membership = membership;
-        this.lookups = lookups;
+        this.losses = losses;
+this.lookups = lookups;
         this.roles = roles;
         this.ownership = ownership;
         this.epochs = epochs;
@@ -105,7 +107,11 @@ final class Inbox {
         core.outbox.countReceived(message);
         switch (message) {
             case LightPublish light -> light(link, light);
-            case BusMessage.Headed headed -> headed(link, headed);
+            case BusMessage.Headed headed -> {
+if (!losses.intercepts(link, headed)) {
+headed(link, headed);
+}
+}
         }
     }
 

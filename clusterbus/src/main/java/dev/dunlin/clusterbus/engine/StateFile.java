@@ -41,7 +41,7 @@ final class StateFile {
         return new PersistedState(0, 0, List.of(myself), List.of());
     }
 
-    static PersistedState save(ClusterTable table, List<KeptRecord> records) {
+    static PersistedState save(ClusterTable table, List<KeptRecord> records, List<NodeId> lost) {
         var nodes = new ArrayList<PersistedNode>(table.size());
         for (Node node : table.nodes()) {
             if (node.inHandshake()) {
@@ -68,7 +68,7 @@ final class StateFile {
                 (slot, node) -> openSlots.add(new OpenSlot.Importing(slot, node.id())));
         openSlots.sort(java.util.Comparator.comparingInt(OpenSlot::slot));
         return new PersistedState(
-                table.currentEpoch(), table.lastVoteEpoch(), nodes, openSlots, records);
+                table.currentEpoch(), table.lastVoteEpoch(), nodes, openSlots, records, lost);
     }
 
     /// Rebuilds the table. All timers restart now, so nothing that was outstanding before counts

@@ -26,7 +26,9 @@ public record ClusterHealth(
         MINORITY,
         /// This node is a primary that has just regained contact with the majority; it waits for
         /// cluster updates before it serves.
-        REJOINING
+        REJOINING,
+        /// The cluster was recovered without this node.
+        LOST
     }
 
     public boolean ok() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.model;
 
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.OpenSlot;
 import java.util.List;
 
@@ -10,16 +11,19 @@ import java.util.List;
 ///     of them is this node
 /// @param openSlots this node's migrating and importing marks, ascending by slot
 /// @param records what this node stores about lossless shards, ascending by shard
+/// @param lost the nodes that an operator has declared lost, the oldest first
 public record PersistedState(
         long currentEpoch,
         long lastVoteEpoch,
         List<PersistedNode> nodes,
         List<OpenSlot> openSlots,
-        List<KeptRecord> records) {
+        List<KeptRecord> records,
+ List<NodeId> lost) {
     public PersistedState {
         nodes = List.copyOf(nodes);
         openSlots = List.copyOf(openSlots);
         records = List.copyOf(records);
+ lost = List.copyOf(lost);
     }
 
     /// The state of a node that has never heard of a lossless shard.
@@ -28,7 +32,7 @@ public record PersistedState(
             long lastVoteEpoch,
             List<PersistedNode> nodes,
             List<OpenSlot> openSlots) {
-        this(currentEpoch, lastVoteEpoch, nodes, openSlots, List.of());
+        this(currentEpoch, lastVoteEpoch, nodes, openSlots, List.of(), List.of());
     }
 
     /// {@return the line of the node that wrote the file}

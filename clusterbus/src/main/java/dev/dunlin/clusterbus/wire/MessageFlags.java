@@ -29,6 +29,9 @@ public record MessageFlags(int bits) {
     /// The sender's lease is the short one. Only Dunlin sets this bit; other servers ignore it.
     public static final int SHORT_LEASE = 1 << 7;
 
+    /// In an answer: an operator has declared the receiver lost. Only Dunlin sets this bit; other servers ignore its byte.
+    public static final int LOST = 1 << 14;
+
     /// The sender understands the short heartbeats of [LinkCodec]. Only Dunlin sets this bit; other servers ignore its byte.
     public static final int SHORT_HEARTBEATS = 1 << 15;
 
@@ -44,7 +47,7 @@ public record MessageFlags(int bits) {
                         | IN_SYNC
                         | KEEPER
                         | RECOVERING
-                        | SHORT_LEASE
+                        | SHORT_LEASE | LOST
                         | SHORT_HEARTBEATS;
     }
 

@@ -20,10 +20,12 @@ import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.Pong;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,9 @@ public final class SimNode {
 
     /// No longer a member: the others are told to forget it.
     boolean retired;
+
+    /// The nodes that an operator has declared lost at this one.
+    final Set<NodeId> declaredLost = new HashSet<>();
 
     /// Another node has its address, so it never starts again.
     boolean addressTaken;

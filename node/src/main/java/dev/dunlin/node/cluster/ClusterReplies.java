@@ -4,6 +4,7 @@ package dev.dunlin.node.cluster;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.SlotRange;
+import dev.dunlin.clusterbus.model.ClusterHealth;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.MessageCounts;
 import dev.dunlin.clusterbus.model.NodeView;
@@ -101,6 +102,9 @@ public final class ClusterReplies {
         line(text, "cluster_size", health.size());
         line(text, "cluster_current_epoch", view.currentEpoch());
         line(text, "cluster_my_epoch", view.me().configEpoch());
+if (health.reason() == ClusterHealth.Reason.LOST) {
+line(text, "cluster_declared_lost", 1);
+}
         MessageCounts counts = view.messages();
         long sent = 0;
         for (int type = 0; type < MESSAGE_NAMES.size(); type++) {

@@ -246,8 +246,12 @@ public final class FailoverElection {
         if (manualNow) {
             return true;
         }
-        if (core.records.isMember()) {
-            // A member has every committed write, however old its data is.
+        if (core.lost.contains(primary.id())) {
+// The operator who has declared that chooses the successor.
+return false;
+}
+if (core.records.isMember()) {
+// A member has every committed write, however old its data is.
             return primary.isFailed()
                     && !core.myself().has(NodeFlags.NO_FAILOVER)
                     && (primary.header.nominatedUs() || !isJustBack());

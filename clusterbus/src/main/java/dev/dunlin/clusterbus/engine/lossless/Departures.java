@@ -5,7 +5,7 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.engine.state.Core;
 import java.util.TreeMap;
 
-/// The nodes that an operator is about to remove or to move to another shard. They are neither members nor keepers for a minute.
+/// The nodes that an operator is about to remove or to move to another shard. They are neither members nor keepers for a minute. A lost node never is.
 final class Departures {
     private static final long DURATION_MS = 60_000;
 
@@ -22,6 +22,6 @@ final class Departures {
     }
 
     boolean contains(NodeId node) {
-        return untilMs.getOrDefault(node, 0L) > core.nowMs;
+        return untilMs.getOrDefault(node, 0L) > core.nowMs || core.lost.contains(node);
     }
 }

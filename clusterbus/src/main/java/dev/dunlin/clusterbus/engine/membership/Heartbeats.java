@@ -13,6 +13,7 @@ import dev.dunlin.clusterbus.wire.BusHeader;
 import dev.dunlin.clusterbus.wire.Gossip;
 import dev.dunlin.clusterbus.wire.GossipEntry;
 import dev.dunlin.clusterbus.wire.Meet;
+import dev.dunlin.clusterbus.wire.MessageFlags;
 import dev.dunlin.clusterbus.wire.Ping;
 import dev.dunlin.clusterbus.wire.Pong;
 import dev.dunlin.clusterbus.wire.ext.ConfigurationExt;
@@ -111,8 +112,8 @@ public final class Heartbeats {
                             asker.busPort(),
                             flags));
         }
-        core.outbox.send(
-                link, new Pong(headers.header(), new Gossip(entries, gossip.extensions())));
+        BusHeader header = headers.header().withMessageFlags(core.lost.contains(asker.sender()) ? MessageFlags.LOST : 0);
+        core.outbox.send(link, new Pong(header, new Gossip(entries, gossip.extensions())));
     }
 
     /// Sends a PONG without having been asked, to tell a node our current view. It does not answer.

@@ -77,9 +77,7 @@ public final class ClusterState {
                 reason = Reason.REJOINING;
             }
         }
-        publish(
-                new ClusterHealth(
-                        reason,
+        publish(new ClusterHealth(core.isLost() ? Reason.LOST : reason,
                         counted.slotsAssigned(),
                         counted.slotsOk(),
                         counted.slotsPfail(),

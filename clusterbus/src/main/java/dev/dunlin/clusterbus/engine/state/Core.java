@@ -10,6 +10,7 @@ import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.engine.InSyncStatus;
 import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.Member;
+import dev.dunlin.clusterbus.model.PersistedState;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -23,6 +24,7 @@ public final class Core {
     public final Outbox outbox = new Outbox();
     public final Voters voters = new Voters(this);
     public final RecordStore records;
+    public final LostNodes lost;
     public final RandomGenerator random;
     public final long startedMs;
     public EngineConfig config;
@@ -53,12 +55,13 @@ public final class Core {
 
     public Core(
             ClusterTable table,
-            List<KeptRecord> kept,
+            PersistedState saved,
             EngineConfig config,
             RandomGenerator random,
             long nowMs) {
         this.table = table;
-        this.records = new RecordStore(this, kept);
+        this.records = new RecordStore(this, saved.records());
+        this.lost = new LostNodes(saved.lost());
         this.config = config;
         this.random = random;
         this.nowMs = nowMs;
@@ -67,6 +70,11 @@ public final class Core {
 
     public Node myself() {
         return table.myself();
+    }
+
+    /// {@return whether the cluster was recovered without this node}
+    public boolean isLost() {
+        return lost.contains(myself().id());
     }
 
     public boolean isLarge() {

@@ -34,6 +34,9 @@ public final class Outbox {
     /// A muted node sends no messages, as if it were dead.
     private boolean muted;
 
+    /// The same for a node that was declared lost. It does not end when the data loop resumes.
+    private boolean silenced;
+
     /// The table changed in a way that has to be on disk soon.
     public void save() {
         save = true;
@@ -79,8 +82,12 @@ public final class Outbox {
         muted = mute;
     }
 
+    public void silence(boolean silent) {
+        silenced = silent;
+    }
+
     public boolean muted() {
-        return muted;
+        return muted || silenced;
     }
 
     public void host(Effect effect) {
@@ -103,7 +110,7 @@ public final class Outbox {
     ///
     /// {@return whether the message is on its way}
     public boolean send(@Nullable Link link, BusMessage message) {
-        if (link == null || !link.open || muted) {
+        if (link == null || !link.open || muted()) {
             return false;
         }
         count(sent, message);

@@ -3,7 +3,8 @@ package dev.dunlin.clusterbus.engine.state;
 
 import dev.dunlin.clusterbus.engine.VoterSet;
 
-/// The nodes whose majority this node needs: for its lease, for its election, and to declare a node failed. Failed nodes count too.
+/// The nodes whose majority this node needs: for its lease, for its election, and to declare a node failed. Failed nodes count too,
+/// unless they were declared lost.
 ///
 /// A lease and an election exclude each other only if both majorities are taken from the same nodes. So a primary announces its
 /// [VoterSet] in every header, and its replicas use that instead of their own setting.
@@ -26,7 +27,7 @@ public final class Voters {
     }
 
     public boolean contains(Node node) {
-        return node.leadsSlots() || (!node.inHandshake() && set() == VoterSet.ALL);
+        return (node.leadsSlots() || (!node.inHandshake() && set() == VoterSet.ALL)) && !core.lost.contains(node.id());
     }
 
     public int count() {

@@ -65,7 +65,7 @@ final class ClusterHelp {
                     "    Migrate the specified slot ranges from this node to the specified node.",
                     "MIGRATION (IMPORT <start-slot> <end-slot> [...]|STATUS (ID <task-id>|ALL)|CANCEL (ID <task-id>|ALL))",
                     "    Migrate slots from their owner to this node; list or cancel such tasks.",
-                    "DURABILITY (STATUS|LOSSLESS [MIN-COPIES <count>]|ASYNC|RELEASE <node-id>|ACCEPT-LOSS)",
+                    "DURABILITY (STATUS|LOSSLESS [MIN-COPIES <count>]|ASYNC|RELEASE <node-id>|DECLARE-LOST <node-id>|ACCEPT-LOSS)",
                     "    Show or change lossless mode for the shard of this node.",
                     "SLOT-STATS (SLOTSRANGE <start slot> <end slot>|ORDERBY <metric> [LIMIT <count>] [ASC|DESC])",
                     "    Return statistics of the slots of this node. See cluster-slot-stats-enabled.",

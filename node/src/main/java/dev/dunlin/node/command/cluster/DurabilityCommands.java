@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 
 /// CLUSTER DURABILITY, which shows and changes lossless mode for this node's shard (ADR 37).
 ///
-/// `DURABILITY STATUS | LOSSLESS [MIN-COPIES n] | ASYNC | RELEASE node-id | ACCEPT-LOSS`
+/// `DURABILITY STATUS | LOSSLESS [MIN-COPIES n] | ASYNC | RELEASE node-id | DECLARE-LOST node-id | ACCEPT-LOSS`
 ///
 /// Thread: handlers run on the node's loop.
 final class DurabilityCommands {
@@ -56,7 +56,10 @@ final class DurabilityCommands {
         if (args.count() == 4 && args.is(2, "release")) {
             return new ClusterCommand.ReleaseNode(args.text(3));
         }
-        if (args.count() == 3 && args.is(2, "accept-loss")) {
+        if (args.count() == 4 && args.is(2, "declare-lost")) {
+return new ClusterCommand.DeclareLost(args.text(3));
+}
+if (args.count() == 3 && args.is(2, "accept-loss")) {
             return new ClusterCommand.AcceptLoss();
         }
         throw new CommandException(RespError.SYNTAX);
