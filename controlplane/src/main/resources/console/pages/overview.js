@@ -9,14 +9,14 @@ import { poll, state } from '../state.js';
 import { badge, card, choice, commandLine, muted, notice, pager, planButton, SYMBOLS } from '../widgets.js';
 
 /** @param {Finding} finding */
-function findingRow({ id, severity, object, evidence, remedy, change }) {
+function findingRow({ id, severity, object, evidence, remedy, note, change }) {
   const label =
     severity === 'SEVERITY_ERROR' ? badge('bad', 'Error') : severity === 'SEVERITY_WARN' ? badge('warn', 'Warning') : badge('info', 'Note');
   return h(
     'li',
     {},
     h('div', {}, label),
-    h('div', {}, h('h3', {}, words(id), ' ', muted(object)), h('p', {}, capital(evidence)), remedy && commandLine(remedy)),
+    h('div', {}, h('h3', {}, words(id), ' ', muted(object)), h('p', {}, capital(evidence)), note && h('p', {}, muted(capital(note))), remedy && commandLine(remedy)),
     change && planButton('Review the plan', change, '.primary'),
   );
 }

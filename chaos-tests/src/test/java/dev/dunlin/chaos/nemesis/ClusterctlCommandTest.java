@@ -29,10 +29,16 @@ class ClusterctlCommandTest {
 
     private static final Map<String, String> NO_FAULTS =
             Map.of(
-                    "up", "it creates a local cluster, and the suite forms its own",
-                    "down", "it stops a local cluster; the final restart stops all nodes",
-                    "accept-loss", "it gives up acknowledged writes",
-                    "restore", "it replaces the keys of the workloads by older ones");
+                    "up",
+                    "it creates a local cluster, and the suite forms its own",
+                    "down",
+                    "it stops a local cluster; the final restart stops all nodes",
+                    "accept-loss",
+                    "it gives up acknowledged writes",
+                    "recover",
+                    "it needs nodes that never return, and all faults of a mix heal",
+                    "restore",
+                    "it replaces the keys of the workloads by older ones");
 
     private static final Set<String> READ_ONLY =
             Set.of(

@@ -48,6 +48,11 @@ final class AcceptLossCommand implements Callable<Integer> {
             description = "The lost primary, if the new one is a blank node.")
     String lost = "";
 
+    @Option(
+            names = "--older-copy",
+            description = "Go on although another node that answers has newer data.")
+    boolean olderCopy;
+
     @Mixin CommonOptions common = new CommonOptions();
 
     AcceptLossCommand(Session session) {
@@ -60,6 +65,7 @@ final class AcceptLossCommand implements Callable<Integer> {
                 AcceptLossRequest.newBuilder()
                         .setNode(node)
                         .setInPlaceOf(lost)
+                        .setOlderCopy(olderCopy)
                         .setOptions(ChangeOptions.planOnly())
                         .build();
         try (Connection connection = session.connect(common)) {
@@ -70,6 +76,7 @@ final class AcceptLossCommand implements Callable<Integer> {
                             "clusterctl accept-loss "
                                     + node
                                     + (lost.isEmpty() ? "" : " --in-place-of " + lost)
+                                    + (olderCopy ? " --older-copy" : "")
                                     + " --yes");
             return ExitCode.OK.status();
         }

@@ -9,9 +9,13 @@ import dev.dunlin.cli.command.view.DurabilityView;
 import dev.dunlin.cli.command.view.StatusView;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Health;
+import dev.dunlin.cli.output.Table;
+import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.ListNodesRequest;
+import dev.dunlin.controlplane.v1.PlaceLoss;
 import dev.dunlin.controlplane.v1.RunCheckRequest;
 import dev.dunlin.controlplane.v1.Severity;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -68,15 +72,16 @@ final class CheckCommand implements Callable<Integer> {
         try (Connection connection = session.connect(common)) {
             var result = connection.call(c -> c.checks().run(RunCheckRequest.getDefaultInstance()));
             var text = new StringBuilder();
+            result.getFindingsList()
+                    .forEach(finding ->
+                            text.append(StatusView.finding(session.terminal(), finding)));
+            text.append(text.isEmpty() ? "" : "\n").append(places(result.getPlacesList()));
             if (result.hasDurability()) {
                 var nodes =
                         connection.call(c -> c.nodes().list(ListNodesRequest.getDefaultInstance()));
                 text.append(DurabilityView.render(result.getDurability(), nodes.getNodesList()))
                         .append('\n');
             }
-            result.getFindingsList()
-                    .forEach(finding ->
-                            text.append(StatusView.finding(session.terminal(), finding)));
             long failed =
                     result.getFindingsList().stream()
                             .map(finding -> finding.getId())
@@ -111,5 +116,23 @@ final class CheckCommand implements Callable<Integer> {
             session.print(common.output, text.toString(), Document.ofFindings(result, !unhealthy));
             return (unhealthy ? ExitCode.FINDINGS : ExitCode.OK).status();
         }
+    }
+
+    /// A finding says it if all nodes share one machine.
+    private static String places(List<PlaceLoss> places) {
+        var table = new Table("IF THIS IS LOST", "NODES", "THE CLUSTER");
+        for (PlaceLoss place : places) {
+            String survives =
+                    place.getStopsAfterFailover()
+                            ? "survives, but may not after a failover"
+                            : "survives";
+            table.row(
+                    Words.printable(place.getKind() + " " + place.getName()),
+                    place.getNodesCount(),
+                    place.getStops().isEmpty() ? survives : "stops: " + place.getStops());
+        }
+        return places.stream().filter(place -> place.getKind().equals("machine")).count() < 2
+                ? ""
+                : table.render() + "\n";
     }
 }

@@ -79,6 +79,7 @@ public final class Commands {
                         new UncordonCommand(session),
                         new RestartCommand(session),
                         new DurabilityCommand(session),
+                        new RecoverCommand(session),
                         new AcceptLossCommand(session),
                         new WorkflowCommand(session),
                         new BackupCommand(session),

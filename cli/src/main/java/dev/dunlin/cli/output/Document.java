@@ -20,6 +20,7 @@ import dev.dunlin.controlplane.v1.NodeRole;
 import dev.dunlin.controlplane.v1.Plan;
 import dev.dunlin.controlplane.v1.RunCheckResponse;
 import dev.dunlin.controlplane.v1.ShardChange;
+import dev.dunlin.controlplane.v1.ShardCopy;
 import dev.dunlin.controlplane.v1.SlotRange;
 import dev.dunlin.controlplane.v1.Workflow;
 import java.util.ArrayList;
@@ -171,11 +172,20 @@ public final class Document {
         for (Finding finding : findings) {
             list.add(
                     map(
-                            "id", finding.getId(),
-                            "severity", Words.severity(finding.getSeverity()),
-                            "object", finding.getObject(),
-                            "evidence", finding.getEvidence(),
-                            "remedy", finding.getRemedy()));
+                            "id",
+                            finding.getId(),
+                            "severity",
+                            Words.severity(finding.getSeverity()),
+                            "object",
+                            finding.getObject(),
+                            "evidence",
+                            finding.getEvidence(),
+                            "remedy",
+                            finding.getRemedy(),
+                            "remedyArguments",
+                            List.copyOf(finding.getRemedyArgumentsList()),
+                            "note",
+                            finding.getNote()));
         }
         return list;
     }
@@ -195,6 +205,24 @@ public final class Document {
         if (result.hasDurability()) {
             state.put("durability", durability(result.getDurability()));
         }
+        state.put(
+                "places",
+                result.getPlacesList().stream()
+                        .map(place ->
+                                map(
+                                        "kind",
+                                        place.getKind(),
+                                        "name",
+                                        place.getName(),
+                                        "nodes",
+                                        List.copyOf(place.getNodesList()),
+                                        "survivesLoss",
+                                        place.getStops().isEmpty(),
+                                        "reason",
+                                        place.getStops(),
+                                        "stopsAfterFailover",
+                                        place.getStopsAfterFailover()))
+                        .toList());
         var document = of("CheckResult");
         document.put("status", state);
         return document;
@@ -272,6 +300,32 @@ public final class Document {
                                         shard.getLoadAfter()));
             }
         }
+        var copies = new ArrayList<Map<String, Object>>();
+        for (ShardCopy copy : plan.getCopiesList()) {
+            copies.add(
+                    map(
+                            "slots",
+                            copy.getSlots(),
+                            "node",
+                            copy.getNode(),
+                            "answers",
+                            copy.getAnswers(),
+                            "chosen",
+                            copy.getChosen()));
+            if (copy.getAnswers()) {
+                copies.getLast()
+                        .putAll(
+                                map(
+                                        "keys",
+                                        copy.getKeys(),
+                                        "epoch",
+                                        copy.getEpoch(),
+                                        "offset",
+                                        copy.getOffset(),
+                                        "inSync",
+                                        copy.getInSync()));
+            }
+        }
         var document = of("Plan");
         document.put(
                 "metadata",
@@ -305,6 +359,9 @@ public final class Document {
                         shards,
                         "warnings",
                         List.copyOf(plan.getWarningsList())));
+        if (!copies.isEmpty()) {
+            document.put("copies", copies);
+        }
         return document;
     }
 

@@ -23,6 +23,7 @@ public enum Health {
                     "REPLICA_LINK_DOWN",
                     "SHARD_WITHOUT_REPLICA",
                     "OPEN_SLOT",
+                    "KEEPERS_LOST",
                     "IN_SYNC_SET_INCOMPLETE",
                     "MIXED_DURABILITY");
 

@@ -74,6 +74,7 @@ class HelpTest {
                 "undo",
                 "failover",
                 "durability",
+                "recover",
                 "accept-loss",
                 "workflow",
                 "backup",

@@ -129,7 +129,8 @@ final class AdminCommands {
         Node myself = core.myself();
         boolean wasLost = core.isLost();
         if (myself.isPrimary() && !command.databaseEmpty() && !wasLost) {
- return CommandResult.error("CLUSTER RESET can't be called with master nodes containing keys");
+            return CommandResult.error(
+                    "CLUSTER RESET can't be called with master nodes containing keys");
         }
         boolean wasReplica = myself.isReplica();
         manualFailover.reset();
@@ -149,12 +150,12 @@ final class AdminCommands {
                 command.hard() || hadRecord ? ShardId.random(core.random) : myself.shardId());
         if (command.hard()) {
             core.records.clear();
-core.lost.clear();
-core.outbox.silence(false);
+            core.lost.clear();
+            core.outbox.silence(false);
             core.table.resetEpochs(core.randomId());
         }
         if (wasReplica || wasLost) {
-// Only a primary can record in its files that the keys are gone.
+            // Only a primary can record in its files that the keys are gone.
             core.outbox.host(new Effect.PromoteSelf(core.newStamp()));
             emptyDatabase();
         } else {

@@ -85,12 +85,7 @@ public final class ClusterEngine {
     ///     from it
     public ClusterEngine(
             EngineConfig config, PersistedState state, RandomGenerator random, long nowMs) {
-        core =
-                new Core(
-                        StateFile.load(state, random, nowMs),
-                        state, config,
-                        random,
-                        nowMs);
+        core = new Core(StateFile.load(state, random, nowMs), state, config, random, nowMs);
         lastTickMs = nowMs;
         this.state = new ClusterState(core);
         var headers = new HeaderComposer(core, this.state);
@@ -136,7 +131,11 @@ public final class ClusterEngine {
                 new Inbox(
                         core,
                         links,
-                        heartbeats, membership, losses, lookups, roles,
+                        heartbeats,
+                        membership,
+                        losses,
+                        lookups,
+                        roles,
                         ownership,
                         epochs,
                         failures,
@@ -161,7 +160,6 @@ public final class ClusterEngine {
     public NodeId id() {
         return core.myself().id();
     }
-
 
     /// {@return the cluster as this node sees it now}
     public ClusterView view() {
@@ -224,7 +222,7 @@ public final class ClusterEngine {
         membership.tick();
         if (!core.outbox.muted()) {
             losses.tick();
-lookups.tick();
+            lookups.tick();
             failures.tick();
             manualFailover.tick();
             replicaMigration.tick();
@@ -280,7 +278,8 @@ lookups.tick();
         if (core.isLost()) {
             return command instanceof ClusterCommand.Reset reset && reset.hard()
                     ? adminCommands.reset(reset)
-                    : CommandResult.error("The cluster was recovered without this node. CLUSTER RESET HARD deletes its data, and lets it join again");
+                    : CommandResult.error(
+                            "The cluster was recovered without this node. CLUSTER RESET HARD deletes its data, and lets it join again");
         }
         if (command instanceof ClusterCommand.AddSlots add && lossless.firstSlots.handles(add)) {
             return lossless.firstSlots.add(add);
@@ -307,7 +306,7 @@ lookups.tick();
             case ClusterCommand.SetDurability set -> lossless.modeSwitch.set(set);
             case ClusterCommand.ReleaseNode release -> lossless.release(release);
             case ClusterCommand.DeclareLost declare -> losses.declare(declare);
-case ClusterCommand.AcceptLoss _ -> lossless.acceptLoss();
+            case ClusterCommand.AcceptLoss _ -> lossless.acceptLoss();
             case ClusterCommand.BumpEpoch _ -> adminCommands.bumpEpoch();
             case ClusterCommand.SetConfigEpoch set -> adminCommands.setConfigEpoch(set);
             case ClusterCommand.Forget forget -> adminCommands.forget(forget);

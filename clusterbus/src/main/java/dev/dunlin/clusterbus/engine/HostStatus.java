@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.ShardId;
 import org.jspecify.annotations.Nullable;
 
 /// What the data node knows and the engine does not: the replication status.
@@ -52,5 +54,17 @@ public record HostStatus(
 
     HostStatus withOffset(long newOffset) {
         return new HostStatus(newOffset, primary, link, sinceMs, movingSlots, stamp);
+    }
+
+    /// {@return how new the data is} Files may be those of another shard than `shard`, which this node has left.
+    public DataPosition position(ShardId shard) {
+        boolean unusable =
+                switch (link) {
+                    case NO_DATA -> true;
+                    case NEVER_SYNCED ->
+                            stamp.equals(HistoryStamp.NONE) || stamp.isForeignTo(shard);
+                    case UP, DOWN -> false;
+                };
+        return unusable ? DataPosition.NONE : new DataPosition(stamp.epoch(), offset);
     }
 }

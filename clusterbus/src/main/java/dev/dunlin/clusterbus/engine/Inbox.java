@@ -69,7 +69,9 @@ final class Inbox {
             Links links,
             Heartbeats heartbeats,
             Membership membership,
-            Losses losses, Lookups lookups, Roles roles,
+            Losses losses,
+            Lookups lookups,
+            Roles roles,
             SlotOwnership ownership,
             Epochs epochs,
             FailureDetection failures,
@@ -85,7 +87,7 @@ final class Inbox {
         this.heartbeats = heartbeats;
         this.membership = membership;
         this.losses = losses;
-this.lookups = lookups;
+        this.lookups = lookups;
         this.roles = roles;
         this.ownership = ownership;
         this.epochs = epochs;
@@ -108,10 +110,10 @@ this.lookups = lookups;
         switch (message) {
             case LightPublish light -> light(link, light);
             case BusMessage.Headed headed -> {
-if (!losses.intercepts(link, headed)) {
-headed(link, headed);
-}
-}
+                if (!losses.intercepts(link, headed)) {
+                    headed(link, headed);
+                }
+            }
         }
     }
 

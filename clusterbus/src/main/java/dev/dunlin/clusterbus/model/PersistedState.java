@@ -18,12 +18,12 @@ public record PersistedState(
         List<PersistedNode> nodes,
         List<OpenSlot> openSlots,
         List<KeptRecord> records,
- List<NodeId> lost) {
+        List<NodeId> lost) {
     public PersistedState {
         nodes = List.copyOf(nodes);
         openSlots = List.copyOf(openSlots);
         records = List.copyOf(records);
- lost = List.copyOf(lost);
+        lost = List.copyOf(lost);
     }
 
     /// The state of a node that has never heard of a lossless shard.

@@ -71,7 +71,13 @@ final class NodesConfReader {
                         .map(PersistedNode::configEpoch)
                         .max(Comparator.naturalOrder())
                         .orElse(0L);
-        return new PersistedState(Math.max(currentEpoch, highest), lastVoteEpoch, nodes, List.copyOf(openSlots.values()), records, lost);
+        return new PersistedState(
+                Math.max(currentEpoch, highest),
+                lastVoteEpoch,
+                nodes,
+                List.copyOf(openSlots.values()),
+                records,
+                lost);
     }
 
     private void readRecord(String[] fields) throws NodesConfException {
@@ -89,7 +95,7 @@ final class NodesConfReader {
             switch (fields[i]) {
                 case NodesConf.CURRENT_EPOCH -> currentEpoch = number(fields[i + 1]);
                 case NodesConf.LAST_VOTE_EPOCH -> lastVoteEpoch = number(fields[i + 1]);
- case NodesConf.LOST -> lost.add(id(fields[i + 1]));
+                case NodesConf.LOST -> lost.add(id(fields[i + 1]));
                 default -> {
                     // Redis skips names it does not know, so that newer files stay readable.
                 }

@@ -47,7 +47,8 @@ public record MessageFlags(int bits) {
                         | IN_SYNC
                         | KEEPER
                         | RECOVERING
-                        | SHORT_LEASE | LOST
+                        | SHORT_LEASE
+                        | LOST
                         | SHORT_HEARTBEATS;
     }
 

@@ -345,7 +345,9 @@ class CommandsTest {
 
         var loaded =
                 StateFile.save(
-                        StateFile.load(state, new SplittableRandom(1), primary.nowMs), List.of());
+                        StateFile.load(state, new SplittableRandom(1), primary.nowMs),
+                        List.of(),
+                        List.of());
 
         assertThat(loaded.openSlots()).isEqualTo(state.openSlots());
         assertThat(loaded.currentEpoch()).isEqualTo(state.currentEpoch());

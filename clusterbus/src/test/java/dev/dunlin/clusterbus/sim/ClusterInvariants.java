@@ -191,7 +191,7 @@ final class ClusterInvariants {
         List<NodeView> members =
                 view.nodes().values().stream()
                         .filter(other -> !other.flags().isHandshake())
-.filter(other -> !node.declaredLost.contains(other.id()))
+                        .filter(other -> !node.declaredLost.contains(other.id()))
                         .toList();
         boolean allVote = node.config.voterSet() == VoterSet.ALL;
         for (NodeView other : members) {

@@ -30,10 +30,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DisasterTest {
     private static final int SEEDS = Repetition.of(1, 10);
 
-    private static SimCluster start(long seed, int shards, VoterSet voters, boolean lossless, boolean syncsAlways) {
+    private static SimCluster start(
+            long seed, int shards, VoterSet voters, boolean lossless, boolean syncsAlways) {
         EngineConfig config = SimCluster.config(10, voters);
         int replicas = shards == 1 ? 2 : 1;
-        SimCluster cluster = lossless ? LosslessScenarios.start(seed, shards, replicas, config, syncsAlways, 1) : SimCluster.start(seed, shards, replicas, config);
+        SimCluster cluster =
+                lossless
+                        ? LosslessScenarios.start(seed, shards, replicas, config, syncsAlways, 1)
+                        : SimCluster.start(seed, shards, replicas, config);
         cluster.nodes().forEach(node -> node.host.files = SimHost.Files.AOF);
         cluster.runFor(2_000);
         return cluster;
@@ -43,73 +47,111 @@ class DisasterTest {
     private static List<Write> write(SimCluster cluster) {
         cluster.runUntilAllAgree(30, SECONDS);
         List<Integer> before = DataSet.SLOTS.stream().map(slot -> count(cluster, slot)).toList();
-        cluster.runUntil(() -> IntStream.range(0, before.size()).allMatch(i -> count(cluster, DataSet.SLOTS.get(i)) > before.get(i)), 60, SECONDS);
+        cluster.runUntil(
+                () ->
+                        IntStream.range(0, before.size())
+                                .allMatch(
+                                        i -> count(cluster, DataSet.SLOTS.get(i)) > before.get(i)),
+                60,
+                SECONDS);
         return dataOf(cluster);
     }
 
     private static int count(SimCluster cluster, int slot) {
         SimNode server = cluster.serving(slot);
-        return cluster.lossless.isOn ? cluster.lossless.acknowledgedWrites(slot) : server == null ? 0 : server.host.data.of(slot).count;
+        return cluster.lossless.isOn
+                ? cluster.lossless.acknowledgedWrites(slot)
+                : server == null ? 0 : server.host.data.of(slot).count;
     }
 
     private static List<Write> dataOf(SimCluster cluster) {
-        return DataSet.SLOTS.stream().map(slot -> requireNonNull(cluster.serving(slot)).host.data.of(slot)).toList();
+        return DataSet.SLOTS.stream()
+                .map(slot -> requireNonNull(cluster.serving(slot)).host.data.of(slot))
+                .toList();
     }
 
     /// Each machine has the first primary of one shard, and the replica of another. With one shard, it has one node.
     @ParameterizedTest
     @CsvSource({"3, false", "3, true", "1, false", "1, true"})
-    void givenAnyPlacementThatFailoversReach_whenAMachineIsLost_thenTheClusterHealsByItself(int shards, boolean lossless) {
+    void givenAnyPlacementThatFailoversReach_whenAMachineIsLost_thenTheClusterHealsByItself(
+            int shards, boolean lossless) {
         ToIntFunction<SimNode> machine = node -> (node.index + node.index / 3) % 3;
-        Seeds.forEachSeed(SEEDS, seed -> {
-            for (int variant = 0; variant < 3 << shards; variant++) {
-                SimCluster cluster = start(seed, shards, VoterSet.ALL, lossless, true);
-                cluster.nodes().forEach(node -> node.locate(Location.of("", "m" + machine.applyAsInt(node))));
-                for (int shard = 0; shard < shards; shard++) {
-                    if ((variant / 3 >> shard & 1) == 1) {
-                        SimNode replica = cluster.node(shards + shard);
-                        replica.command(new ClusterCommand.Failover(ClusterCommand.FailoverMode.COORDINATED));
-                        cluster.runUntil(replica::serves, 10, SECONDS);
+        Seeds.forEachSeed(
+                SEEDS,
+                seed -> {
+                    for (int variant = 0; variant < 3 << shards; variant++) {
+                        SimCluster cluster = start(seed, shards, VoterSet.ALL, lossless, true);
+                        cluster.nodes()
+                                .forEach(node ->
+                                        node.locate(
+                                                Location.of("", "m" + machine.applyAsInt(node))));
+                        for (int shard = 0; shard < shards; shard++) {
+                            if ((variant / 3 >> shard & 1) == 1) {
+                                SimNode replica = cluster.node(shards + shard);
+                                replica.command(
+                                        new ClusterCommand.Failover(
+                                                ClusterCommand.FailoverMode.COORDINATED));
+                                cluster.runUntil(replica::serves, 10, SECONDS);
+                            }
+                        }
+                        cluster.runFor(3_000);
+                        int gone = variant % 3;
+
+                        cluster.nodes().stream()
+                                .filter(node -> machine.applyAsInt(node) == gone)
+                                .forEach(cluster::powerOff);
+
+                        cluster.runFor(3_000);
+                        write(cluster);
                     }
-                }
-                cluster.runFor(3_000);
-                int gone = variant % 3;
-
-                cluster.nodes().stream().filter(node -> machine.applyAsInt(node) == gone).forEach(cluster::powerOff);
-
-                cluster.runFor(3_000);
-                write(cluster);
-            }
-        });
+                });
     }
 
     @ParameterizedTest
-    @CsvSource({"3, PRIMARIES, false", "3, PRIMARIES, true", "3, ALL, false", "3, ALL, true", "1, ALL, false", "1, ALL, true"})
-    void givenAnySubsetOfNodesIsLost_whenRecovered_thenAllSlotsAreServedAndTheLostNodesStayOut(int shards, VoterSet voters, boolean lossless) {
-        Seeds.forEachSeed(SEEDS, seed -> {
-            for (int subset = 1; subset < (shards == 1 ? 7 : 63); subset++) {
-                loseAndRecover(start(seed, shards, voters, lossless, true), subset, false);
-            }
-        });
+    @CsvSource({
+        "3, PRIMARIES, false",
+        "3, PRIMARIES, true",
+        "3, ALL, false",
+        "3, ALL, true",
+        "1, ALL, false",
+        "1, ALL, true"
+    })
+    void givenAnySubsetOfNodesIsLost_whenRecovered_thenAllSlotsAreServedAndTheLostNodesStayOut(
+            int shards, VoterSet voters, boolean lossless) {
+        Seeds.forEachSeed(
+                SEEDS,
+                seed -> {
+                    for (int subset = 1; subset < (shards == 1 ? 7 : 63); subset++) {
+                        loseAndRecover(start(seed, shards, voters, lossless, true), subset, false);
+                    }
+                });
     }
 
     /// With `everysec`, a crash ends a membership. The processes lose nothing here, so the newest copy has every write.
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void givenAllOtherNodesHaveCrashedToo_whenRecovered_thenNothingIsLost(int shards) {
-        Seeds.forEachSeed(SEEDS, seed -> {
-            for (int subset = 0; subset < 7; subset++) {
-                loseAndRecover(start(seed, shards, VoterSet.ALL, true, false), subset, true);
-            }
-        });
+        Seeds.forEachSeed(
+                SEEDS,
+                seed -> {
+                    for (int subset = 0; subset < 7; subset++) {
+                        loseAndRecover(
+                                start(seed, shards, VoterSet.ALL, true, false), subset, true);
+                    }
+                });
     }
 
     /// @param subset a bit for each node that is lost
     private static void loseAndRecover(SimCluster cluster, int subset, boolean othersCrash) {
         cluster.trace.say(cluster.clock, "--", "--- subset " + Integer.toBinaryString(subset));
         Map<ShardId, SlotSet> shards = new TreeMap<>();
-        cluster.nodes().stream().filter(SimNode::serves).forEach(node -> shards.put(node.shard(), node.slots()));
-        Map<Boolean, List<SimNode>> byLoss = cluster.nodes().stream().collect(Collectors.partitioningBy(node -> (subset >> node.index & 1) == 1));
+        cluster.nodes().stream()
+                .filter(SimNode::serves)
+                .forEach(node -> shards.put(node.shard(), node.slots()));
+        Map<Boolean, List<SimNode>> byLoss =
+                cluster.nodes().stream()
+                        .collect(
+                                Collectors.partitioningBy(node -> (subset >> node.index & 1) == 1));
         List<SimNode> lost = byLoss.get(true);
         lost.forEach(cluster::powerOff);
         if (othersCrash) {
@@ -123,8 +165,12 @@ class DisasterTest {
         List<Write> recovered = write(cluster);
         lost.forEach(cluster::restart);
         long untilMs = cluster.nowMs() + 5_000;
-        cluster.runUntil(() -> cluster.nowMs() > untilMs || lost.stream().anyMatch(SimNode::serves), 10, SECONDS);
-        if (!lost.stream().allMatch(node -> node.view().health().reason() == ClusterHealth.Reason.LOST)) {
+        cluster.runUntil(
+                () -> cluster.nowMs() > untilMs || lost.stream().anyMatch(SimNode::serves),
+                10,
+                SECONDS);
+        if (!lost.stream()
+                .allMatch(node -> node.view().health().reason() == ClusterHealth.Reason.LOST)) {
             throw cluster.failure("a lost node is back");
         }
         lost.forEach(cluster::kill);
@@ -133,17 +179,20 @@ class DisasterTest {
             assertThat(later.get(i).contains(recovered.get(i))).isTrue();
         }
         for (SimNode node : cluster.nodes()) {
-            if (node.running() && lost.stream().anyMatch(gone -> node.view().node(gone.id()) != null)) {
+            if (node.running()
+                    && lost.stream().anyMatch(gone -> node.view().node(gone.id()) != null)) {
                 throw cluster.failure("n" + node.index + " still lists a lost node");
             }
         }
     }
 
     @Test
-    void givenANodeThatWasToldOfItsLoss_whenItRestartsAloneAndIsThenReset_thenItCanJoinAsANewNode() {
+    void
+            givenANodeThatWasToldOfItsLoss_whenItRestartsAloneAndIsThenReset_thenItCanJoinAsANewNode() {
         SimCluster cluster = start(1, 3, VoterSet.ALL, true, true);
         SimNode node = cluster.node(3);
-        assertThat(cluster.node(0).command(new ClusterCommand.DeclareLost(node.id().value()))).isNotEqualTo(CommandResult.OK);
+        assertThat(cluster.node(0).command(new ClusterCommand.DeclareLost(node.id().value())))
+                .isNotEqualTo(CommandResult.OK);
         loseAndRecover(cluster, 1 << 3, false);
         cluster.isolate(node);
         cluster.restart(node);
@@ -153,7 +202,8 @@ class DisasterTest {
 
         cluster.invariants.restarted(node);
         assertThat(node.command(new ClusterCommand.Reset(true, false))).isEqualTo(CommandResult.OK);
-        node.command(new ClusterCommand.Meet(cluster.node(0).ip, SimCluster.PORT, SimCluster.BUS_PORT));
+        node.command(
+                new ClusterCommand.Meet(cluster.node(0).ip, SimCluster.PORT, SimCluster.BUS_PORT));
 
         write(cluster);
     }

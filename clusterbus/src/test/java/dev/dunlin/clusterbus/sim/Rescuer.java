@@ -33,7 +33,11 @@ final class Rescuer {
 
     /// @param shards each shard's slots before the disaster
     void recover(Map<ShardId, SlotSet> shards) {
-        Map<ShardId, List<SimNode>> survivors = running().stream().collect(Collectors.groupingBy(SimNode::shard, TreeMap::new, Collectors.toList()));
+        Map<ShardId, List<SimNode>> survivors =
+                running().stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        SimNode::shard, TreeMap::new, Collectors.toList()));
         running().forEach(this::declareAt);
         survivors.values().forEach(nodes -> lead(bestOf(nodes)));
         shards.forEach((shard, slots) -> {
@@ -50,16 +54,29 @@ final class Rescuer {
     private void declareAt(SimNode node) {
         for (SimNode gone : lost) {
             node.declaredLost.add(gone.id());
-            assertThat(node.command(new ClusterCommand.DeclareLost(gone.id().value()))).isEqualTo(CommandResult.OK);
+            assertThat(node.command(new ClusterCommand.DeclareLost(gone.id().value())))
+                    .isEqualTo(CommandResult.OK);
         }
     }
 
     private static SimNode bestOf(List<SimNode> nodes) {
-        Optional<ShardRecord> record = nodes.stream().map(node -> node.view().inSync().record()).filter(Objects::nonNull).reduce((one, other) -> other.isNewerThan(one) ? other : one);
-        return ShardCopy.best(nodes.stream()
-                        .sorted(Comparator.comparing(node -> !node.view().isPrimary()))
-                        .map(node -> new ShardCopy<>(node, new DataPosition(node.host.data.stamp().epoch(), node.offset()), record.filter(newest -> newest.hasMember(node.id())).isPresent()))
-                        .toList())
+        Optional<ShardRecord> record =
+                nodes.stream()
+                        .map(node -> node.view().inSync().record())
+                        .filter(Objects::nonNull)
+                        .reduce((one, other) -> other.isNewerThan(one) ? other : one);
+        return ShardCopy.best(
+                        nodes.stream()
+                                .sorted(Comparator.comparing(node -> !node.view().isPrimary()))
+                                .map(node ->
+                                        new ShardCopy<>(
+                                                node,
+                                                new DataPosition(
+                                                        node.host.data.stamp().epoch(),
+                                                        node.offset()),
+                                                record.filter(newest -> newest.hasMember(node.id()))
+                                                        .isPresent()))
+                                .toList())
                 .orElseThrow()
                 .node();
     }
@@ -78,15 +95,21 @@ final class Rescuer {
 
     private boolean leadsWithKeepers(SimNode node) {
         InSyncView.Leadership leadership = node.view().inSync().leadership();
-        return leadership != null && lost.stream().noneMatch(gone -> leadership.written().hasKeeper(gone.id()));
+        return leadership != null
+                && lost.stream().noneMatch(gone -> leadership.written().hasKeeper(gone.id()));
     }
 
     private void startEmpty(ShardId shard, SlotSet slots) {
-        SimNode contact = running().stream().filter(node -> node.view().isPrimary()).findFirst().orElseThrow();
+        SimNode contact =
+                running().stream()
+                        .filter(node -> node.view().isPrimary())
+                        .findFirst()
+                        .orElseThrow();
         if (!cluster.lossless.isOn) {
+            contact.command(new ClusterCommand.BumpEpoch());
             contact.command(new ClusterCommand.DelSlots(slots.ranges()));
             contact.command(new ClusterCommand.AddSlots(slots.ranges()));
-            contact.command(new ClusterCommand.BumpEpoch());
+
             return;
         }
         NodeId owner = Objects.requireNonNull(contact.view().owners().owner(slots.next(0)));
@@ -94,8 +117,12 @@ final class Rescuer {
         spare.host.files = SimHost.Files.AOF;
         spare.command(new ClusterCommand.Meet(contact.ip, SimCluster.PORT, SimCluster.BUS_PORT));
         cluster.runUntil(() -> spare.view().node(owner) != null, 10, SECONDS);
-        assertThat(spare.command(new ClusterCommand.Replicate(owner.value(), true))).isEqualTo(CommandResult.OK);
-        cluster.runUntil(() -> shard.equals(spare.shard()) && spare.view().inSync().record() != null, 10, SECONDS);
+        assertThat(spare.command(new ClusterCommand.Replicate(owner.value(), true)))
+                .isEqualTo(CommandResult.OK);
+        cluster.runUntil(
+                () -> shard.equals(spare.shard()) && spare.view().inSync().record() != null,
+                10,
+                SECONDS);
         declareAt(spare);
         cluster.lossless.givenUp(Objects.requireNonNull(spare.view().inSync().record()));
         lead(spare);

@@ -279,7 +279,8 @@ class NodesConfTest {
                 open,
                 Stream.generate(() -> RandomMessages.keptRecord(random))
                         .limit(random.nextInt(3))
-                        .toList());
+                        .toList(),
+                nodes.stream().skip(1).limit(2).map(PersistedNode::id).toList());
     }
 
     private static @Nullable String name(RandomGenerator random) {

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.controlplane.health.HealthChecks;
+import dev.dunlin.controlplane.health.PlaceChecks;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.v1.CheckServiceGrpc;
+import dev.dunlin.controlplane.v1.PlaceLoss;
 import dev.dunlin.controlplane.v1.RunCheckRequest;
 import dev.dunlin.controlplane.v1.RunCheckResponse;
 import dev.dunlin.controlplane.workflow.Changes;
@@ -36,6 +39,20 @@ public final class CheckService extends CheckServiceGrpc.CheckServiceImplBase {
                     new ConfigurationChanges(changes)
                             .findings(snapshot)
                             .forEach(finding -> response.addFindings(ProtoMapper.finding(finding)));
+                    PlaceChecks.notes(snapshot)
+                            .forEach(finding -> response.addFindings(ProtoMapper.finding(finding)));
+                    for (PlaceChecks.Loss loss : PlaceChecks.losses(snapshot)) {
+                        response.addPlaces(
+                                PlaceLoss.newBuilder()
+                                        .setKind(loss.kind())
+                                        .setName(loss.name())
+                                        .addAllNodes(
+                                                loss.nodes().stream()
+                                                        .map(ClusterNode::name)
+                                                        .toList())
+                                        .setStops(loss.stops())
+                                        .setStopsAfterFailover(loss.afterFailover()));
+                    }
                     return response.build();
                 });
     }

@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.v1.AcceptLossRequest;
 import dev.dunlin.controlplane.v1.ChangeResponse;
 import dev.dunlin.controlplane.v1.DurabilityServiceGrpc;
 import dev.dunlin.controlplane.v1.DurabilityStrength;
+import dev.dunlin.controlplane.v1.RecoverRequest;
 import dev.dunlin.controlplane.v1.SetDurabilityRequest;
 import dev.dunlin.controlplane.workflow.Changes;
+import dev.dunlin.controlplane.workflow.Recoveries;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.plan.Strength;
 import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
 
 /// `DurabilityService` of the API.
 public final class DurabilityService extends DurabilityServiceGrpc.DurabilityServiceImplBase {
@@ -62,8 +66,23 @@ public final class DurabilityService extends DurabilityServiceGrpc.DurabilitySer
 
     private Plan lossPlan(AcceptLossRequest request) throws Refused {
         return request.getInPlaceOf().isEmpty()
-                ? changes.acceptLoss(request.getNode())
+                ? changes.acceptLoss(request.getNode(), request.getOlderCopy())
                 : changes.acceptLoss(
                         ClusterService.address(request.getNode()), request.getInPlaceOf());
+    }
+
+    @Override
+    public void recover(RecoverRequest request, StreamObserver<ChangeResponse> observer) {
+        Replies.unary(
+                observer,
+                () -> ChangeCalls.run(changes, request.getOptions(), () -> recoveryPlan(request)));
+    }
+
+    private Plan recoveryPlan(RecoverRequest request) throws Refused {
+        var spares = new ArrayList<HostPort>();
+        for (String spare : request.getSparesList()) {
+            spares.add(ClusterService.address(spare));
+        }
+        return new Recoveries(changes).plan(request.getAcceptDataLoss(), spares);
     }
 }

@@ -61,6 +61,7 @@ final class NeededRoles {
                     V1 + "ConfigurationService/Change",
                     V1 + "ConfigurationService/ReadLibrary",
                     V1 + "DurabilityService/Set",
+                    V1 + "DurabilityService/Recover",
                     V1 + "DurabilityService/AcceptLoss" ->
                     Role.ADMIN;
             default -> throw new IllegalStateException(fullMethodName + " has no role");
@@ -83,6 +84,7 @@ final class NeededRoles {
                     REMOVE_NODE,
                     SET_DURABILITY,
                     ACCEPT_LOSS,
+                    RECOVER,
                     CHANGE_CONFIGURATION,
                     REPLACE_NODE,
                     SCALE ->

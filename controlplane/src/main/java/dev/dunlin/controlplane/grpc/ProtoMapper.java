@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.grpc;
 
 import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeId;
@@ -21,6 +22,7 @@ import dev.dunlin.controlplane.v1.Plan;
 import dev.dunlin.controlplane.v1.Progress;
 import dev.dunlin.controlplane.v1.Severity;
 import dev.dunlin.controlplane.v1.ShardChange;
+import dev.dunlin.controlplane.v1.ShardCopy;
 import dev.dunlin.controlplane.v1.Workflow;
 import dev.dunlin.controlplane.v1.WorkflowError;
 import dev.dunlin.controlplane.v1.WorkflowState;
@@ -214,7 +216,9 @@ final class ProtoMapper {
                         })
                 .setObject(finding.object())
                 .setEvidence(finding.evidence())
-                .setRemedy(finding.remedy())
+                .setRemedy(finding.remedy().line())
+                .addAllRemedyArguments(finding.remedy().arguments())
+                .setNote(finding.remedy().note())
                 .build();
     }
 
@@ -243,6 +247,19 @@ final class ProtoMapper {
                             .setSlotsAfter(shard.slotsAfter())
                             .setLoadBefore(shard.loadBefore())
                             .setLoadAfter(shard.loadAfter()));
+        }
+        for (var copy : plan.copies()) {
+            DataPosition position = Objects.requireNonNullElse(copy.position(), DataPosition.NONE);
+            message.addCopies(
+                    ShardCopy.newBuilder()
+                            .setSlots(copy.slots().toString())
+                            .setNode(copy.node())
+                            .setAnswers(copy.position() != null)
+                            .setKeys(copy.keys())
+                            .setEpoch(position.epoch())
+                            .setOffset(position.offset())
+                            .setInSync(copy.member())
+                            .setChosen(copy.chosen()));
         }
         for (Step step : plan.steps()) {
             message.addSteps(step.text());

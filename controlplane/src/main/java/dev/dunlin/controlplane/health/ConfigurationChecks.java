@@ -23,6 +23,9 @@ public final class ConfigurationChecks {
             Set.of(Finding.Check.CONFIGURATION_DRIFT, Finding.Check.CONFIGURATION_UNKNOWN);
 
     private static final int NODES_NAMED_MAX = 3;
+    private static final Remedy GIVE_RIGHTS =
+            Remedy.NONE.noting(
+                    "give the control plane's user the rights that docs/control-plane.md lists");
 
     private ConfigurationChecks() {}
 
@@ -49,7 +52,7 @@ public final class ConfigurationChecks {
                                         + names(differing)
                                         + ": "
                                         + evidence(new Drift(item, now.variants(item))),
-                                "clusterctl config sync"));
+                                Remedy.clusterctl("config sync")));
             }
         }
         for (Drift drift : Drift.find(nodes, now.primaries())) {
@@ -76,7 +79,7 @@ public final class ConfigurationChecks {
                                     + hidden.stream()
                                             .map(ConfigItem.Kind::plural)
                                             .collect(Collectors.joining(", ")),
-                            "give the control plane's user the rights that docs/control-plane.md lists"));
+                            GIVE_RIGHTS));
         }
         return findings;
     }
@@ -98,7 +101,7 @@ public final class ConfigurationChecks {
         return text.toString();
     }
 
-    private static String names(List<HostPort> nodes) {
+    static String names(List<HostPort> nodes) {
         String named =
                 nodes.stream()
                         .limit(NODES_NAMED_MAX)
@@ -110,14 +113,14 @@ public final class ConfigurationChecks {
     }
 
     /// These commands store the item, and set it on every node.
-    private static String remedy(ConfigItem item) {
+    private static Remedy remedy(ConfigItem item) {
         return switch (item.kind()) {
-            case SETTING -> "clusterctl config set " + item.name() + "=VALUE";
+            case SETTING -> Remedy.clusterctl("config set", item.name() + "=VALUE");
             case USER ->
                     item.name().equals("default")
-                            ? "clusterctl call ACL GETUSER default"
-                            : "clusterctl user set NAME [RULES...]";
-            case LIBRARY -> "clusterctl function set FILE";
+                            ? Remedy.clusterctl("call ACL GETUSER default")
+                            : Remedy.clusterctl("user set NAME RULES");
+            case LIBRARY -> Remedy.clusterctl("function set FILE");
         };
     }
 
@@ -128,7 +131,7 @@ public final class ConfigurationChecks {
                 Finding.Severity.INFO,
                 "cluster",
                 "not compared, because it could not be read: the stored configuration of " + reason,
-                "give the control plane's user the rights that docs/control-plane.md lists");
+                GIVE_RIGHTS);
     }
 
     /// {@return a finding if members that have answered the snapshot are missing in `nodes`}
@@ -144,6 +147,6 @@ public final class ConfigurationChecks {
                                 "cluster",
                                 "not compared, because it could not be read: the configuration of "
                                         + names(missing),
-                                "clusterctl check"));
+                                Remedy.clusterctl("check")));
     }
 }

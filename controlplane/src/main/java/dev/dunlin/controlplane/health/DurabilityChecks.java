@@ -8,6 +8,7 @@ import dev.dunlin.controlplane.nodeclient.AofDirective;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.topology.Durability;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,13 +17,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// The checks of a cluster that has a lossless shard.
 final class DurabilityChecks {
     static final Set<Check> CHECKS =
             Set.of(
                     Check.SHARD_STOPPED,
+                    Check.KEEPERS_LOST,
+                    Check.COMMITS_WAITING,
                     Check.IN_SYNC_SET_INCOMPLETE,
                     Check.MIXED_DURABILITY,
                     Check.MIXED_STRENGTHS,
@@ -71,7 +73,9 @@ final class DurabilityChecks {
                             severity,
                             "cluster",
                             "its shards differ in durability: " + text(modes),
-                            changing ? "" : "clusterctl durability lossless (or async)"));
+                            changing
+                                    ? Remedy.NONE
+                                    : Remedy.clusterctl("durability lossless").noting("or async")));
         }
         if (strengths.size() > 1) {
             findings.add(
@@ -81,8 +85,9 @@ final class DurabilityChecks {
                             "cluster",
                             "only some nodes have appendfsync always: " + text(strengths),
                             changing
-                                    ? ""
-                                    : "clusterctl durability lossless --strength disk (or memory)"));
+                                    ? Remedy.NONE
+                                    : Remedy.clusterctl("durability lossless --strength disk")
+                                            .noting("or memory")));
         }
         if (!afterRestart.isEmpty()) {
             findings.add(
@@ -92,9 +97,10 @@ final class DurabilityChecks {
                             "cluster",
                             "a restart would give lossless nodes " + text(afterRestart),
                             changing
-                                    ? ""
-                                    : "clusterctl durability lossless --strength "
-                                            + (strengths.containsKey("disk") ? "disk" : "memory")));
+                                    ? Remedy.NONE
+                                    : Remedy.clusterctl(
+                                            "durability lossless --strength",
+                                            strengths.containsKey("disk") ? "disk" : "memory")));
         }
         return findings;
     }
@@ -112,22 +118,21 @@ final class DurabilityChecks {
     }
 
     private static Finding stopped(ClusterSnapshot snapshot, ShardDurability shard) {
-        String survivor =
-                Stream.concat(shard.inSync().stream(), shard.nodes().stream())
-                        .filter(node -> snapshot.answerOf(node).isPresent())
-                        .map(ClusterNode::name)
-                        .findFirst()
-                        .orElse("NODE");
-        String remedy =
-                shard.atPrimary().state() == DurabilityStatus.State.WAITING_FOR_COPIES
-                        ? "start or add a replica, or clusterctl durability lossless --min-copies "
-                                + shard.workingCopies()
-                        : "start the nodes that are down (if they are gone for good: clusterctl accept-loss "
-                                + survivor
-                                + ")";
-        if (shard.atPrimary().state() == DurabilityStatus.State.WAITING_FOR_DISK) {
-            remedy = "free or repair that disk, or bring a replica into the in-sync set";
-        }
+        Remedy remedy =
+                switch (shard.atPrimary().state()) {
+                    case WAITING_FOR_COPIES ->
+                            Remedy.clusterctl(
+                                            "durability lossless --min-copies",
+                                            shard.workingCopies())
+                                    .noting("start or add a replica, or make do with fewer copies");
+                    case WAITING_FOR_DISK ->
+                            Remedy.NONE.noting(
+                                    "free or repair that disk, or bring a replica into the in-sync set");
+                    case OK, WAITING_FOR_MEMBER, WAITING_FOR_KEEPERS ->
+                            new Survivors(snapshot).needsRecovery()
+                                    ? DisasterChecks.RECOVER
+                                    : Remedy.WATCH;
+                };
         return new Finding(
                 Check.SHARD_STOPPED,
                 Severity.ERROR,
@@ -139,13 +144,12 @@ final class DurabilityChecks {
     private static Finding incomplete(ClusterSnapshot snapshot, ShardDurability shard) {
         String names =
                 shard.missing().stream().map(ClusterNode::name).collect(Collectors.joining(", "));
-        String remedy =
+        Remedy remedy =
                 shard.missing().stream()
                         .filter(node -> snapshot.answerOf(node).isEmpty())
                         .findFirst()
                         .map(HealthChecks::restart)
-                        .orElse(
-                                "clusterctl status --watch (a replica joins when it has caught up)");
+                        .orElse(Remedy.WATCH.noting("a replica joins when it has caught up"));
         return new Finding(
                 Check.IN_SYNC_SET_INCOMPLETE,
                 Severity.WARN,

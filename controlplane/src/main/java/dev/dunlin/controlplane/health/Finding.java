@@ -1,13 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import java.util.Comparator;
+
 /// A problem that a health check has found.
 ///
 /// @param object what it is about: a node, slots, the cluster
 /// @param evidence what was seen
-/// @param remedy the command to run next, empty when there is nothing to do but wait
+
 public record Finding(
-        Check check, Severity severity, String object, String evidence, String remedy) {
+        Check check, Severity severity, String object, String evidence, Remedy remedy) {
+    /// The worst first, and among equally bad ones a cause before its symptoms.
+    static final Comparator<Finding> ORDER =
+            Comparator.comparing(Finding::severity)
+                    .reversed()
+                    .thenComparing(finding -> finding.check.rank());
+
     /// How bad it is.
     public enum Severity {
         INFO,
@@ -45,6 +53,24 @@ public record Finding(
         FILES_DAMAGED,
         NO_AUTOMATIC_FAILOVER,
         VOTERS_DIFFER,
-        DIRECTIVES_NOT_STORED
+        DIRECTIVES_NOT_STORED,
+        MAJORITY_LOST,
+        SHARD_LOST,
+        KEEPERS_LOST,
+        SINGLE_POINT_OF_FAILURE,
+        WRITES_REFUSED,
+        COMMITS_WAITING,
+        CONNECTIONS_REFUSED,
+        MEMORY_NEAR_LIMIT;
+
+        private int rank() {
+            return switch (this) {
+                case SHARD_LOST -> 0;
+                case MAJORITY_LOST -> 1;
+                case SHARD_STOPPED, KEEPERS_LOST -> 2;
+                case CLUSTER_DOWN -> 4;
+                default -> 3;
+            };
+        }
     }
 }

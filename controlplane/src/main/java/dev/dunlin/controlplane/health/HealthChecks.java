@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.health;
 
 import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.OpenSlot;
@@ -14,7 +15,6 @@ import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -27,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 public final class HealthChecks {
     /// A shard that is this far above or below its share is reported.
     private static final double IMBALANCE = 0.05;
-
-    private static final String RESHARD = "clusterctl reshard";
 
     private final ClusterSnapshot snapshot;
     private final Topology topology;
@@ -57,7 +55,10 @@ public final class HealthChecks {
         checks.findings.addAll(NodeChecks.run(snapshot, moving));
         checks.findings.addAll(VoterChecks.run(snapshot));
         checks.findings.addAll(DurabilityChecks.run(snapshot, moving));
-        checks.findings.sort(Comparator.comparing(Finding::severity).reversed());
+        checks.findings.addAll(ClientChecks.run(snapshot));
+        checks.findings.addAll(DisasterChecks.run(snapshot));
+        checks.findings.addAll(PlaceChecks.warnings(snapshot));
+        checks.findings.sort(Finding.ORDER);
         return List.copyOf(checks.findings);
     }
 
@@ -68,7 +69,7 @@ public final class HealthChecks {
     }
 
     private void add(
-            Check check, Severity severity, String object, String evidence, String remedy) {
+            Check check, Severity severity, String object, String evidence, Remedy remedy) {
         findings.add(new Finding(check, severity, object, evidence, remedy));
     }
 
@@ -82,16 +83,23 @@ public final class HealthChecks {
                     missing.count() + " of " + Slot.COUNT + " slots have no owner",
                     fix());
         }
-        for (var report : snapshot.reports().entrySet()) {
-            if (report.getValue() instanceof Report.Answered answered
-                    && !"ok".equals(answered.clusterInfo().get("cluster_state"))) {
-                add(
-                        Check.CLUSTER_DOWN,
-                        Severity.ERROR,
-                        "node " + report.getKey(),
-                        "it reports cluster_state:fail and serves no clients",
-                        missing.isEmpty() ? "clusterctl status --watch" : fix());
-            }
+        List<HostPort> down =
+                snapshot.answering(node ->
+                        !"ok"
+                                .equals(
+                                        snapshot.answerOf(node)
+                                                .map(answer ->
+                                                        answer.clusterInfo().get("cluster_state"))
+                                                .orElse("")));
+        if (!down.isEmpty()) {
+            add(
+                    Check.CLUSTER_DOWN,
+                    Severity.ERROR,
+                    (down.size() == 1 ? "node " : "nodes ") + ConfigurationChecks.names(down),
+                    down.size() == 1
+                            ? "it reports cluster_state:fail and serves no clients"
+                            : "they report cluster_state:fail and serve no clients",
+                    missing.isEmpty() ? Remedy.WATCH : fix());
         }
     }
 
@@ -108,7 +116,7 @@ public final class HealthChecks {
                             Severity.ERROR,
                             "slots " + own.intersect(claimed),
                             "more than one node says it owns them",
-                            "clusterctl check (if it lasts longer than a minute: " + fix() + ")");
+                            fix().noting("if it lasts longer than a minute"));
                 }
                 claimed = claimed.union(own);
             }
@@ -117,11 +125,14 @@ public final class HealthChecks {
 
     /// Slots that one node has open towards one peer, and that the same command closes.
     ///
-    /// @param command the command without its slots, empty when there is none
-    private record OpenSlotGroup(NodeId holder, String state, String command) {
-        String remedy(SlotSet slots) {
-            return command.startsWith(RESHARD)
-                    ? command + " --slots " + slots.toString().replace(' ', ',')
+    /// @param command the command without its slots
+    private record OpenSlotGroup(NodeId holder, String state, Remedy command) {
+        Remedy remedy(SlotSet slots) {
+            return command.arguments().contains("reshard")
+                    ? Remedy.of(
+                            String.join(" ", command.arguments()),
+                            "--slots",
+                            slots.toString().replace(' ', ','))
                     : command;
         }
     }
@@ -145,7 +156,7 @@ public final class HealthChecks {
                         name(alike.holder())
                                 + (slots.count() == 1 ? " has it open: " : " has them open: ")
                                 + alike.state(),
-                        moving ? "" : alike.remedy(slots)));
+                        moving ? Remedy.NONE : alike.remedy(slots)));
     }
 
     private String state(ClusterNode holder, OpenSlot open) {
@@ -172,22 +183,24 @@ public final class HealthChecks {
     /// possible, else its owner keeps the slot}
     ///
     /// A migration from the owner to a node with stale keys would bring back deleted keys.
-    private String settleCommand(OpenSlot open, ClusterNode holder) {
+    private Remedy settleCommand(OpenSlot open, ClusterNode holder) {
         var owner = topology.ownerOf(open.slot());
         if (owner.isEmpty() || snapshot.silence(owner.get().address()).isPresent()) {
-            return "";
+            return Remedy.NONE;
         }
         NodeId owning = owner.get().id();
         NodeId destination = topology.destination(owner.get(), open.slot());
         if (destination.equals(owning)
                 || !(holder.id().equals(owning) || holder.id().equals(destination))) {
-            return RESHARD + " --to " + name(owning);
+            return Remedy.clusterctl("reshard --to", name(owning));
         }
         // A target that is down may have the only copy of the keys that have moved.
         return topology.node(destination)
                 .filter(target -> !isUp(target))
                 .map(HealthChecks::restart)
-                .orElse(RESHARD + " --from " + name(owning) + " --to " + name(destination));
+                .orElse(
+                        Remedy.clusterctl(
+                                "reshard --from", name(owning), "--to", name(destination)));
     }
 
     private String name(NodeId id) {
@@ -201,7 +214,8 @@ public final class HealthChecks {
                     Severity.WARN,
                     "node " + address,
                     "it disagrees with the other nodes about members, roles or slot owners",
-                    "clusterctl check (this clears within seconds unless the node is partitioned)");
+                    Remedy.clusterctl("check")
+                            .noting("this clears within seconds unless the node is partitioned"));
         }
     }
 
@@ -217,7 +231,9 @@ public final class HealthChecks {
                                 : Severity.WARN,
                         "node " + node.name(),
                         absence,
-                        silence.map(failure -> failure.adviceOr(restart(node)))
+                        silence.map(failure -> failure.adviceOr(""))
+                                .filter(advice -> !advice.isEmpty())
+                                .map(Remedy.NONE::noting)
                                 .orElse(restart(node)));
             } else if (node.flags().isFailed() || node.flags().isSuspected()) {
                 add(
@@ -227,7 +243,7 @@ public final class HealthChecks {
                         node.flags().isFailed()
                                 ? "the other nodes agreed that it is down, though it answers us"
                                 : "another node suspects it",
-                        "clusterctl status --watch");
+                        Remedy.WATCH);
             }
         }
     }
@@ -256,7 +272,7 @@ public final class HealthChecks {
                             Severity.INFO,
                             "node " + primary.name(),
                             "it is a primary and owns no slots",
-                            "clusterctl rebalance");
+                            Remedy.clusterctl("rebalance"));
                 }
                 continue;
             }
@@ -275,8 +291,8 @@ public final class HealthChecks {
                                 .or(this::down)
                                 .map(HealthChecks::restart)
                                 .orElse(
-                                        "clusterctl add-node --replica --primary "
-                                                + primary.name()));
+                                        Remedy.clusterctl(
+                                                "add-node --replica --primary", primary.name())));
             }
 
             for (ClusterNode replica : replicas) {
@@ -298,19 +314,16 @@ public final class HealthChecks {
     }
 
     /// {@return how to get a node back}
-    static String restart(ClusterNode node) {
+    static Remedy restart(ClusterNode node) {
         boolean local =
                 node.address() != null
                         && (node.address().host().startsWith("127.")
                                 || node.address().host().equals("localhost")
                                 || node.address().host().equals("::1"));
         return local
-                ? "clusterctl up (starts local nodes that are down)"
-                : "start the node "
-                        + node.name()
-                        + " again (if it is gone for good: clusterctl remove-node "
-                        + node.name()
-                        + ")";
+                ? Remedy.clusterctl("up").noting("this starts the local nodes that are down")
+                : Remedy.clusterctl("remove-node", node.name())
+                        .noting("start it again; only if it is gone for good");
     }
 
     private void replicaLink(ClusterNode replica) {
@@ -326,7 +339,7 @@ public final class HealthChecks {
                     Severity.WARN,
                     "node " + replica.name(),
                     "it is not connected to its primary",
-                    "clusterctl status --watch");
+                    Remedy.WATCH);
         }
     }
 
@@ -349,7 +362,7 @@ public final class HealthChecks {
                             Locale.ROOT,
                             "a primary is %.0f%% away from an even share of the slots",
                             worst * 100),
-                    "clusterctl rebalance --dry-run");
+                    Remedy.clusterctl("rebalance --dry-run"));
         }
     }
 
@@ -368,15 +381,15 @@ public final class HealthChecks {
                     Severity.INFO,
                     "cluster",
                     "nodes run different versions: " + String.join(", ", versions.keySet()),
-                    "");
+                    Remedy.NONE);
         }
     }
 
     /// Lossless shards refuse the commands that redis-cli repairs a cluster with.
-    private String fix() {
+    private Remedy fix() {
         return ShardDurability.anyHasRecord(snapshot)
-                ? "clusterctl durability"
-                : "redis-cli --cluster fix " + someAddress();
+                ? Remedy.clusterctl("durability")
+                : Remedy.of("redis-cli --cluster fix", someAddress());
     }
 
     private String someAddress() {

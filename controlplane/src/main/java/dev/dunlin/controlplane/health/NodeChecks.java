@@ -48,10 +48,7 @@ final class NodeChecks {
             if (primary.slots().isEmpty() || shard.size() == 1) {
                 continue;
             }
-            String remedy =
-                    "clusterctl rebalance --spread-replicas, or clusterctl add-node --replica --primary "
-                            + primary.name()
-                            + " HOST:PORT";
+            Remedy remedy = Remedy.clusterctl("rebalance --spread-replicas");
             if (hosts > 1
                     && shard.stream().map(node -> snapshot.placeOf(node).host()).distinct().count()
                             == 1) {
@@ -61,7 +58,7 @@ final class NodeChecks {
                                 Finding.Severity.WARN,
                                 "shard of " + primary.name(),
                                 "all its copies are on one host",
-                                remedy + " (on another host)"));
+                                remedy.noting("or add a replica on another host")));
             } else if (snapshot.isInOneZone(primary)) {
                 findings.add(
                         new Finding(
@@ -70,7 +67,7 @@ final class NodeChecks {
                                 "shard of " + primary.name(),
                                 "all its copies are in the zone "
                                         + snapshot.placeOf(primary).zone(),
-                                remedy + " (in another zone)"));
+                                remedy.noting("or add a replica in another zone")));
             }
         }
     }
@@ -97,7 +94,8 @@ final class NodeChecks {
                             Finding.Severity.INFO,
                             "node " + node.name(),
                             addresses + " is not in the cluster and " + consequence,
-                            "stop that server if it was removed; if it is a member, set its replica-announce-ip and replica-announce-port"));
+                            Remedy.NONE.noting(
+                                    "stop that server if it was removed; if it is a member, set its replica-announce-ip and replica-announce-port")));
         }
     }
 
@@ -114,7 +112,8 @@ final class NodeChecks {
                                         Finding.Severity.INFO,
                                         "node " + node.name(),
                                         "its mean TTL is above 100 years; keys do not expire during an import, or after one was interrupted",
-                                        "clusterctl import --release-times (if an import was interrupted)")));
+                                        Remedy.clusterctl("import --release-times")
+                                                .noting("only if an import was interrupted"))));
     }
 
     private void damagedFiles() {
@@ -127,7 +126,8 @@ final class NodeChecks {
                                 Finding.Severity.WARN,
                                 "node " + node.name(),
                                 "its files are damaged, so it has no data until it gets a full sync",
-                                "start the other nodes of its shard, if they are down"));
+                                Remedy.NONE.noting(
+                                        "start the other nodes of its shard, if they are down")));
             } else if (Info.number(info, "file_damages", 0) > 0) {
                 findings.add(
                         new Finding(
@@ -135,8 +135,8 @@ final class NodeChecks {
                                 Finding.Severity.INFO,
                                 "node " + node.name(),
                                 "it has found a damaged file since it started; its log names the file",
-                                "check its disk; if this recurs, clusterctl replace-node "
-                                        + node.name()));
+                                Remedy.clusterctl("replace-node", node.name())
+                                        .noting("check its disk; if this recurs")));
             }
         }
     }
@@ -162,9 +162,9 @@ final class NodeChecks {
                                                 + " of the stored configuration, and others have "
                                                 + newest,
                                 own < 0
-                                        ? "upgrade that node, or clusterctl replace-node "
-                                                + node.name()
-                                        : "clusterctl config sync"));
+                                        ? Remedy.clusterctl("replace-node", node.name())
+                                                .noting("upgrade that node, or replace it")
+                                        : Remedy.clusterctl("config sync")));
             }
         }
     }

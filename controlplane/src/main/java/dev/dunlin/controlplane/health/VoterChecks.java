@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 
 /// Checks that a cluster with one or two shards can elect a primary.
 final class VoterChecks {
-    private static final String LET_ALL_VOTE = "clusterctl config set cluster-voters=all";
+    static final Remedy LET_ALL_VOTE = Remedy.clusterctl("config set cluster-voters=all");
+    private static final Remedy ADD_REPLICA = Remedy.clusterctl("add-node --replica");
 
     private VoterChecks() {}
 
@@ -19,16 +20,14 @@ final class VoterChecks {
         var voting = new Voting(snapshot);
         return voting.applies()
                 ? Stream.concat(noFailover(voting).stream(), disagreement(voting).stream()).toList()
-                : List.of();
+                : disagreement(voting).stream().toList();
     }
 
     private static Optional<Finding> noFailover(Voting voting) {
         ClusterSnapshot snapshot = voting.snapshot();
         List<ClusterNode> nodes = snapshot.topology().nodes();
         if (voting.allVote() && nodes.size() == 2) {
-            return noFailover(
-                    "both nodes vote, so the cluster stops if either fails",
-                    "clusterctl add-node --replica");
+            return noFailover("both nodes vote, so the cluster stops if either fails", ADD_REPLICA);
         }
         if (nodes.stream().allMatch(ClusterNode::isPrimary)) {
             // SHARD_WITHOUT_REPLICA reports this.
@@ -37,8 +36,9 @@ final class VoterChecks {
         if (!voting.allVote()) {
             return noFailover(
                     "only primaries vote, so no majority is left to replace one that fails",
-                    (nodes.size() < Voting.VOTERS_MIN ? "clusterctl add-node --replica, then " : "")
-                            + LET_ALL_VOTE);
+                    nodes.size() < Voting.VOTERS_MIN
+                            ? ADD_REPLICA.noting("afterwards, set cluster-voters to all")
+                            : LET_ALL_VOTE);
         }
         List<String> hosts =
                 nodes.stream()
@@ -59,10 +59,11 @@ final class VoterChecks {
                 .flatMap(host ->
                         noFailover(
                                 "no majority of the nodes is left if host " + host + " fails",
-                                "clusterctl replace-node NODE HOST:PORT (on another host)"));
+                                Remedy.clusterctl("replace-node NODE HOST:PORT")
+                                        .noting("move one of its nodes to another host")));
     }
 
-    private static Optional<Finding> noFailover(String evidence, String remedy) {
+    private static Optional<Finding> noFailover(String evidence, Remedy remedy) {
         return Optional.of(
                 new Finding(
                         Finding.Check.NO_AUTOMATIC_FAILOVER,
@@ -95,7 +96,7 @@ final class VoterChecks {
                         "cluster",
                         "cluster-voters is " + evidence,
                         voting.snapshot().topology().nodes().size() < Voting.VOTERS_MIN
-                                ? "clusterctl config set cluster-voters=primaries"
+                                ? Remedy.clusterctl("config set cluster-voters=primaries")
                                 : LET_ALL_VOTE));
     }
 }

@@ -27,6 +27,8 @@ import java.util.function.Supplier;
 /// Ownership is decided as the nodes decide it: the claim with the greater config epoch wins. What
 /// a node says about itself counts for its role and its open slots.
 public final class ClusterReader {
+    private static final String DECLARED_LOST = "the cluster was recovered without this node";
+
     private final NodeClient client;
     private final Round round;
 
@@ -48,7 +50,7 @@ public final class ClusterReader {
             try {
                 var view = client.clusterNodes(seed);
                 if (view.size() > 1) {
-                    return readFrom(view, seed);
+                    return readFromMember(view, seed);
                 }
                 if (alone == null) {
                     alone = readFrom(view, seed);
@@ -86,6 +88,19 @@ public final class ClusterReader {
             // The checks on a snapshot report nodes that do not answer.
             return Optional.empty();
         }
+    }
+
+    /// The view of a node that was declared lost is from before the recovery. It serves only to find a member.
+    private ClusterSnapshot readFromMember(List<ClusterNode> view, HostPort seed)
+            throws NodeException {
+        ClusterSnapshot snapshot = readFrom(view, seed);
+        Optional<NodeException> lost =
+                snapshot.silence(seed).filter(failure -> failure.text().contains(DECLARED_LOST));
+        if (lost.isEmpty()) {
+            return snapshot;
+        }
+        HostPort member = snapshot.answering(_ -> true).stream().findFirst().orElseThrow(lost::get);
+        return readFrom(client.clusterNodes(member), member);
     }
 
     private ClusterSnapshot readFrom(List<ClusterNode> first, HostPort seed) {
@@ -126,10 +141,15 @@ public final class ClusterReader {
                                 address, Reason.UNREACHABLE, "another node has this address now"));
             }
             Map<String, String> info = client.info(address);
+            Map<String, String> clusterInfo = client.clusterInfo(address);
+            if (clusterInfo.containsKey("cluster_declared_lost")) {
+                return new Report.Silent(
+                        new NodeException(address, Reason.UNREACHABLE, DECLARED_LOST));
+            }
             return new Report.Answered(
                     view,
                     info,
-                    client.clusterInfo(address),
+                    clusterInfo,
                     Voting.hasFewShards(view)
                             ? new ConfigurationCommands(client).votersAndPorts(address, info)
                             : Map.of());

@@ -149,8 +149,8 @@ public final class LettuceNodeClient implements NodeClient {
     @Override
     public void failover(HostPort replica, FailoverMode mode) throws NodeException {
         var args = cluster("FAILOVER");
-        if (mode == FailoverMode.FORCE) {
-            args.add("FORCE");
+        if (mode != FailoverMode.COORDINATED) {
+            args.add(mode.name());
         }
         status(replica, args);
     }

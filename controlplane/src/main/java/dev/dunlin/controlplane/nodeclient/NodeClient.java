@@ -25,7 +25,9 @@ public interface NodeClient extends AutoCloseable {
         COORDINATED,
         /// The other primaries vote and the primary is not asked: writes that the replica lacks are
         /// lost.
-        FORCE
+        FORCE,
+        /// Nobody is asked.
+        TAKEOVER
     }
 
     /// The state to give a slot at one node.

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Who votes in a cluster with one or two shards. Such a cluster fails over only with `cluster-voters all` and three nodes.
+/// Who votes. A cluster with one or two shards fails over only with `cluster-voters all` and three nodes.
 public record Voting(ClusterSnapshot snapshot) {
     public static final String DIRECTIVE = "cluster-voters";
     public static final String ALL = "all";
@@ -37,10 +37,11 @@ public record Voting(ClusterSnapshot snapshot) {
     }
 
     private String setting(ClusterNode node) {
-        return snapshot.settingOf(node, DIRECTIVE);
+        return snapshot.infoOf(node)
+                .getOrDefault("cluster_voters", snapshot.settingOf(node, DIRECTIVE));
     }
 
-    /// {@return whether the cluster has one or two shards, and its voters are known} The other methods need this.
+    /// {@return whether the cluster has one or two shards, and its voters are known}
     public boolean applies() {
         return !owners().isEmpty()
                 && hasFewShards(snapshot.topology().nodes())
@@ -66,6 +67,6 @@ public record Voting(ClusterSnapshot snapshot) {
 
     /// {@return whether replicas vote, and these nodes take the majority with them} A handover does not help then.
     public boolean stopsWithout(Predicate<ClusterNode> down) {
-        return applies() && allVote() && !hasMajorityWithout(down);
+        return allVote() && !hasMajorityWithout(down);
     }
 }

@@ -413,9 +413,10 @@ public final class Changes {
     }
 
     /// Plans to start a stopped lossless shard from this node of it.
-    public Plan acceptLoss(String name) throws Refused {
+    public Plan acceptLoss(String name, boolean olderCopy) throws Refused {
         var snapshot = settled();
-        return plans.keep(AcceptLoss.fromMember(snapshot, require(snapshot.topology(), name)));
+        return plans.keep(
+                AcceptLoss.fromMember(snapshot, require(snapshot.topology(), name), olderCopy));
     }
 
     /// Plans to start the stopped lossless shard of `lost` on the blank node at `place`.

@@ -40,7 +40,7 @@ class AdviceTest {
 
         assertThat(open).hasSize(1);
         assertThat(open.getFirst().object()).isEqualTo("slots 5462-5464");
-        assertThat(open.getFirst().remedy())
+        assertThat(open.getFirst().remedy().line())
                 .isEqualTo("clusterctl reshard --to 127.0.0.1:7002 --slots 5462-5464");
     }
 
@@ -54,7 +54,7 @@ class AdviceTest {
         assertThat(check(cluster, Finding.Check.OPEN_SLOT))
                 .hasSize(2)
                 .allSatisfy(finding ->
-                        assertThat(finding.remedy())
+                        assertThat(finding.remedy().line())
                                 .isEqualTo(
                                         "clusterctl reshard --from 127.0.0.1:7002 --to 127.0.0.1:7001"
                                                 + " --slots 5462-5464"));
@@ -107,7 +107,7 @@ class AdviceTest {
                     .singleElement()
                     .satisfies(finding -> {
                         assertThat(finding.severity()).isEqualTo(Finding.Severity.WARN);
-                        assertThat(finding.remedy()).startsWith("clusterctl up");
+                        assertThat(finding.remedy().line()).startsWith("clusterctl up");
                     });
         }
     }
@@ -131,7 +131,12 @@ class AdviceTest {
             holder.data.slot(100).put(WorkflowFaultTest.keyIn(100), "stale");
         }
         List<String> remedy =
-                List.of(check(cluster, Finding.Check.OPEN_SLOT).getFirst().remedy().split(" ", -1));
+                List.of(
+                        check(cluster, Finding.Check.OPEN_SLOT)
+                                .getFirst()
+                                .remedy()
+                                .line()
+                                .split(" ", -1));
 
         try (var harness = new Harness(temp, cluster)) {
             Plan plan =

@@ -91,7 +91,7 @@ class LosslessWorkflowTest {
         return switch (scenario) {
             case SWITCH_ON -> changes -> changes.lossless(2, Strength.DEFAULT);
             case SWITCH_OFF -> Changes::async;
-            case ACCEPT_LOSS -> changes -> changes.acceptLoss("127.0.0.1:7004");
+            case ACCEPT_LOSS -> changes -> changes.acceptLoss("127.0.0.1:7004", false);
             case REMOVE_REPLICA -> changes -> changes.removeNode("127.0.0.1:7006");
         };
     }
@@ -170,7 +170,7 @@ class LosslessWorkflowTest {
                     assertThat(finding.evidence())
                             .contains("appendonly no at 127.0.0.1:7001")
                             .contains("appendfsync everysec at 127.0.0.1:7005");
-                    assertThat(finding.remedy()).endsWith("lossless --strength disk");
+                    assertThat(finding.remedy().line()).endsWith("lossless --strength disk");
                 });
 
         run(changes -> changes.lossless(0, Strength.DISK));
@@ -297,7 +297,8 @@ class LosslessWorkflowTest {
                 .containsExactly(Finding.Check.IN_SYNC_SET_INCOMPLETE);
         assertRefused(
                 changes -> changes.failover("127.0.0.1:7004", true), "not in the in-sync set");
-        assertRefused(changes -> changes.acceptLoss("127.0.0.1:7004"), "has a working primary");
+        assertRefused(
+                changes -> changes.acceptLoss("127.0.0.1:7004", false), "has a working primary");
     }
 
     @Test
@@ -312,7 +313,7 @@ class LosslessWorkflowTest {
                 .satisfies(finding -> {
                     assertThat(finding.evidence())
                             .endsWith("to return with its data: 127.0.0.1:7001");
-                    assertThat(finding.remedy()).contains("clusterctl accept-loss 127.0.0.1:7004");
+                    assertThat(finding.remedy().line()).isEqualTo("clusterctl recover");
                 });
         assertRefused(Changes::async, "is stopped");
     }

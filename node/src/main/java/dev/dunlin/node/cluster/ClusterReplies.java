@@ -102,9 +102,9 @@ public final class ClusterReplies {
         line(text, "cluster_size", health.size());
         line(text, "cluster_current_epoch", view.currentEpoch());
         line(text, "cluster_my_epoch", view.me().configEpoch());
-if (health.reason() == ClusterHealth.Reason.LOST) {
-line(text, "cluster_declared_lost", 1);
-}
+        if (health.reason() == ClusterHealth.Reason.LOST) {
+            line(text, "cluster_declared_lost", 1);
+        }
         MessageCounts counts = view.messages();
         long sent = 0;
         for (int type = 0; type < MESSAGE_NAMES.size(); type++) {

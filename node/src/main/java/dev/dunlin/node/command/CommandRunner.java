@@ -688,4 +688,9 @@ public final class CommandRunner {
                 HeapRoom.copy(args.address(argument), Math.min(args.bytes(argument), bytesMax)),
                 bytesMax);
     }
+
+    /// See [Guards#writeRefusal].
+    public @Nullable RespError writeRefusal() {
+        return guards.writeRefusal();
+    }
 }

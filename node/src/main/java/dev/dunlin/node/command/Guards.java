@@ -27,4 +27,9 @@ public interface Guards {
     /// @param hasWritten whether the script has already changed something, so that it should not be stopped in the middle
     @Nullable RespError refusalInScript(
             CommandContext ctx, Client client, Command command, Args args, boolean hasWritten);
+
+    /// {@return the error that every write gets now because of the disk, the role or the replicas; or null}
+    default @Nullable RespError writeRefusal() {
+        return null;
+    }
 }

@@ -69,6 +69,7 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
     private final Host host;
     private final CommitTracker tracker = new CommitTracker();
     private final StallRules stall = new StallRules();
+    private final CommitWaitTime progress = new CommitWaitTime();
     private final UncommittedKeys keys;
     private final CommitWaits messages = new CommitWaits();
     private final CommitWaits steps = new CommitWaits();
@@ -166,6 +167,8 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
                 host.diskState(), host.syncedOffset(), log.effectsOffset(), loop.steadyMs());
         report(false);
         noteStall();
+        progress.observe(
+                isCommitting() && uncommittedBytes() > 0, tracker.committed(), loop.steadyMs());
         if (stall.isStalled() && !host.isInCommand()) {
             stall.tick(
                     log.effectsOffset(),
@@ -349,6 +352,9 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
             state = DurabilityFacts.State.WAITING_FOR_COPIES;
         } else if (stall.cause() == Stall.DISK) {
             state = DurabilityFacts.State.WAITING_FOR_DISK;
+        } else if (progress.waitMs() >= host.nodeTimeoutMs()) {
+            // The late member would have been dropped by now, if the record could be written.
+            state = DurabilityFacts.State.WAITING_FOR_KEEPERS;
         }
         // The primary shows only what is written.
         return new DurabilityFacts(
@@ -357,6 +363,7 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
                 incarnation.isOnDisk(),
                 member,
                 uncommittedBytes(),
+                progress.waitMs(),
                 latency.samples(),
                 latency.nanoseconds());
     }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param record null in an asynchronous shard
 /// @param onDisk whether this node acknowledges only what it has synced
 /// @param inSync whether this node, with its present data, is in the in-sync set
+/// @param commitWaitMs for how long writes have waited without any commit
 /// @param commitNanoseconds the sum over `commitSamples` measured commits
 public record DurabilityFacts(
         @Nullable ShardRecord record,
@@ -24,6 +25,7 @@ public record DurabilityFacts(
         boolean onDisk,
         boolean inSync,
         long uncommittedBytes,
+        long commitWaitMs,
         long commitSamples,
         long commitNanoseconds) {
     /// What a primary waits for before it serves.
@@ -62,6 +64,7 @@ public record DurabilityFacts(
         fields.put("durability_migrations", Integer.toString(record.transfers().size()));
         fields.put("durability_losses_accepted", Long.toString(record.lossesAccepted()));
         fields.put("durability_uncommitted_bytes", Long.toString(uncommittedBytes));
+        fields.put("durability_commit_wait_ms", Long.toString(commitWaitMs));
         fields.put("durability_commit_samples", Long.toString(commitSamples));
         fields.put(
                 "durability_commit_microseconds",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.observe;
 
+import dev.dunlin.base.cluster.DataPosition;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,8 @@ public interface InfoFacts {
     /// @param configurationVersion that of the stored configuration
     /// @param aofDirectives where `appendonly` and `appendfsync` come from
     /// @param location `cluster-announce-location`
+    /// @param voters `cluster-voters`
+    /// @param writeRefusal the first word of the error that every write gets now, apart from OOM; empty if there is none
     /// @param promotion see [Promotions#fields]
     record Membership(
             long leaseWaits,
@@ -61,7 +64,10 @@ public interface InfoFacts {
             long configurationVersion,
             Map<String, String> aofDirectives,
             String location,
-            Map<String, String> promotion) {}
+            Map<String, String> promotion,
+            String voters,
+            DataPosition data,
+            String writeRefusal) {}
 
     /// @param transport how sockets are watched: `io_uring`, `epoll` or `nio`
     /// @param runId 40 hexadecimal digits, different at each start

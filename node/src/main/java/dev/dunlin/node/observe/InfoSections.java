@@ -83,7 +83,11 @@ public final class InfoSections {
             text.field("cluster_lease_waits", membership.leaseWaits())
                     .field("cluster_lease_wait_max_ms", membership.longestLeaseWaitMs())
                     .field("stored_configuration_version", membership.configurationVersion())
-                    .field("announced_location", membership.location());
+                    .field("announced_location", membership.location())
+                    .field("cluster_voters", membership.voters())
+                    .field("data_epoch", membership.data().epoch())
+                    .field("data_offset", membership.data().offset())
+                    .field("write_refusal", membership.writeRefusal());
             membership.aofDirectives().forEach(text::field);
             membership.promotion().forEach(text::field);
             DurabilityFacts durability = membership.durability();

@@ -392,6 +392,12 @@ final class NodeGuards implements Guards, PrimaryLease {
                 .orElse(null);
     }
 
+    @Override
+    public @Nullable RespError writeRefusal() {
+        RespError diskError = state.writeError();
+        return diskError != null ? diskError : roleError();
+    }
+
     /// {@return why the node's role or its replicas forbid writes now, or null}
     private @Nullable RespError roleError() {
         if (settings.replicasToWriteMin() > 0 && !state.enoughReplicas()) {
@@ -427,8 +433,7 @@ final class NodeGuards implements Guards, PrimaryLease {
             return null;
         }
         if (command.has(Flag.WRITE)) {
-            RespError diskError = state.writeError();
-            RespError refusal = diskError != null ? diskError : roleError();
+            RespError refusal = writeRefusal();
             if (refusal != null) {
                 return refusal;
             }

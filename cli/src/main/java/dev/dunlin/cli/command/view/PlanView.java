@@ -6,6 +6,7 @@ import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.LoadMetric;
 import dev.dunlin.controlplane.v1.Plan;
 import dev.dunlin.controlplane.v1.ShardChange;
+import dev.dunlin.controlplane.v1.ShardCopy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -57,7 +58,7 @@ public final class PlanView {
                     .append(size(plan, slotsPerSecondMax))
                     .append(" while clients go on.\n");
         }
-        text.append("Steps\n");
+        text.append(copies(plan)).append("Steps\n");
         int step = 0;
         for (String words : plan.getStepsList()) {
             text.append(String.format("  %2d. %s%n", ++step, Words.printable(words)));
@@ -86,6 +87,27 @@ public final class PlanView {
                         + ", ETA "
                         + Words.duration(Math.max(1, seconds))
                         + ")";
+    }
+
+    private static String copies(Plan plan) {
+        var table = new Table("SLOTS", "NODE", "KEYS", "EPOCH", "OFFSET", "COPY");
+        for (ShardCopy copy : plan.getCopiesList()) {
+            String state =
+                    (copy.getInSync() ? "in sync, " : "")
+                            + (copy.getChosen() ? "goes on" : "follows");
+            if (copy.getAnswers()) {
+                table.row(
+                        copy.getSlots(),
+                        copy.getNode(),
+                        copy.getKeys(),
+                        copy.getEpoch() < 0 ? "-" : copy.getEpoch(),
+                        copy.getOffset(),
+                        state);
+            } else {
+                table.row(copy.getSlots(), copy.getNode(), "unknown", "-", "-", "down");
+            }
+        }
+        return table.isEmpty() ? "" : table.render();
     }
 
     private static boolean hasLoad(Plan plan) {

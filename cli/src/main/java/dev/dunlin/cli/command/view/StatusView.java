@@ -168,6 +168,9 @@ public final class StatusView {
                 + finding.getId()
                 + "  "
                 + Words.printable(finding.getObject() + ": " + finding.getEvidence())
+                + (finding.getNote().isEmpty()
+                        ? ""
+                        : "\n       " + Words.printable(finding.getNote()))
                 + (finding.getRemedy().isEmpty() ? "" : "\n       next: " + finding.getRemedy())
                 + "\n";
     }

@@ -247,11 +247,11 @@ public final class FailoverElection {
             return true;
         }
         if (core.lost.contains(primary.id())) {
-// The operator who has declared that chooses the successor.
-return false;
-}
-if (core.records.isMember()) {
-// A member has every committed write, however old its data is.
+            // The operator who has declared that chooses the successor.
+            return false;
+        }
+        if (core.records.isMember()) {
+            // A member has every committed write, however old its data is.
             return primary.isFailed()
                     && !core.myself().has(NodeFlags.NO_FAILOVER)
                     && (primary.header.nominatedUs() || !isJustBack());

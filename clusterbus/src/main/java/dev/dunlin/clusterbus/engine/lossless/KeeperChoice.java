@@ -91,7 +91,10 @@ final class KeeperChoice {
                     bestWithOneMore(
                             keepers.stream().filter(id -> !id.equals(leaving)).toList(), best);
         }
-        return best;
+        // A lost keeper goes also when no other node can replace it.
+        return best.equals(keepers)
+                ? keepers.stream().filter(id -> !core.lost.contains(id)).toList()
+                : best;
     }
 
     /// {@return `staying` with one more node, if that is better than `best`; or else `best`} The search begins at this node, so

@@ -124,7 +124,8 @@ public final class LosslessMode {
         }
         boolean hasKeepers = KeeperChoice.areReachable(record, core.table);
         Node primary = core.myself().primary;
-        boolean isLed = primary != null && !primary.isFailed() && primary.header.recoveringSinceMs() == 0;
+        boolean isLed =
+                primary != null && !primary.isFailed() && primary.header.recoveringSinceMs() == 0;
         if (isLed || (terms.held() != null && hasKeepers)) {
             return CommandResult.error(
                     "This shard has a working primary, so there is no loss to accept");

@@ -112,7 +112,10 @@ public final class Heartbeats {
                             asker.busPort(),
                             flags));
         }
-        BusHeader header = headers.header().withMessageFlags(core.lost.contains(asker.sender()) ? MessageFlags.LOST : 0);
+        BusHeader header =
+                headers.header()
+                        .withMessageFlags(
+                                core.lost.contains(asker.sender()) ? MessageFlags.LOST : 0);
         core.outbox.send(link, new Pong(header, new Gossip(entries, gossip.extensions())));
     }
 

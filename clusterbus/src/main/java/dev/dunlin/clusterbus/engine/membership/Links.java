@@ -35,10 +35,12 @@ public final class Links {
     void connect(Node node) {
         if (node.links.outbound != null
                 || node.has(NodeFlags.MYSELF | NodeFlags.NOADDR)
-                || node.address.busPort() == 0 || core.lost.contains(node.id()) || core.isLost()) {
- return;
- }
- if (core.nowMs - node.links.lastConnectMs < reconnectIntervalMs(node)) {
+                || node.address.busPort() == 0
+                || core.lost.contains(node.id())
+                || core.isLost()) {
+            return;
+        }
+        if (core.nowMs - node.links.lastConnectMs < reconnectIntervalMs(node)) {
             return;
         }
         node.links.lastConnectMs = core.nowMs;

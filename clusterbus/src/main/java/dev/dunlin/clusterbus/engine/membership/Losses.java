@@ -28,7 +28,13 @@ public final class Losses {
     private final FailureDetection failures;
     private final WriteLease lease;
 
-    public Losses(Core core, Links links, Heartbeats heartbeats, Membership membership, FailureDetection failures, WriteLease lease) {
+    public Losses(
+            Core core,
+            Links links,
+            Heartbeats heartbeats,
+            Membership membership,
+            FailureDetection failures,
+            WriteLease lease) {
         this.core = core;
         this.links = links;
         this.heartbeats = heartbeats;
@@ -45,8 +51,11 @@ public final class Losses {
             return CommandResult.error("Invalid node id " + command.node());
         }
         Node node = core.table.find(id);
-        if (node != null && (node.isMyself() || (node.linked() && !node.has(NodeFlags.PFAIL | NodeFlags.FAIL)))) {
-            return CommandResult.error("Node " + id + " answers on the cluster bus, so it is not lost");
+        if (node != null
+                && (node.isMyself()
+                        || (node.linked() && !node.has(NodeFlags.PFAIL | NodeFlags.FAIL)))) {
+            return CommandResult.error(
+                    "Node " + id + " answers on the cluster bus, so it is not lost");
         }
         if (core.lost.add(id)) {
             core.warn("an operator declares a node lost node=" + id);
@@ -72,9 +81,13 @@ public final class Losses {
             }
             return true;
         }
-        boolean told = header.messageFlags().has(MessageFlags.LOST) && core.table.find(header.sender()) != null;
+        boolean told =
+                header.messageFlags().has(MessageFlags.LOST)
+                        && core.table.find(header.sender()) != null;
         if (told) {
-            core.warn("the cluster was recovered without this node, so it serves nothing; to use it again, send CLUSTER RESET HARD, which deletes its data saidBy=" + header.sender());
+            core.warn(
+                    "the cluster was recovered without this node, so it serves nothing; to use it again, send CLUSTER RESET HARD, which deletes its data saidBy="
+                            + header.sender());
             core.lost.add(core.myself().id());
             core.outbox.silence(true);
             core.outbox.saveAndSync();
@@ -89,7 +102,10 @@ public final class Losses {
             return;
         }
         for (Node node : List.copyOf(core.table.nodes())) {
-            if (core.lost.contains(node.id()) && node.slotCount() == 0 && node.replicas.isEmpty() && core.records.needing(node.id()) == null) {
+            if (core.lost.contains(node.id())
+                    && node.slotCount() == 0
+                    && node.replicas.isEmpty()
+                    && core.records.needing(node.id()) == null) {
                 membership.forget(node);
             }
         }

@@ -189,7 +189,8 @@ public final class Membership {
                         : !entry.ip().isEmpty() && entry.busPort() != 0;
         if (!usable
                 || entry.flags().isHandshake()
-                || core.lost.contains(entry.node()) || blacklist.contains(entry.node(), core.nowMs)) {
+                || core.lost.contains(entry.node())
+                || blacklist.contains(entry.node(), core.nowMs)) {
             return;
         }
         int kept =

@@ -77,7 +77,9 @@ public final class ClusterState {
                 reason = Reason.REJOINING;
             }
         }
-        publish(new ClusterHealth(core.isLost() ? Reason.LOST : reason,
+        publish(
+                new ClusterHealth(
+                        core.isLost() ? Reason.LOST : reason,
                         counted.slotsAssigned(),
                         counted.slotsOk(),
                         counted.slotsPfail(),

@@ -8,10 +8,8 @@ import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.engine.InSyncStatus;
-import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.Member;
 import dev.dunlin.clusterbus.model.PersistedState;
-import java.util.List;
 import java.util.random.RandomGenerator;
 
 /// What all rules share: the table, the outbox, the time of this step, the settings and the seeded
@@ -104,19 +102,8 @@ public final class Core {
         outbox.changed();
     }
 
-    /// {@return how new our data is} Files may be those of a shard that this node has left.
     public DataPosition position() {
-        boolean unusable =
-                switch (status.link()) {
-                    case NO_DATA -> true;
-                    case NEVER_SYNCED ->
-                            status.stamp().equals(HistoryStamp.NONE)
-                                    || status.stamp().isForeignTo(myself().shardId());
-                    case UP, DOWN -> false;
-                };
-        return unusable
-                ? DataPosition.NONE
-                : new DataPosition(status.stamp().epoch(), status.offset());
+        return status.position(myself().shardId());
     }
 
     /// {@return the stamp for a history that this primary begins now}

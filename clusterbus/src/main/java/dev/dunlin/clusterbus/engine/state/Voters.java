@@ -27,7 +27,8 @@ public final class Voters {
     }
 
     public boolean contains(Node node) {
-        return (node.leadsSlots() || (!node.inHandshake() && set() == VoterSet.ALL)) && !core.lost.contains(node.id());
+        return (node.leadsSlots() || (!node.inHandshake() && set() == VoterSet.ALL))
+                && !core.lost.contains(node.id());
     }
 
     public int count() {

@@ -5,14 +5,19 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import dev.dunlin.controlplane.nodeclient.Survivors;
 import java.util.List;
+import java.util.Objects;
 
 /// Plans to start a stopped lossless shard from a node that may lack acknowledged writes.
 public final class AcceptLoss {
     private AcceptLoss() {}
 
     /// Plans to start the shard of `node` with the data that this node has.
-    public static Plan fromMember(ClusterSnapshot snapshot, ClusterNode node) throws Refused {
+    ///
+    /// @param olderCopy whether the operator has chosen it although another node has newer data
+    public static Plan fromMember(ClusterSnapshot snapshot, ClusterNode node, boolean olderCopy)
+            throws Refused {
         ShardDurability shard = ShardDurability.of(snapshot, node);
         if (snapshot.answerOf(node).isEmpty()) {
             throw new Refused(
@@ -21,18 +26,43 @@ public final class AcceptLoss {
                     "clusterctl durability");
         }
         requireStopped(snapshot, shard, node.id());
+        var survivors = new Survivors(snapshot);
+        ClusterNode best = Objects.requireNonNull(survivors.shard(shard).best());
+        if (!olderCopy
+                && survivors
+                        .copyOf(shard, best)
+                        .position()
+                        .isAheadOf(survivors.copyOf(shard, node).position())) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    best.name() + " has newer data than " + node.name() + ", and would discard it",
+                    "clusterctl recover (or add --older-copy)");
+        }
+        if (survivors.lacksMajority()) {
+            return Recover.plan(
+                    snapshot, Plan.Kind.ACCEPT_LOSS, new Recover.Request(false, List.of(), node));
+        }
         return plan(
-                snapshot,
-                List.of(new Step.AcceptLoss(SlotChanges.member(node))),
-                "acknowledged writes that "
-                        + node.name()
-                        + " does not have are lost for good; the other nodes of its shard will discard them when they return");
+                        snapshot,
+                        List.of(new Step.AcceptLoss(SlotChanges.member(node))),
+                        "acknowledged writes that "
+                                + node.name()
+                                + " does not have are lost for good; the other nodes of its shard will discard them when they return")
+                .withCopies(Recover.copiesOf(survivors, shard, node));
     }
 
     /// Plans to start the shard of `lost` without any data, on a blank node.
     public static Plan fromBlankNode(ClusterSnapshot snapshot, NodeProbe node, ClusterNode lost)
             throws Refused {
         ShardDurability shard = ShardDurability.of(snapshot, lost);
+        var survivors = new Survivors(snapshot);
+        if (survivors.shard(shard).need() == Survivors.Need.DATA
+                && (survivors.lacksMajority() || !ShardDurability.anyHasRecord(snapshot))) {
+            return Recover.plan(
+                    snapshot,
+                    Plan.Kind.ACCEPT_LOSS,
+                    new Recover.Request(true, List.of(node), null));
+        }
         requireStopped(snapshot, shard, node.id());
         node.requireEmpty();
         return plan(
@@ -52,11 +82,9 @@ public final class AcceptLoss {
         if (!shard.newest().hasRecord()
                 && !(shard.isUnknown() && ShardDurability.anyHasRecord(snapshot))) {
             throw new Refused(
-                    Refused.Code.PRECONDITION,
-                    name + " is not lossless",
-                    "clusterctl failover --help");
+                    Refused.Code.PRECONDITION, name + " is not lossless", "clusterctl recover");
         }
-        if (shard.atPrimary().holdsTerm()) {
+        if (shard.atPrimary().holdsTerm() && !new Survivors(snapshot).lacksKeepers(shard)) {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     name + " has a working primary, so there is no loss to accept",

@@ -32,20 +32,13 @@ public final class Failover {
         Step.Member replicaMember = SlotChanges.member(replica);
         Step.Member primaryMember = SlotChanges.member(primary);
         boolean primaryAnswers = snapshot.answered(primaryMember.address()).isPresent();
-        var voting = new Voting(snapshot);
-        if (voting.applies()
-                && !voting.hasMajorityWithout(voter -> snapshot.answerOf(voter).isEmpty())) {
+        if (!new Voting(snapshot).hasMajorityWithout(voter -> snapshot.answerOf(voter).isEmpty())) {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     "no majority of the voters answers, so "
                             + replica.name()
                             + " cannot be elected",
-                    "start the nodes that are down (if they are gone for good: "
-                            + (ShardDurability.anyHasRecord(snapshot)
-                                    ? "clusterctl accept-loss "
-                                    : "CLUSTER FAILOVER TAKEOVER on ")
-                            + replica.name()
-                            + ")");
+                    "start the nodes that are down (if they are gone for good: clusterctl recover)");
         }
         if (!force && (!primary.isUsable() || !primaryAnswers)) {
             throw new Refused(

@@ -2,11 +2,14 @@
 package dev.dunlin.controlplane.workflow.plan;
 
 import dev.dunlin.base.Sha256;
+import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.load.Metric;
 import dev.dunlin.controlplane.workflow.journal.JournalCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param keysToMove keys in the slots that move, as counted when the plan was made
 /// @param bytesToMove an estimate of the memory that these keys take
 /// @param metric the load that the plan balances; null for none
+/// @param copies what the nodes have of the shards that a recovery starts; null in an older journal
 public record Plan(
         Kind kind,
         String fingerprint,
@@ -29,7 +33,8 @@ public record Plan(
         long keysToMove,
         String hash,
         long bytesToMove,
-        @Nullable Metric metric) {
+        @Nullable Metric metric,
+        List<Copy> copies) {
     // Rough rates of atomic slot migration on a small machine. ProgressMeter measures the real
     // ones.
     private static final double SECONDS_PER_MOVE = 0.5;
@@ -41,6 +46,7 @@ public record Plan(
         steps = List.copyOf(steps);
         shards = List.copyOf(shards);
         warnings = List.copyOf(warnings);
+        copies = List.copyOf(Objects.requireNonNullElse(copies, List.of()));
     }
 
     /// The kind of change.
@@ -59,8 +65,22 @@ public record Plan(
         UNCORDON,
         REPLACE_NODE,
         SCALE,
-        SPREAD_REPLICAS
+        SPREAD_REPLICAS,
+        RECOVER
     }
+
+    /// What one node has of a shard's data.
+    ///
+    /// @param position null if it does not answer
+    /// @param member whether it is in the in-sync set
+    /// @param chosen whether the shard goes on with this copy
+    public record Copy(
+            SlotSet slots,
+            String node,
+            @Nullable DataPosition position,
+            long keys,
+            boolean member,
+            boolean chosen) {}
 
     /// How many slots one shard has before and after.
     ///
@@ -88,13 +108,15 @@ public record Plan(
         String text =
                 kind + "\n" + fingerprint + "\n" + JournalCodec.write(steps.toArray(Step[]::new));
         String hash = Sha256.shortHex(text.getBytes(StandardCharsets.UTF_8));
-        return new Plan(kind, fingerprint, steps, shards, warnings, keysToMove, hash, 0, null);
+        return new Plan(
+                kind, fingerprint, steps, shards, warnings, keysToMove, hash, 0, null, List.of());
     }
 
     /// {@return the same plan with other steps, and so with another hash}
     public Plan withSteps(List<Step> changed) {
         return of(kind, fingerprint, changed, shards, warnings, keysToMove)
-                .withLoad(metric, bytesToMove);
+                .withLoad(metric, bytesToMove)
+                .withCopies(copies);
     }
 
     public Plan withWarnings(List<String> more) {
@@ -107,17 +129,50 @@ public record Plan(
                 keysToMove,
                 hash,
                 bytesToMove,
-                metric);
+                metric,
+                copies);
+    }
+
+    public Plan withCopies(List<Copy> found) {
+        return new Plan(
+                kind,
+                fingerprint,
+                steps,
+                shards,
+                warnings,
+                keysToMove,
+                hash,
+                bytesToMove,
+                metric,
+                found);
     }
 
     public Plan withKeys(long keys) {
         return new Plan(
-                kind, fingerprint, steps, shards, warnings, keys, hash, bytesToMove, metric);
+                kind,
+                fingerprint,
+                steps,
+                shards,
+                warnings,
+                keys,
+                hash,
+                bytesToMove,
+                metric,
+                copies);
     }
 
     public Plan withLoad(@Nullable Metric balanced, long bytes) {
         return new Plan(
-                kind, fingerprint, steps, shards, warnings, keysToMove, hash, bytes, balanced);
+                kind,
+                fingerprint,
+                steps,
+                shards,
+                warnings,
+                keysToMove,
+                hash,
+                bytes,
+                balanced,
+                copies);
     }
 
     /// {@return the steps of one type, in order}

@@ -6,6 +6,7 @@ import dev.dunlin.base.cluster.Info;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import dev.dunlin.controlplane.nodeclient.Survivors;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +36,9 @@ public final class Preconditions {
             case Step.ForgetNode forget -> toForget(forget, cluster.snapshot());
             case Step.AttachReplica attach -> toAttach(attach, cluster.snapshot());
             case Step.AcceptLoss accept -> toAcceptLoss(accept, cluster.snapshot());
+            case Step.DeclareLost declare -> toDeclareLost(declare, cluster.snapshot());
+            case Step.TakeOver take -> toTakeOver(take, cluster.snapshot());
+            case Step.TakeLostSlots take -> toTakeLostSlots(take, cluster.snapshot());
             case Step.AwaitClients await -> toBeIdle(await, cluster.snapshot());
             // These check each slot right before they touch it.
             case Step.MigrateSlots _, Step.DropOldKeys _ -> null;
@@ -208,10 +212,45 @@ public final class Preconditions {
             return null;
         }
         ShardDurability shard = ShardDurability.of(snapshot, node);
-        return shard.inSync().isEmpty() || shard.inSync().contains(node)
+        return shard.inSync().isEmpty()
+                        || shard.inSync().contains(node)
+                        || node.equals(new Survivors(snapshot).shard(shard).best())
                 ? null
                 : shard.inSync().getFirst().name()
                         + " is back with all acknowledged writes, which would be lost";
+    }
+
+    private static @Nullable String toDeclareLost(Step.DeclareLost step, ClusterSnapshot snapshot) {
+        return step.nodes().stream()
+                .flatMap(each -> snapshot.topology().node(each.id()).stream())
+                .filter(node -> snapshot.answerOf(node).isPresent())
+                .findFirst()
+                .map(node -> node.name() + " is back")
+                .orElse(null);
+    }
+
+    private static @Nullable String toTakeOver(Step.TakeOver step, ClusterSnapshot snapshot) {
+        ClusterNode replica = member(snapshot, step.replica());
+        if (replica == null || replica.isPrimary()) {
+            return null;
+        }
+        ClusterNode primary = ShardDurability.of(snapshot, replica).primary();
+        return snapshot.answerOf(primary).isEmpty()
+                ? null
+                : "its primary " + primary.name() + " answers";
+    }
+
+    private static @Nullable String toTakeLostSlots(
+            Step.TakeLostSlots step, ClusterSnapshot snapshot) {
+        return snapshot.topology().primaries().stream()
+                .filter(owner ->
+                        !owner.id().equals(step.node().id())
+                                && owner.slots().intersects(step.slots()))
+                .flatMap(owner -> snapshot.topology().shardOf(owner).stream())
+                .filter(node -> snapshot.answerOf(node).isPresent())
+                .findFirst()
+                .map(node -> node.name() + " is back, and may have their keys")
+                .orElse(null);
     }
 
     /// The operator stops these nodes, or the next step does, once no client asks them.

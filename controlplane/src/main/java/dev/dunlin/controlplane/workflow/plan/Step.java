@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = Step.SetDurability.class, name = "setDurability"),
     @JsonSubTypes.Type(value = Step.AwaitInSync.class, name = "awaitInSync"),
     @JsonSubTypes.Type(value = Step.AcceptLoss.class, name = "acceptLoss"),
+    @JsonSubTypes.Type(value = Step.DeclareLost.class, name = "declareLost"),
+    @JsonSubTypes.Type(value = Step.TakeOver.class, name = "takeOver"),
+    @JsonSubTypes.Type(value = Step.TakeLostSlots.class, name = "takeLostSlots"),
     @JsonSubTypes.Type(value = Step.CopyConfiguration.class, name = "copyConfiguration"),
     @JsonSubTypes.Type(value = Step.StoreConfiguration.class, name = "storeConfiguration"),
     @JsonSubTypes.Type(value = Step.RestartNode.class, name = "restartNode"),
@@ -241,6 +244,37 @@ public sealed interface Step {
         @Override
         public String text() {
             return "make " + node.address() + " the primary and the only member of its in-sync set";
+        }
+    }
+
+    /// Tells every node that answers that these are gone for good (ADR 55).
+    record DeclareLost(List<Member> nodes) implements Step {
+        public DeclareLost {
+            nodes = List.copyOf(nodes);
+        }
+
+        @Override
+        public String text() {
+            return "declare "
+                    + String.join(
+                            ", ", nodes.stream().map(node -> node.address().toString()).toList())
+                    + " lost for good";
+        }
+    }
+
+    /// Makes the replica of a lost async primary the primary, without an election.
+    record TakeOver(Member replica) implements Step {
+        @Override
+        public String text() {
+            return "make " + replica.address() + " the primary of its shard, without an election";
+        }
+    }
+
+    /// Gives the slots of an async shard of which no node is left to a primary.
+    record TakeLostSlots(Member node, SlotSet slots) implements Step {
+        @Override
+        public String text() {
+            return "give the slots " + slots + " to " + node.address() + ", without their keys";
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.run;
 
+import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -8,6 +9,7 @@ import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.workflow.journal.Failure;
 import dev.dunlin.controlplane.workflow.plan.ShardRef;
 import dev.dunlin.controlplane.workflow.plan.Step;
@@ -139,9 +141,13 @@ public final class DurabilitySteps {
     }
 
     private boolean leads(Step.Member node) throws NodeException, Failure.StepFailed {
-        boolean primary = StepRunner.self(context, node).isPrimary();
-        var status = DurabilityStatus.of(context.client().info(node.address()));
-        return primary && status.inSync() && status.holdsTerm();
+        ClusterNode self = StepRunner.self(context, node);
+        ClusterSnapshot snapshot = context.snapshot();
+        ShardDurability shard = ShardDurability.of(snapshot, self);
+        return self.isPrimary()
+                && shard.atPrimary().inSync()
+                && shard.atPrimary().holdsTerm()
+                && !new Survivors(snapshot).lacksKeepers(shard);
     }
 
     private boolean isDue() {

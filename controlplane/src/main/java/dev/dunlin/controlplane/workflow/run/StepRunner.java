@@ -57,6 +57,9 @@ final class StepRunner {
             case Step.EnableAof enable -> new DurabilitySteps(context).enableAof(enable);
             case Step.SetDurability set -> new DurabilitySteps(context).setDurability(set);
             case Step.AwaitInSync await -> new DurabilitySteps(context).awaitInSync(await);
+            case Step.DeclareLost declare -> RecoverySteps.declareLost(context, declare);
+            case Step.TakeOver take -> RecoverySteps.takeOver(context, take);
+            case Step.TakeLostSlots take -> RecoverySteps.takeLostSlots(context, take);
             case Step.AcceptLoss accept -> new DurabilitySteps(context).acceptLoss(accept);
         }
     }

@@ -16,7 +16,10 @@ public record ShardCopy<T>(T node, DataPosition position, boolean member) {
     public static <T> Optional<ShardCopy<T>> best(List<ShardCopy<T>> copies) {
         Optional<ShardCopy<T>> member = newest(copies.stream().filter(ShardCopy::member));
         long memberOffset = member.map(copy -> copy.position.offset()).orElse(-1L);
-        return newest(Stream.concat(member.stream(), copies.stream().filter(copy -> copy.position.offset() > memberOffset)));
+        return newest(
+                Stream.concat(
+                        member.stream(),
+                        copies.stream().filter(copy -> copy.position.offset() > memberOffset)));
     }
 
     private static <T> Optional<ShardCopy<T>> newest(Stream<ShardCopy<T>> copies) {

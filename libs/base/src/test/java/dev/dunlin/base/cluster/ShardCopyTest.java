@@ -11,7 +11,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ShardCopyTest {
     /// A copy is `epoch:offset`, with `m` for a member. The epoch -2 means no data.
     @ParameterizedTest
-    @CsvSource({"3:100 3:120, 1", "3:500 4:120, 1", "-2:0 3:1, 1", "3:100 3:100m, 1", "4:60 3:100m, 1", "3:100m 3:120, 1", "4:100m 3:500, 0", "-2:0m 3:7, 1", "-1:5 -1:9 -1:9, 1"})
+    @CsvSource({
+        "3:100 3:120, 1",
+        "3:500 4:120, 1",
+        "-2:0 3:1, 1",
+        "3:100 3:100m, 1",
+        "4:60 3:100m, 1",
+        "3:100m 3:120, 1",
+        "4:100m 3:500, 0",
+        "-2:0m 3:7, 1",
+        "-1:5 -1:9 -1:9, 1"
+    })
     void givenCopies_whenCompared_thenTheOneThatLosesLeastWins(String text, int best) {
         List<ShardCopy<Integer>> copies = new ArrayList<>();
         for (String copy : text.split(" ", -1)) {

@@ -57,9 +57,9 @@ final class DurabilityCommands {
             return new ClusterCommand.ReleaseNode(args.text(3));
         }
         if (args.count() == 4 && args.is(2, "declare-lost")) {
-return new ClusterCommand.DeclareLost(args.text(3));
-}
-if (args.count() == 3 && args.is(2, "accept-loss")) {
+            return new ClusterCommand.DeclareLost(args.text(3));
+        }
+        if (args.count() == 3 && args.is(2, "accept-loss")) {
             return new ClusterCommand.AcceptLoss();
         }
         throw new CommandException(RespError.SYNTAX);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.server;
 
+import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.node.acl.Denial;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Client;
@@ -24,6 +25,7 @@ import dev.dunlin.node.pubsub.Kind;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.replication.ReplicationInfo;
 import dev.dunlin.node.replication.ReplicationStats;
+import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.tracking.Tracking;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.Keyspace;
@@ -349,15 +351,25 @@ public final class NodeFacts implements InfoFacts {
     @Override
     public @Nullable Membership membership() {
         LeaseWaits waits = services.stats().leaseWaits;
+        ClusterMember member = services.cluster();
+        RespError refusal = ctx.runner().writeRefusal();
         return showsCluster
                 ? new Membership(
                         waits.count(),
                         waits.longestMs(ctx.steadyMs()),
-                        services.cluster() == null ? null : services.inSync().facts(),
+                        member == null ? null : services.inSync().facts(),
                         services.storedConfiguration().current().version(),
                         services.storedConfiguration().aofDirectives(),
                         settings.get(Directives.CLUSTER_ANNOUNCE_LOCATION),
-                        services.observation().promotions().fields(ctx.steadyMs()))
+                        services.observation().promotions().fields(ctx.steadyMs()),
+                        settings.get(Directives.CLUSTER_VOTERS),
+                        member == null
+                                ? DataPosition.NONE
+                                : member.status()
+                                        .position(
+                                                Objects.requireNonNull(
+                                                        member.view().me().shardId())),
+                        refusal == null ? "" : refusal.prefix())
                 : null;
     }
 

@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.RespClient;
+import dev.dunlin.testkit.SystemTest;
+import dev.dunlin.testkit.Words;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Nodes of a local cluster are killed, and the operator does only what `check` advises.
+@SystemTest
+class RecoverTest {
+    private static final int KEYS = 300;
+
+    @TempDir private Path temp;
+    @AutoClose private TestCluster cluster;
+
+    private void start(String options) throws IOException {
+        cluster =
+                new TestCluster(
+                        temp, DunlinNode.program(temp), Words.of(options + " --node-timeout 2000"));
+        cluster.up();
+        String script =
+                IntStream.range(0, KEYS)
+                        .mapToObj(i -> "SET key" + i + " " + i + "\nWAIT 1 0\n")
+                        .collect(Collectors.joining());
+        assertThat(Programs.output(script, "redis-cli", "-c", "-p", cluster.port(0)))
+                .doesNotContain("ERR");
+    }
+
+    private void kill(List<String> addresses) {
+        for (String address : addresses) {
+            long pid =
+                    cluster.state()
+                            .hostOf(Integer.parseInt(address.substring(address.indexOf(':') + 1)))
+                            .orElseThrow()
+                            .pid();
+            ProcessHandle process = ProcessHandle.of(pid).orElseThrow();
+            process.destroyForcibly();
+            process.onExit().join();
+        }
+    }
+
+    /// Waits until the first finding is `cause`, and runs its remedy. {@return the plan}
+    private JsonNode followAdvice(String cause) {
+        Await.until("check names " + cause, () -> firstFinding().path("id").asText().equals(cause));
+        List<String> remedy = new ArrayList<>();
+        firstFinding().path("remedyArguments").forEach(word -> remedy.add(word.asText()));
+        assertThat(remedy.removeFirst()).isEqualTo("clusterctl");
+        Await.until(
+                "all nodes have noticed",
+                () -> cluster.cli().run(Programs.words(remedy, "--dry-run")).status() == 0);
+        JsonNode plan =
+                TestCluster.json(
+                        cluster.ok(Programs.words(remedy, "--dry-run", "-o", "json")).out());
+        cluster.ok(Programs.words(remedy, "--yes"));
+        return plan;
+    }
+
+    private JsonNode firstFinding() {
+        return TestCluster.json(cluster.cli().run("check", "-o", "json").out())
+                .findPath("findings")
+                .path(0);
+    }
+
+    private long keys() throws IOException {
+        long keys = 0;
+        for (String primary : cluster.primaries()) {
+            keys += Long.parseLong(ask(primary, "DBSIZE"));
+        }
+        return keys;
+    }
+
+    private static String ask(String address, String... words) throws IOException {
+        try (var client =
+                new RespClient(Integer.parseInt(address.substring(address.indexOf(':') + 1)))) {
+            return client.ask(words);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"async", "lossless"})
+    void givenAllPrimariesAreGone_whenRecovered_thenNoKeyIsLostAndTheyServeNothingWhenTheyReturn(
+            String durability) throws IOException {
+        start("--durability " + durability);
+        List<String> lost = cluster.primaries();
+        kill(lost);
+
+        JsonNode plan = followAdvice("MAJORITY_LOST");
+
+        assertThat(plan.path("copies").findValues("chosen"))
+                .filteredOn(JsonNode::asBoolean)
+                .hasSize(3);
+        assertThat(keys()).isEqualTo(KEYS);
+        cluster.cli().run("up", "--timeout", "10");
+        for (String node : lost) {
+            Await.until(
+                    node + " knows of its loss",
+                    () -> ask(node, "CLUSTER", "INFO").contains("cluster_declared_lost:1"));
+            assertThat(ask(node, "GET", "key1")).startsWith("-CLUSTERDOWN");
+        }
+        assertThat(keys()).isEqualTo(KEYS);
+    }
+
+    @Test
+    void givenOneNodeOfOneShardIsLeft_whenRecovered_thenItServesAllKeys() throws IOException {
+        start("--shards 1 --durability lossless");
+        String primary = cluster.primaries().getFirst();
+        kill(List.of(primary, cluster.replicaOf(primary)));
+
+        followAdvice("MAJORITY_LOST");
+
+        assertThat(keys()).isEqualTo(KEYS);
+        assertThat(ask(cluster.primaries().getFirst(), "SET", "new", "1")).isEqualTo("OK");
+    }
+
+    @Test
+    void givenAWholeShardIsGone_whenItsLossIsAccepted_thenTheOtherShardsKeepTheirKeys()
+            throws IOException {
+        start("--durability async");
+        String primary = cluster.primaries().getLast();
+        long gone = Long.parseLong(ask(primary, "DBSIZE"));
+        kill(List.of(primary, cluster.replicaOf(primary)));
+        Await.until(
+                "recover asks for the flag",
+                () -> cluster.cli().run("recover", "--yes").err().contains("--accept-data-loss"));
+
+        followAdvice("SHARD_LOST");
+
+        assertThat(keys()).isEqualTo(KEYS - gone);
+        assertThat(cluster.status().path("slotsOk").asInt()).isEqualTo(16_384);
+    }
+}

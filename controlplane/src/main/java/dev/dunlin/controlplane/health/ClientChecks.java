@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.health;
+
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.cluster.NodeMemory;
+import dev.dunlin.controlplane.health.Finding.Check;
+import dev.dunlin.controlplane.health.Finding.Severity;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/// Checks whether clients can connect and write. Nodes with the same problem share one finding.
+final class ClientChecks {
+    /// Far above the time of a commit, and below the usual timeouts of clients.
+    private static final long COMMIT_WAIT_MS_MAX = 1000;
+
+    private final ClusterSnapshot snapshot;
+    private final List<Finding> findings = new ArrayList<>();
+
+    private ClientChecks(ClusterSnapshot snapshot) {
+        this.snapshot = snapshot;
+    }
+
+    static List<Finding> run(ClusterSnapshot snapshot) {
+        var checks = new ClientChecks(snapshot);
+        checks.writes();
+        checks.add(
+                Check.CONNECTIONS_REFUSED,
+                Severity.ERROR,
+                snapshot.answering(node ->
+                        Info.number(snapshot.infoOf(node), "connected_clients", 0)
+                                >= Info.number(
+                                        snapshot.infoOf(node), "maxclients", Long.MAX_VALUE)),
+                "new connections are refused, because maxclients is reached",
+                Remedy.clusterctl("config set maxclients=NUMBER")
+                        .noting("close idle connections, or allow more"));
+        return checks.findings;
+    }
+
+    private void writes() {
+        Remedy moreMemory =
+                Remedy.clusterctl("config set maxmemory=SIZE")
+                        .noting("delete keys, add shards, or raise the limit");
+        add(
+                Check.WRITES_REFUSED,
+                Severity.ERROR,
+                primaries(ClientChecks::isOutOfMemory),
+                "writes get OOM, because maxmemory is reached and nothing can be evicted",
+                moreMemory);
+        add(
+                Check.WRITES_REFUSED,
+                Severity.ERROR,
+                primaries(info -> "NOREPLICAS".equals(info.get("write_refusal"))),
+                "writes get NOREPLICAS, because fewer replicas than min-replicas-to-write are connected",
+                Remedy.clusterctl("config set min-replicas-to-write=0")
+                        .noting("start or add replicas, or do without them"));
+        add(
+                Check.WRITES_REFUSED,
+                Severity.ERROR,
+                primaries(info ->
+                        "MISCONF".equals(info.get("write_refusal"))
+                                || "err".equals(info.get("aof_last_write_status"))),
+                "writes get MISCONF, because a file cannot be written",
+                Remedy.NONE.noting("free or repair the disk; the node's log names the file"));
+        add(
+                Check.COMMITS_WAITING,
+                Severity.ERROR,
+                primaries(info ->
+                        Info.number(info, "durability_commit_wait_ms", 0) >= COMMIT_WAIT_MS_MAX),
+                "replies wait, because nothing was committed for more than a second",
+                Remedy.clusterctl("durability")
+                        .noting("a member of the in-sync set is slow or down"));
+        add(
+                Check.MEMORY_NEAR_LIMIT,
+                Severity.WARN,
+                primaries(info -> isTight(NodeMemory.of(info)) && !isOutOfMemory(info)),
+                "more than 90% of maxmemory is used, and writes are refused at the limit",
+                moreMemory);
+    }
+
+    /// A node that evicts is above its limit only for a moment, unless it has no key that its policy allows.
+    private static boolean isOutOfMemory(Map<String, String> info) {
+        NodeMemory memory = NodeMemory.of(info);
+        boolean hasVictims =
+                memory.evicts()
+                        && (!info.getOrDefault("maxmemory_policy", "").startsWith("volatile")
+                                || Info.ofDatabases(info, "expires").anyMatch(keys -> keys > 0));
+        return memory.usedBytes() > memory.limitBytes() && !hasVictims;
+    }
+
+    private static boolean isTight(NodeMemory memory) {
+        return !memory.evicts() && NodeMemory.isTight(memory.usedBytes(), memory.limitBytes());
+    }
+
+    /// SHARD_STOPPED reports a lossless shard that refuses writes.
+    private List<HostPort> primaries(Predicate<Map<String, String>> affected) {
+        return snapshot.answering(node ->
+                !node.slots().isEmpty()
+                        && affected.test(snapshot.infoOf(node))
+                        && !ShardDurability.of(snapshot, node).isStopped());
+    }
+
+    private void add(
+            Check check, Severity severity, List<HostPort> nodes, String evidence, Remedy remedy) {
+        if (!nodes.isEmpty()) {
+            findings.add(
+                    new Finding(
+                            check,
+                            severity,
+                            (nodes.size() == 1 ? "node " : "nodes ")
+                                    + ConfigurationChecks.names(nodes),
+                            evidence,
+                            remedy));
+        }
+    }
+}

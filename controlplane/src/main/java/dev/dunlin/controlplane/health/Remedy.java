@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.health;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// What to do about a finding: a command that can be pasted, and words beside it.
+///
+/// @param arguments empty if no command helps. A word in capitals, such as `HOST:PORT`, stands for the operator's choice
+/// @param note when to run it, or what else to do; may be empty
+public record Remedy(List<String> arguments, String note) {
+    static final Remedy NONE = new Remedy(List.of(), "");
+    static final Remedy WATCH = clusterctl("status --watch");
+
+    public Remedy {
+        arguments = List.copyOf(arguments);
+    }
+
+    /// @param words separated by spaces
+    /// @param values one argument each
+    static Remedy clusterctl(String words, Object... values) {
+        return of("clusterctl " + words, values);
+    }
+
+    static Remedy of(String words, Object... values) {
+        return new Remedy(
+                Stream.concat(
+                                Stream.of(words.split(" ", -1)),
+                                Stream.of(values).map(Object::toString))
+                        .toList(),
+                "");
+    }
+
+    Remedy noting(String text) {
+        return new Remedy(arguments, text);
+    }
+
+    /// {@return the command, quoted for a shell}
+    public String line() {
+        return arguments.stream()
+                .map(word ->
+                        word.matches("[\\w./=:,+@-]+")
+                                ? word
+                                : "'" + word.replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" "));
+    }
+}

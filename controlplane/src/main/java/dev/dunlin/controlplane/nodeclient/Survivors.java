@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.nodeclient;
+
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.DataPosition;
+import dev.dunlin.base.cluster.HistoryStamp;
+import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.ShardCopy;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// What is left of a cluster, and what each shard needs to serve again. `check` and `recover` both decide by it.
+///
+/// Pure.
+public record Survivors(ClusterSnapshot snapshot) {
+    /// What a shard needs.
+    public enum Need {
+        /// Its primary answers and can write.
+        NOTHING,
+        /// Its primary is down. A replica can take over, if a majority of the voters is left.
+        ELECTION,
+        /// A copy is left, but the rules let no node lead.
+        LEADER,
+        /// No node of it answers.
+        DATA
+    }
+
+    /// @param best the copy that loses least; null if the need is [Need#DATA]
+    public record Shard(ShardDurability durability, Need need, @Nullable ClusterNode best) {
+        public ClusterNode primary() {
+            return durability.primary();
+        }
+    }
+
+    public boolean answers(ClusterNode node) {
+        return snapshot.answerOf(node).isPresent();
+    }
+
+    /// {@return the members that do not answer}
+    public List<ClusterNode> silent() {
+        return snapshot.topology().nodes().stream().filter(node -> !answers(node)).toList();
+    }
+
+    /// {@return whether the other nodes cannot reach a silent member either}
+    public boolean isDown(ClusterNode node) {
+        return !answers(node) && (!node.isUsable() || node.flags().isSuspected());
+    }
+
+    /// {@return whether no majority of the voters is left} Nodes that only the control plane cannot reach still count.
+    public boolean lacksMajority() {
+        var voting = new Voting(snapshot);
+        return !voting.voters().isEmpty() && !voting.hasMajorityWithout(this::isDown);
+    }
+
+    /// {@return whether the cluster cannot serve all slots again without an operator or the nodes that are down}
+    public boolean needsRecovery() {
+        return lacksMajority()
+                || shards().stream()
+                        .anyMatch(shard -> shard.need == Need.LEADER || shard.need == Need.DATA);
+    }
+
+    /// {@return the shards that have slots}
+    public List<Shard> shards() {
+        return ShardDurability.all(snapshot).stream()
+                .filter(ShardDurability::hasSlots)
+                .map(this::shard)
+                .toList();
+    }
+
+    public Shard shard(ShardDurability shard) {
+        List<ShardCopy<ClusterNode>> copies =
+                shard.nodes().stream()
+                        .filter(this::answers)
+                        .map(node -> copyOf(shard, node))
+                        .toList();
+        ClusterNode best = ShardCopy.best(copies).map(ShardCopy::node).orElse(null);
+        if (best == null) {
+            return new Shard(
+                    shard,
+                    shard.nodes().stream().allMatch(this::isDown) ? Need.DATA : Need.NOTHING,
+                    null);
+        }
+        boolean leads =
+                answers(shard.primary())
+                        && (!shard.isLossless() || shard.inSync().contains(shard.primary()));
+        boolean stuck =
+                shard.isLossless()
+                        && (lacksKeepers(shard) || shard.inSync().isEmpty())
+                        && (answers(shard.primary()) || isDown(shard.primary()));
+        Need need = stuck ? Need.LEADER : isDown(shard.primary()) ? Need.ELECTION : Need.NOTHING;
+        // A primary that still has its data stays. Its replicas may have been asked a moment later.
+        return new Shard(shard, need, leads ? shard.primary() : best);
+    }
+
+    /// {@return whether a lossless shard cannot write its record}
+    public boolean lacksKeepers(ShardDurability shard) {
+        return !hasKeepersWithout(shard, this::isDown);
+    }
+
+    /// While the keepers are being changed, the old and the new ones count as one list.
+    public boolean hasKeepersWithout(ShardDurability shard, Predicate<ClusterNode> down) {
+        List<NodeId> keepers = shard.newest().keepers();
+        long left =
+                keepers.stream()
+                        .flatMap(id -> snapshot.topology().node(id).stream())
+                        .filter(down.negate())
+                        .count();
+        return !shard.isLossless() || 2 * left > keepers.size();
+    }
+
+    public ShardCopy<ClusterNode> copyOf(ShardDurability shard, ClusterNode node) {
+        Map<String, String> info = snapshot.infoOf(node);
+        // Other servers and earlier releases tell only their replication id and offset.
+        String id = info.getOrDefault("master_replid", "");
+        long epoch =
+                (id.matches("[0-9a-f]{40}")
+                                ? HistoryStamp.ofReplicationId(id)
+                                : HistoryStamp.UNKNOWN)
+                        .epoch();
+        long offset =
+                Info.number(info, "slave_repl_offset", Info.number(info, "master_repl_offset", 0));
+        var position =
+                new DataPosition(
+                        Info.number(info, "data_epoch", epoch),
+                        Info.number(info, "data_offset", offset));
+        return new ShardCopy<>(node, position, shard.newest().members().contains(node.id()));
+    }
+}

@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow.plan;
+
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import dev.dunlin.controlplane.nodeclient.Survivors;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Plans to serve all slots again without the nodes that are down (ADR 55).
+///
+/// The plan declares these nodes lost, which gives the others a majority. Each shard without a working primary then goes on with its best copy. Shards
+/// without any copy come last, because their new nodes learn of them from the others.
+public final class Recover {
+    private final ClusterSnapshot snapshot;
+    private final Survivors survivors;
+    private final Request request;
+    private final List<Step.Member> lost;
+    private final Deque<NodeProbe> spares;
+    private final List<Step> steps = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+    private final List<Plan.Copy> copies = new ArrayList<>();
+
+    /// What the operator has asked for.
+    ///
+    /// @param acceptDataLoss whether shards without any copy may start empty
+    /// @param spares blank nodes for such shards
+    /// @param leader the node that is to lead its shard in place of the best copy; or null
+    public record Request(
+            boolean acceptDataLoss, List<NodeProbe> spares, @Nullable ClusterNode leader) {}
+
+    private Recover(ClusterSnapshot snapshot, Request request) {
+        this.snapshot = snapshot;
+        this.request = request;
+        survivors = new Survivors(snapshot);
+        lost = survivors.silent().stream().map(SlotChanges::departed).toList();
+        spares = new ArrayDeque<>(request.spares());
+    }
+
+    /// {@return a plan without steps if every shard has a working primary and a majority is left}
+    public static Plan plan(ClusterSnapshot snapshot, Plan.Kind kind, Request request)
+            throws Refused {
+        var recover = new Recover(snapshot, request);
+        List<Survivors.Shard> shards = recover.survivors.shards();
+        if (recover.survivors.lacksMajority()
+                || shards.stream().anyMatch(shard -> shard.need() != Survivors.Need.NOTHING)) {
+            recover.requireFinalState();
+            recover.plan(shards);
+        }
+        return Plan.of(
+                        kind,
+                        snapshot.topology().fingerprint(),
+                        recover.steps,
+                        List.of(),
+                        recover.warnings,
+                        0)
+                .withCopies(recover.copies);
+    }
+
+    private void requireFinalState() throws Refused {
+        for (ClusterNode node : snapshot.topology().nodes()) {
+            if (!survivors.answers(node) && !survivors.isDown(node)) {
+                throw new Refused(
+                        Refused.Code.PRECONDITION,
+                        node.name()
+                                + " does not answer the control plane, but no node reports it as down",
+                        "run the command again after a node timeout");
+            }
+            if (Info.number(snapshot.infoOf(node), "loading", 0) > 0) {
+                throw new Refused(
+                        Refused.Code.PRECONDITION,
+                        node.name() + " is still loading its data",
+                        "run the command again when it has loaded");
+            }
+        }
+    }
+
+    private void plan(List<Survivors.Shard> shards) throws Refused {
+        if (!lost.isEmpty()) {
+            steps.add(new Step.DeclareLost(lost));
+            warnings.add(
+                    "stop or wipe "
+                            + String.join(
+                                    ", ",
+                                    survivors.silent().stream().map(ClusterNode::name).toList())
+                            + " first: a node that returns and reaches none of the others cannot know of this recovery, and may serve old data");
+        }
+        for (Survivors.Shard shard : shards) {
+            if (shard.need() != Survivors.Need.NOTHING && shard.best() != null) {
+                lead(shard, shard.best());
+            }
+        }
+        for (Survivors.Shard shard : shards) {
+            if (shard.need() == Survivors.Need.DATA) {
+                startEmpty(shard, shards);
+            }
+        }
+        if (!snapshot.answering(node -> !snapshot.infoOf(node).containsKey("data_epoch"))
+                .isEmpty()) {
+            // Other servers and earlier releases cannot be told of a loss.
+            lost.forEach(node -> steps.add(new Step.ForgetNode(node)));
+        }
+        steps.add(new Step.AwaitAgreement());
+    }
+
+    private void lead(Survivors.Shard shard, ClusterNode best) throws Refused {
+        ShardDurability durability = shard.durability();
+        ClusterNode wished = request.leader();
+        ClusterNode leader = wished != null && durability.nodes().contains(wished) ? wished : best;
+        copies.addAll(copiesOf(survivors, durability, leader));
+        steps.add(
+                durability.isLossless()
+                        ? new Step.AcceptLoss(SlotChanges.member(leader))
+                        : new Step.TakeOver(SlotChanges.member(leader)));
+        String slots = "slots " + shard.primary().slots() + ": ";
+        if (!durability.inSync().contains(leader)) {
+            warnings.add(
+                    slots
+                            + "acknowledged writes that "
+                            + leader.name()
+                            + " does not have are lost");
+        } else if (survivors.lacksKeepers(durability) && !leader.isPrimary()) {
+            warnings.add(
+                    slots
+                            + leader.name()
+                            + " has every acknowledged write, unless only the lost keepers knew that it had left the in-sync set");
+        }
+    }
+
+    /// {@return what each node of the shard has}
+    static List<Plan.Copy> copiesOf(
+            Survivors survivors, ShardDurability shard, @Nullable ClusterNode chosen) {
+        return shard.nodes().stream()
+                .map(node ->
+                        new Plan.Copy(
+                                shard.primary().slots(),
+                                node.name(),
+                                survivors.answers(node)
+                                        ? survivors.copyOf(shard, node).position()
+                                        : null,
+                                Info.keys(survivors.snapshot().infoOf(node)),
+                                shard.inSync().contains(node),
+                                node.equals(chosen)))
+                .toList();
+    }
+
+    private void startEmpty(Survivors.Shard shard, List<Survivors.Shard> all) throws Refused {
+        SlotSet slots = shard.primary().slots();
+        if (!request.acceptDataLoss()) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    "no node that answers has a copy of the slots "
+                            + slots
+                            + "; start one of them if you can, or give their keys up",
+                    "clusterctl recover --accept-data-loss");
+        }
+        ClusterNode peer =
+                all.stream()
+                        .filter(other -> other.best() != null)
+                        .min(Comparator.comparingInt(other -> other.primary().slots().count()))
+                        .map(Survivors.Shard::best)
+                        .orElseThrow(() ->
+                                new Refused(
+                                        Refused.Code.PRECONDITION,
+                                        "no shard has a node left, so there is nothing to recover",
+                                        "create a new cluster, then clusterctl restore PLACE"));
+        copies.addAll(copiesOf(survivors, shard.durability(), null));
+        warnings.add("slots " + slots + ": all keys are lost");
+        boolean lossless = ShardDurability.anyHasRecord(snapshot);
+        NodeProbe spare = spares.poll();
+        if (spare == null && lossless) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    "the lossless shard of the slots " + slots + " needs a blank node to start on",
+                    "clusterctl recover --accept-data-loss --spare HOST:PORT");
+        }
+        if (spare == null) {
+            steps.add(new Step.TakeLostSlots(SlotChanges.member(peer), slots));
+            return;
+        }
+        spare.requireEmpty();
+        steps.add(new Step.JoinNodes(List.of(spare.member()), SlotChanges.member(peer)));
+        if (lossless) {
+            steps.add(
+                    new Step.AttachReplica(spare.member(), SlotChanges.departed(shard.primary())));
+        }
+        steps.add(new Step.DeclareLost(lost));
+        steps.add(
+                lossless
+                        ? new Step.AcceptLoss(spare.member())
+                        : new Step.TakeLostSlots(spare.member(), slots));
+    }
+}
