@@ -4,7 +4,7 @@ package dev.dunlin.controlplane.health;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.controlplane.health.Finding.Check;
 import dev.dunlin.controlplane.health.Finding.Severity;
-import dev.dunlin.controlplane.nodeclient.AofDirective;
+import dev.dunlin.controlplane.nodeclient.DirectiveSource;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
@@ -107,12 +107,12 @@ final class DurabilityChecks {
 
     /// {@return the directive that a restart would weaken, with its value then}
     private static Optional<String> weakerAfterRestart(Map<String, String> info) {
-        return weakened(info, AofDirective.APPEND_ONLY, "yes")
-                .or(() -> weakened(info, AofDirective.APPEND_FSYNC, "always"));
+        return weakened(info, DirectiveSource.APPEND_ONLY, "yes")
+                .or(() -> weakened(info, DirectiveSource.APPEND_FSYNC, "always"));
     }
 
     private static Optional<String> weakened(Map<String, String> info, String name, String strong) {
-        return AofDirective.of(info, name)
+        return DirectiveSource.of(info, name)
                 .filter(found -> found.now().equals(strong) && !found.afterRestart().equals(strong))
                 .map(found -> name + " " + found.afterRestart());
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.reconcile;
 
-import dev.dunlin.controlplane.nodeclient.AofDirective;
+import dev.dunlin.controlplane.nodeclient.DirectiveSource;
 import dev.dunlin.controlplane.topology.Durability;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ final class DirectiveRules {
     ///
     /// @param nodes each directive as every member reports it; without the directives that a member does not report
     /// @param ownVersions the versions of the stored configuration that the reconciler has made
-    record Facts(Map<String, List<AofDirective>> nodes, Set<Long> ownVersions) {
+    record Facts(Map<String, List<DirectiveSource>> nodes, Set<Long> ownVersions) {
         static final Facts NONE = new Facts(Map.of(), Set.of());
     }
 
@@ -34,8 +34,8 @@ final class DirectiveRules {
         var removed = new ArrayList<String>();
         for (var directive : new TreeMap<>(facts.nodes()).entrySet()) {
             String name = directive.getKey();
-            List<AofDirective> nodes = directive.getValue();
-            AofDirective first = nodes.getFirst();
+            List<DirectiveSource> nodes = directive.getValue();
+            DirectiveSource first = nodes.getFirst();
             if (nodes.stream().anyMatch(node -> node.version() != first.version())) {
                 continue;
             }
@@ -51,7 +51,7 @@ final class DirectiveRules {
                     set.put(name, first.own());
                 }
             } else if (isOurs
-                    && name.equals(AofDirective.APPEND_FSYNC)
+                    && name.equals(DirectiveSource.APPEND_FSYNC)
                     && !first.own().equals(first.stored())
                     && nodes.stream().allMatch(node -> node.own().equals(first.own()))) {
                 set.put(name, first.own());

@@ -6,7 +6,7 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
-import dev.dunlin.controlplane.nodeclient.AofDirective;
+import dev.dunlin.controlplane.nodeclient.DirectiveSource;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
@@ -88,13 +88,13 @@ final class Observer {
                 .findFirst();
     }
 
-    private static Map<String, List<AofDirective>> directives(ClusterSnapshot snapshot) {
-        var directives = new HashMap<String, List<AofDirective>>();
+    private static Map<String, List<DirectiveSource>> directives(ClusterSnapshot snapshot) {
+        var directives = new HashMap<String, List<DirectiveSource>>();
         List<ClusterNode> nodes = snapshot.topology().nodes();
-        for (String name : List.of(AofDirective.APPEND_ONLY, AofDirective.APPEND_FSYNC)) {
-            List<AofDirective> reported =
+        for (String name : List.of(DirectiveSource.APPEND_ONLY, DirectiveSource.APPEND_FSYNC)) {
+            List<DirectiveSource> reported =
                     nodes.stream()
-                            .flatMap(node -> AofDirective.of(snapshot.infoOf(node), name).stream())
+                            .flatMap(node -> DirectiveSource.of(snapshot.infoOf(node), name).stream())
                             .toList();
             if (!nodes.isEmpty() && reported.size() == nodes.size()) {
                 directives.put(name, reported);

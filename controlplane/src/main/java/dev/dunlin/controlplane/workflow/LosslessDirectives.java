@@ -2,7 +2,7 @@
 package dev.dunlin.controlplane.workflow;
 
 import dev.dunlin.base.config.ConfigItem;
-import dev.dunlin.controlplane.nodeclient.AofDirective;
+import dev.dunlin.controlplane.nodeclient.DirectiveSource;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
 import dev.dunlin.controlplane.workflow.plan.Plan;
@@ -24,13 +24,13 @@ record LosslessDirectives(ConfigurationChanges configuration, ClusterSnapshot sn
     Plan stored(Plan plan) throws Refused {
         List<Step.EnableAof> enabling = plan.stepsOf(Step.EnableAof.class);
         Map<ConfigItem, String> stored = Map.of();
-        var wanted = new TreeMap<>(Map.of(AofDirective.APPEND_ONLY, "yes"));
+        var wanted = new TreeMap<>(Map.of(DirectiveSource.APPEND_ONLY, "yes"));
         try {
             stored = configuration.newest(snapshot).values();
             if (!enabling.isEmpty()) {
-                wanted.put(AofDirective.APPEND_FSYNC, enabling.getFirst().appendfsync());
-            } else if (!stored.containsKey(setting(AofDirective.APPEND_FSYNC))) {
-                commonAppendfsync().ifPresent(now -> wanted.put(AofDirective.APPEND_FSYNC, now));
+                wanted.put(DirectiveSource.APPEND_FSYNC, enabling.getFirst().appendfsync());
+            } else if (!stored.containsKey(setting(DirectiveSource.APPEND_FSYNC))) {
+                commonAppendfsync().ifPresent(now -> wanted.put(DirectiveSource.APPEND_FSYNC, now));
             }
             if (enabling.isEmpty() && agrees(stored, wanted, false)) {
                 return plan;
@@ -75,8 +75,8 @@ record LosslessDirectives(ConfigurationChanges configuration, ClusterSnapshot sn
                         .map(info ->
                                 DurabilityStatus.of(info).syncsToDisk()
                                         ? Optional.of("always")
-                                        : AofDirective.of(info, AofDirective.APPEND_FSYNC)
-                                                .map(AofDirective::now))
+                                        : DirectiveSource.of(info, DirectiveSource.APPEND_FSYNC)
+                                                .map(DirectiveSource::now))
                         .distinct()
                         .toList();
         return values.size() == 1 ? values.getFirst() : Optional.empty();

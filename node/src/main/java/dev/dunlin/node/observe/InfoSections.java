@@ -88,7 +88,7 @@ public final class InfoSections {
                     .field("data_epoch", membership.data().epoch())
                     .field("data_offset", membership.data().offset())
                     .field("write_refusal", membership.writeRefusal());
-            membership.aofDirectives().forEach(text::field);
+            membership.directiveSources().forEach(text::field);
             membership.promotion().forEach(text::field);
             DurabilityFacts durability = membership.durability();
             if (durability != null) {

@@ -130,7 +130,7 @@ public final class ConfigurationStore {
     /// {@return the fields of INFO that say where the directives of lossless mode come from}
     ///
     /// `own` is the value that the node was started with. A `stored` value replaces it at the next start.
-    public Map<String, String> aofDirectives() {
+    public Map<String, String> directiveSources() {
         var fields = new LinkedHashMap<String, String>();
         for (Setting<?> setting : List.of(Directives.APPEND_ONLY, Directives.APPEND_FSYNC)) {
             String text = "now=" + settings.text(setting) + ",own=" + storedSettings.own(setting);

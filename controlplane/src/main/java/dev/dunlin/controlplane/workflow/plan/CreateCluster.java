@@ -6,7 +6,7 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
-import dev.dunlin.controlplane.nodeclient.AofDirective;
+import dev.dunlin.controlplane.nodeclient.DirectiveSource;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.topology.Durability;
@@ -155,7 +155,7 @@ public final class CreateCluster {
 
     /// Earlier releases refuse ADDSLOTS in a lossless shard. They also lack this field of `INFO`.
     private static boolean needsSlotsFirst(NodeProbe node) {
-        return AofDirective.of(node.info(), AofDirective.APPEND_ONLY).isEmpty();
+        return DirectiveSource.of(node.info(), DirectiveSource.APPEND_ONLY).isEmpty();
     }
 
     private static void requireLosslessPossible(

@@ -359,7 +359,7 @@ public final class NodeFacts implements InfoFacts {
                         waits.longestMs(ctx.steadyMs()),
                         member == null ? null : services.inSync().facts(),
                         services.storedConfiguration().current().version(),
-                        services.storedConfiguration().aofDirectives(),
+                        services.storedConfiguration().directiveSources(),
                         settings.get(Directives.CLUSTER_ANNOUNCE_LOCATION),
                         services.observation().promotions().fields(ctx.steadyMs()),
                         settings.get(Directives.CLUSTER_VOTERS),

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 /// @param own the value that the node was started with
 /// @param stored the value in the stored configuration, or null
 /// @param version the version of the stored configuration that has set it; 0 if it is not stored
-public record AofDirective(String now, String own, @Nullable String stored, long version) {
+public record DirectiveSource(String now, String own, @Nullable String stored, long version) {
     public static final String APPEND_ONLY = "appendonly";
     public static final String APPEND_FSYNC = "appendfsync";
 
     /// {@return the directive in a node's `INFO`; empty for other servers and for earlier releases}
-    public static Optional<AofDirective> of(Map<String, String> info, String name) {
+    public static Optional<DirectiveSource> of(Map<String, String> info, String name) {
         var parts = new HashMap<String, String>();
         for (String part : info.getOrDefault("directive_" + name, "").strip().split(",", -1)) {
             String[] pair = part.split("=", 2);
@@ -31,7 +31,7 @@ public record AofDirective(String now, String own, @Nullable String stored, long
         return now == null || own == null
                 ? Optional.empty()
                 : Optional.of(
-                        new AofDirective(
+                        new DirectiveSource(
                                 now, own, parts.get("stored"), Info.number(parts, "version", 0)));
     }
 
