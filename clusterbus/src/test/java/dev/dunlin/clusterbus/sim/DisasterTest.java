@@ -70,41 +70,60 @@ class DisasterTest {
                 .toList();
     }
 
-    /// Each machine has the first primary of one shard, and the replica of another. With one shard, it has one node.
+    /// @param zones whether a place is a zone with a machine for each node, or one machine
     @ParameterizedTest
-    @CsvSource({"3, false", "3, true", "1, false", "1, true"})
-    void givenAnyPlacementThatFailoversReach_whenAMachineIsLost_thenTheClusterHealsByItself(
-            int shards, boolean lossless) {
-        ToIntFunction<SimNode> machine = node -> (node.index + node.index / 3) % 3;
+    @CsvSource({"3, false, false", "3, true, false", "3, false, true", "3, true, true", "1, false, false", "1, true, false", "1, true, true"})
+    void givenAnyPlacementThatFailoversReach_whenAMachineOrZoneIsLost_thenTheClusterHealsByItself(int shards, boolean lossless, boolean zones) {
+        int placements = shards == 1 ? 3 : 8;
         Seeds.forEachSeed(
                 SEEDS,
                 seed -> {
-                    for (int variant = 0; variant < 3 << shards; variant++) {
+                    for (int variant = 0; variant < 3 * placements; variant++) {
                         SimCluster cluster = start(seed, shards, VoterSet.ALL, lossless, true);
-                        cluster.nodes()
-                                .forEach(node ->
-                                        node.locate(
-                                                Location.of("", "m" + machine.applyAsInt(node))));
-                        for (int shard = 0; shard < shards; shard++) {
-                            if ((variant / 3 >> shard & 1) == 1) {
-                                SimNode replica = cluster.node(shards + shard);
-                                replica.command(
-                                        new ClusterCommand.Failover(
-                                                ClusterCommand.FailoverMode.COORDINATED));
-                                cluster.runUntil(replica::serves, 10, SECONDS);
-                            }
-                        }
-                        cluster.runFor(3_000);
-                        int gone = variant % 3;
+                        place(cluster, shards, zones, variant / 3);
 
-                        cluster.nodes().stream()
-                                .filter(node -> machine.applyAsInt(node) == gone)
-                                .forEach(cluster::powerOff);
+                        losePlace(cluster, variant % 3);
 
-                        cluster.runFor(3_000);
                         write(cluster);
                     }
                 });
+    }
+
+    @Test
+    void givenOnlyPrimariesVote_whenTheMachineWithTwoOfThemIsLost_thenNoSlotIsServed() {
+        SimCluster cluster = start(1, 3, VoterSet.PRIMARIES, false, true);
+        place(cluster, 3, false, 1);
+
+        losePlace(cluster, 1);
+
+        cluster.runFor(10_000);
+        assertThat(DataSet.SLOTS).allMatch(slot -> cluster.serving(slot) == null);
+    }
+
+    /// Each of three places has the first primary of one shard, and the replica of another. With one shard, it has one node.
+    private static int placeOf(SimNode node) {
+        return (node.index + node.index / 3) % 3;
+    }
+
+    /// @param placement has a digit for each shard, which says which of its nodes leads it
+    private static void place(SimCluster cluster, int shards, boolean zones, int placement) {
+        for (SimNode node : cluster.nodes()) {
+            node.locate(zones ? Location.of("z" + placeOf(node), "m" + node.index) : Location.of("", "m" + placeOf(node)));
+        }
+        int size = cluster.nodes().size() / shards;
+        for (int shard = 0, digits = placement; shard < shards; shard++, digits /= size) {
+            SimNode leader = cluster.node(shard + shards * (digits % size));
+            if (!leader.serves()) {
+                leader.command(new ClusterCommand.Failover(ClusterCommand.FailoverMode.COORDINATED));
+                cluster.runUntil(leader::serves, 10, SECONDS);
+            }
+        }
+        cluster.runFor(3_000);
+    }
+
+    private static void losePlace(SimCluster cluster, int place) {
+        cluster.nodes().stream().filter(node -> placeOf(node) == place).forEach(cluster::powerOff);
+        cluster.runFor(3_000);
     }
 
     @ParameterizedTest
