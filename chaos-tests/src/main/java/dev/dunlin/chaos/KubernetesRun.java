@@ -75,7 +75,7 @@ final class KubernetesRun implements Callable<Integer> {
             split = ",",
             description =
                     "Only these after the installation: renew, pod, restart, scale, replicas, settings, image, drain, control-plane, kill,"
-                            + " machine, shard, all.")
+                            + " machine, two-primaries, two-machines, shard, all.")
     private List<String> steps = new ArrayList<>();
 
     @Option(

@@ -60,8 +60,9 @@ final class Steps {
                             "machine",
                             "lose a machine",
                             false,
-                            Steps::cannotStopMachines,
-                            Steps::loseMachine),
+                            MachineSteps.ifPossible(Steps::noMachineToSpare), MachineSteps::loseOne),
+ new Step("two-primaries", "lose a machine with two primaries", false, MachineSteps.ifPossible(MachineSteps::noMachineWithTwoShards), MachineSteps::loseTwoPrimaries),
+ new Step("two-machines", "lose two machines, and recover", false, MachineSteps.ifPossible(MachineSteps::noMajorityToSpare), MachineSteps::loseTwo),
                     Step.possible("shard", "delete a whole shard", false, Steps::deleteShard),
                     Step.possible("all", "delete all pods", false, Steps::deleteAll),
                     Step.possible(
@@ -202,24 +203,6 @@ final class Steps {
         return trial.sudden();
     }
 
-    private static GapLimit loseMachine(Trial trial) {
-        String machine = Machines.toSpare(trial).orElseThrow();
-        Map<String, String> names = Map.of("MACHINE", machine);
-        trial.inject(
-                () -> {
-                    trial.tell("machine " + machine + " is gone");
-                    runLine(Namespace.SHORT, names, trial.settings().machineStop());
-                },
-                () -> {
-                    trial.tell("machine " + machine + " comes back");
-                    runLine(Namespace.SHORT, names, trial.settings().machineStart());
-                });
-        trial.awaitWriting();
-        trial.repair();
-        trial.settle();
-        return trial.sudden();
-    }
-
     private static GapLimit deleteShard(Trial trial) {
         String shard = trial.primaries().getFirst().owner();
         return deleteAtOnce(
@@ -249,12 +232,5 @@ final class Steps {
         return machine.isPresent()
                 ? ""
                 : "no machine has a primary and neither clients nor anybody else's pods";
-    }
-
-    private static String cannotStopMachines(Trial trial) {
-        boolean possible =
-                !trial.settings().machineStop().isEmpty()
-                        && !trial.settings().machineStart().isEmpty();
-        return possible ? noMachineToSpare(trial) : "needs --machine-stop and --machine-start";
     }
 }

@@ -135,6 +135,15 @@ final class Trial implements AutoCloseable {
         return "%s-dunlin%s.%s.svc.cluster.local".formatted(RELEASE, suffix, settings.namespace());
     }
 
+    /// {@return the address of a pod's node}
+    String address(Release.Pod pod) {
+        return "%s.%s.svc.cluster.local:%d".formatted(pod.name(), namespace.name(), PORT);
+    }
+
+    boolean hasPassword() {
+        return login.password().isPresent();
+    }
+
     /// {@return the size with which the cluster was installed}
     DesiredLayout usual() {
         return usual;
@@ -215,7 +224,7 @@ final class Trial implements AutoCloseable {
                 .withDurability(isLossless() ? Durability.LOSSLESS : Durability.ASYNC);
     }
 
-    private boolean isLossless() {
+    boolean isLossless() {
         return clusterValues.path("durability").asText().equals("lossless");
     }
 
@@ -383,6 +392,11 @@ final class Trial implements AutoCloseable {
         if (wish.shards() == 1) {
             awaitPrimaryPort();
         }
+    }
+
+    /// {@return the reply of this pod's node; empty when it does not answer}
+    Optional<String> ask(Release.Pod pod, String... command) {
+        return view.ask(pod, command);
     }
 
     /// Fails the step when a node does not have a setting that was asked for.
