@@ -141,8 +141,8 @@ public final class PlaceChecks {
                                                 || 2 * other.nodes().size()
                                                         < snapshot.topology().nodes().size());
         boolean allCan =
-                snapshot.answering(node -> !snapshot.infoOf(node).containsKey("dunlin_version"))
-                        .isEmpty();
+                Voting.suitsAll(voting.owners().size(), snapshot.topology().nodes().size())
+                        && snapshot.answering(node -> !Voting.canVoteAsReplica(snapshot.infoOf(node))).isEmpty();
         Remedy remedy = allWouldDo && allCan ? VoterChecks.LET_ALL_VOTE : spread(loss);
         String evidence =
                 now

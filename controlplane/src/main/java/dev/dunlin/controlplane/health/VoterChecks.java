@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Checks that a cluster with one or two shards can elect a primary.
+/// Checks that the nodes agree on who votes, and that a cluster with one or two shards can elect a primary.
 final class VoterChecks {
     static final Remedy LET_ALL_VOTE = Remedy.clusterctl("config set cluster-voters=all");
     private static final Remedy ADD_REPLICA = Remedy.clusterctl("add-node --replica");
@@ -95,8 +95,19 @@ final class VoterChecks {
                         Finding.Severity.WARN,
                         "cluster",
                         "cluster-voters is " + evidence,
-                        voting.snapshot().topology().nodes().size() < Voting.VOTERS_MIN
-                                ? Remedy.clusterctl("config set cluster-voters=primaries")
-                                : LET_ALL_VOTE));
+                        agreement(voting.snapshot())));
+    }
+
+    private static Remedy agreement(ClusterSnapshot snapshot) {
+        List<ClusterNode> nodes = snapshot.topology().nodes();
+        for (ClusterNode node : nodes) {
+            if (Voting.lacksDirective(snapshot.infoOf(node))) {
+                return Remedy.clusterctl("remove-node", node.name())
+                        .noting("it does not vote as a replica; it can join again once cluster-voters is primaries");
+            }
+        }
+        return Voting.suitsAll(new Voting(snapshot).owners().size(), nodes.size())
+                ? LET_ALL_VOTE
+                : Remedy.clusterctl("config set cluster-voters=primaries");
     }
 }

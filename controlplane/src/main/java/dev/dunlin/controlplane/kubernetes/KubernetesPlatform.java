@@ -55,8 +55,9 @@ public final class KubernetesPlatform implements Platform {
     private static final long REFUSING_NS = 10_000_000_000L;
 
     private static final String MANAGER = "dunlin-control-plane";
-    private static final String NO_PODS =
-            "[{\"op\":\"replace\",\"path\":\"/spec/replicas\",\"value\":0}]";
+
+    /// The annotation with the number of pods that a shard is to have. The chart does not lower `replicas` itself.
+    private static final String PODS = "dunlin.io/pods";
 
     private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
@@ -142,7 +143,7 @@ public final class KubernetesPlatform implements Platform {
                 unsettled = "pods of " + set.getMetadata().getName() + " are not available yet";
             }
         }
-        return new Facts(outdated, unsettled, surplus(layout), warnings);
+        return new Facts(outdated, unsettled, surplus(layout).or(() -> surplusPods(layout, sets)), warnings);
     }
 
     private @Nullable StatefulSet statefulSet(int shard) throws IOException {
@@ -202,7 +203,21 @@ public final class KubernetesPlatform implements Platform {
         }
         return last < 0
                 ? Optional.empty()
-                : Optional.of(new Surplus(last, names.hosts(last, layout)));
+                : Optional.of(new Surplus(last, names.hosts(last, 0, layout), 0));
+    }
+
+    /// A StatefulSet is also larger than the layout right after `cluster.replicas` was raised. Its annotation then differs from the layout.
+    private Optional<Surplus> surplusPods(Layout layout, List<StatefulSet> sets) {
+        int wanted = layout.shards().getFirst().size();
+        return sets.stream()
+                .filter(set -> isToShrink(set, wanted))
+                .map(set -> names.number(set.getMetadata().getName()))
+                .map(shard -> new Surplus(shard, names.hosts(shard, wanted, layout), wanted))
+                .findFirst();
+    }
+
+    private static boolean isToShrink(StatefulSet set, int pods) {
+        return set.getSpec().getReplicas() > pods && Integer.toString(pods).equals(annotation(set, PODS));
     }
 
     private boolean isLeftOver(int shard) throws IOException {
@@ -275,15 +290,23 @@ public final class KubernetesPlatform implements Platform {
         if (set == null) {
             return;
         }
-        if (set.getSpec().getReplicas() > 0) {
+        if (surplus.staying() > 0) {
+            if (isToShrink(set, surplus.staying())) {
+                resize(set, surplus.staying());
+            }
+        } else if (set.getSpec().getReplicas() > 0) {
             emptySinceNs = null;
-            disownFields(patch(set, NO_PODS));
+            resize(set, 0);
         } else if (orZero(set.getStatus().getReplicas()) == 0 && haveRefusedLongEnough()) {
             emptySinceNs = null;
             delete(set, surplus.shard());
         } else {
             disownFields(set);
         }
+    }
+
+    private void resize(StatefulSet set, int pods) throws IOException {
+        disownFields(patch(set, "[{\"op\":\"replace\",\"path\":\"/spec/replicas\",\"value\":" + pods + "}]"));
     }
 
     /// Kubernetes records who changed a field. Helm 4 refuses to overwrite the field of another

@@ -20,6 +20,11 @@ record ShardNames(String name) {
         return name + "-shard-" + shard;
     }
 
+    /// The reverse of [#shard].
+    int number(String shard) {
+        return Integer.parseInt(shard.substring(shard.lastIndexOf('-') + 1));
+    }
+
     List<String> pods(int shard) {
         return IntStream.range(0, PODS_MAX).mapToObj(pod -> shard(shard) + "-" + pod).toList();
     }
@@ -30,13 +35,13 @@ record ShardNames(String name) {
         return dot < 0 ? place.host() : place.host().substring(0, dot);
     }
 
-    /// {@return the names that the nodes of a shard may announce}
-    Set<String> hosts(int shard, Layout layout) {
+    /// {@return the names that the nodes of a shard may announce, without those of its first `staying` pods}
+    Set<String> hosts(int shard, int staying, Layout layout) {
         String first = layout.places().getFirst().host();
         int dot = first.indexOf('.');
         String domain = dot < 0 ? "" : first.substring(dot);
         var hosts = new LinkedHashSet<String>();
-        pods(shard).forEach(pod -> hosts.add(pod + domain));
+        pods(shard).stream().skip(staying).forEach(pod -> hosts.add(pod + domain));
         return hosts;
     }
 }

@@ -69,6 +69,11 @@ public final class ClusterReader {
         throw last;
     }
 
+    /// {@return whether the node with this `CLUSTER INFO` has heard that a recovery declared it lost}
+    public static boolean isDeclaredLost(Map<String, String> clusterInfo) {
+        return clusterInfo.containsKey("cluster_declared_lost");
+    }
+
     public Round round() {
         return round;
     }
@@ -142,7 +147,7 @@ public final class ClusterReader {
             }
             Map<String, String> info = client.info(address);
             Map<String, String> clusterInfo = client.clusterInfo(address);
-            if (clusterInfo.containsKey("cluster_declared_lost")) {
+            if (isDeclaredLost(clusterInfo)) {
                 return new Report.Silent(
                         new NodeException(address, Reason.UNREACHABLE, DECLARED_LOST));
             }

@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Where one node's `appendonly` or `appendfsync` comes from: a `directive_` line of `INFO`.
+/// Where one node's `appendonly`, `appendfsync` or `cluster-voters` comes from: a `directive_` line of `INFO`.
 ///
 /// @param now the value in use
-/// @param own the value that the node was started with
+/// @param own the value that the node was started with; empty if nobody has chosen its `cluster-voters`
 /// @param stored the value in the stored configuration, or null
 /// @param version the version of the stored configuration that has set it; 0 if it is not stored
 public record DirectiveSource(String now, String own, @Nullable String stored, long version) {
@@ -20,7 +20,7 @@ public record DirectiveSource(String now, String own, @Nullable String stored, l
     /// {@return the directive in a node's `INFO`; empty for other servers and for earlier releases}
     public static Optional<DirectiveSource> of(Map<String, String> info, String name) {
         var parts = new HashMap<String, String>();
-        for (String part : info.getOrDefault("directive_" + name, "").strip().split(",", -1)) {
+        for (String part : info.getOrDefault("directive_" + name.replace('-', '_'), "").strip().split(",", -1)) {
             String[] pair = part.split("=", 2);
             if (pair.length == 2) {
                 parts.put(pair[0], pair[1]);

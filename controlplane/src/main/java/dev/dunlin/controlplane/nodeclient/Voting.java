@@ -8,7 +8,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Who votes. A cluster with one or two shards fails over only with `cluster-voters all` and three nodes.
+/// Who votes. A cluster with one or two shards fails over only with `cluster-voters all` and three nodes. In a larger one, `all` keeps failovers
+/// from putting most voters on one machine (ADR 60).
 public record Voting(ClusterSnapshot snapshot) {
     public static final String DIRECTIVE = "cluster-voters";
     public static final String ALL = "all";
@@ -16,6 +17,19 @@ public record Voting(ClusterSnapshot snapshot) {
 
     /// The fewest voters whose majority survives the loss of one.
     public static final int VOTERS_MIN = 3;
+
+    /// The most nodes that get `all` by default. With it, every primary pings every node for its lease.
+    public static final int VOTERS_MAX = 64;
+
+    /// {@return whether `all` is the right setting for a cluster of this size}
+    public static boolean suitsAll(int shards, int nodes) {
+        return nodes >= VOTERS_MIN && (shards < VOTERS_MIN || (nodes > shards && nodes <= VOTERS_MAX));
+    }
+
+    /// {@return whether a node with this `INFO` is known to vote as a replica, if it is told to}
+    public static boolean canVoteAsReplica(Map<String, String> info) {
+        return info.containsKey("cluster_voters");
+    }
 
     /// {@return whether too few of these nodes have slots to elect a primary among themselves}
     static boolean hasFewShards(List<ClusterNode> nodes) {
@@ -37,8 +51,12 @@ public record Voting(ClusterSnapshot snapshot) {
     }
 
     private String setting(ClusterNode node) {
-        return snapshot.infoOf(node)
-                .getOrDefault("cluster_voters", snapshot.settingOf(node, DIRECTIVE));
+        return lacksDirective(snapshot.infoOf(node)) ? PRIMARIES : snapshot.infoOf(node).getOrDefault("cluster_voters", snapshot.settingOf(node, DIRECTIVE));
+    }
+
+    /// {@return whether a node with this `INFO` is a Redis or a Valkey}
+    public static boolean lacksDirective(Map<String, String> info) {
+        return info.containsKey("redis_version") && !info.containsKey("dunlin_version");
     }
 
     /// {@return whether the cluster has one or two shards, and its voters are known}
@@ -63,6 +81,13 @@ public record Voting(ClusterSnapshot snapshot) {
     public boolean hasMajorityWithout(Predicate<ClusterNode> down) {
         List<ClusterNode> voters = voters();
         return 2 * voters.stream().filter(down.negate()).count() > voters.size();
+    }
+
+    /// {@return whether the cluster has a majority only as long as this member, which answers, stays one}
+    public boolean dependsOn(ClusterNode member) {
+        List<ClusterNode> nodes = snapshot.topology().nodes();
+        long up = nodes.stream().filter(node -> snapshot.answerOf(node).isPresent()).count();
+        return allVote() && snapshot.answerOf(member).isPresent() && 2 * up == nodes.size() + 1 && up > 1;
     }
 
     /// {@return whether replicas vote, and these nodes take the majority with them} A handover does not help then.

@@ -15,7 +15,8 @@ import java.util.Map;
 /// @param migrationInterrupted whether the last slot migration for the layout did not finish
 /// @param platform what the platform says about the nodes' processes
 /// @param durability that of each shard of the cluster
-/// @param directives where the nodes have `appendonly` and `appendfsync` from
+/// @param directives where the nodes have `appendonly`, `appendfsync` and `cluster-voters` from
+/// @param outage what keeps the cluster from healing by itself
 record ClusterObservation(
         Topology members,
         Map<HostPort, NodeObservation> nodes,
@@ -23,7 +24,7 @@ record ClusterObservation(
         boolean migrationInterrupted,
         Platform.Facts platform,
         List<ShardDurability> durability,
-        DirectiveRules.Facts directives) {
+        DirectiveRules.Facts directives, RecoveryRules.Outage outage) {
     /// Copies the map and the list.
     ClusterObservation {
         nodes = Map.copyOf(nodes);

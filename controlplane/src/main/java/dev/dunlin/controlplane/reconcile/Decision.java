@@ -7,6 +7,7 @@ import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.topology.Durability;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// What to do next: nothing, wait, or one change. A change may be interrupted at any point; the
@@ -61,6 +62,19 @@ public sealed interface Decision {
         @Override
         public String text() {
             return "let " + place + " forget the cluster it was removed from";
+        }
+    }
+
+    /// Goes on without members that took the majority with them, and whose places have other nodes now.
+    record Recover(Set<NodeId> gone) implements Decision {
+        /// Copies the set.
+        public Recover {
+            gone = Set.copyOf(gone);
+        }
+
+        @Override
+        public String text() {
+            return "recover without " + gone.size() + " nodes that were lost with their volumes";
         }
     }
 
@@ -157,7 +171,7 @@ public sealed interface Decision {
 
         @Override
         public String text() {
-            return "store the directives of lossless mode: " + new TreeMap<>(values);
+            return "store directives: " + new TreeMap<>(values);
         }
     }
 
@@ -170,7 +184,7 @@ public sealed interface Decision {
 
         @Override
         public String text() {
-            return "remove the stored directives of lossless mode: " + String.join(", ", names);
+            return "remove stored directives: " + String.join(", ", names);
         }
     }
 
@@ -182,11 +196,13 @@ public sealed interface Decision {
         }
     }
 
-    /// Ends the processes of a shard whose nodes have left the cluster.
+    /// Ends those processes of a shard whose nodes have left the cluster.
     record DropShard(Platform.Surplus surplus) implements Decision {
         @Override
         public String text() {
-            return "remove shard " + surplus.shard() + ", which is empty now";
+            return surplus.staying() == 0
+ ? "remove shard " + surplus.shard() + ", which is empty now"
+ : "shrink shard " + surplus.shard() + ", whose other nodes have left the cluster";
         }
     }
 }

@@ -21,6 +21,16 @@ final class DirectiveRules {
     /// @param ownVersions the versions of the stored configuration that the reconciler has made
     record Facts(Map<String, List<DirectiveSource>> nodes, Set<Long> ownVersions) {
         static final Facts NONE = new Facts(Map.of(), Set.of());
+
+        /// {@return the directive on every member; empty unless all report it from the same version}
+        List<DirectiveSource> settled(String name) {
+            List<DirectiveSource> all = nodes.getOrDefault(name, List.of());
+            return all.stream().allMatch(node -> node.version() == all.getFirst().version()) ? all : List.of();
+        }
+
+        boolean isOurs(DirectiveSource source) {
+            return source.stored() != null && ownVersions.contains(source.version());
+        }
     }
 
     private DirectiveRules() {}
@@ -32,15 +42,13 @@ final class DirectiveRules {
         }
         var set = new TreeMap<String, String>();
         var removed = new ArrayList<String>();
-        for (var directive : new TreeMap<>(facts.nodes()).entrySet()) {
-            String name = directive.getKey();
-            List<DirectiveSource> nodes = directive.getValue();
-            DirectiveSource first = nodes.getFirst();
-            if (nodes.stream().anyMatch(node -> node.version() != first.version())) {
+        for (String name : List.of(DirectiveSource.APPEND_FSYNC, DirectiveSource.APPEND_ONLY)) {
+            List<DirectiveSource> nodes = facts.settled(name);
+            if (nodes.isEmpty()) {
                 continue;
             }
-            boolean isOurs =
-                    first.stored() != null && facts.ownVersions().contains(first.version());
+            DirectiveSource first = nodes.getFirst();
+            boolean isOurs = facts.isOurs(first);
             if (!wanted.lossless()) {
                 if (isOurs) {
                     removed.add(name);

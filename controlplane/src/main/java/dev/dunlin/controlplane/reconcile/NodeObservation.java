@@ -24,6 +24,9 @@ public sealed interface NodeObservation {
         }
     }
 
+    /// A node answers that a recovery has declared lost. It serves nothing, and still has its old data.
+    record Lost() implements NodeObservation {}
+
     /// A member of the cluster answers.
     ///
     /// @param inSync whether it is a primary, or has its primary's data and is connected to it

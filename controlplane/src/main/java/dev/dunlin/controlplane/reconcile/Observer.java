@@ -6,13 +6,16 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
-import dev.dunlin.controlplane.nodeclient.DirectiveSource;
+import dev.dunlin.controlplane.nodeclient.ClusterReader;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
+import dev.dunlin.controlplane.nodeclient.DirectiveSource;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.Round;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import dev.dunlin.controlplane.nodeclient.Survivors;
+import dev.dunlin.controlplane.nodeclient.Voting;
 import dev.dunlin.controlplane.workflow.journal.KnownNodes;
 import java.io.IOException;
 import java.util.Collection;
@@ -47,7 +50,8 @@ final class Observer {
         boolean agreed = false;
         List<ShardDurability> durability = List.of();
         DirectiveRules.Facts directives = DirectiveRules.Facts.NONE;
-        Map<NodeId, Boolean> inSync = new HashMap<>();
+        RecoveryRules.Outage outage = RecoveryRules.Outage.NONE;
+ Map<NodeId, Boolean> inSync = new HashMap<>();
         try {
             ClusterSnapshot snapshot = known.snapshot();
             members = members(snapshot);
@@ -55,6 +59,7 @@ final class Observer {
             durability = ShardDurability.all(snapshot);
             directives = new DirectiveRules.Facts(directives(snapshot), ownVersions);
             inSync = inSync(snapshot);
+ outage = RecoveryRules.Outage.of(new Survivors(snapshot));
         } catch (NodeException _) {
             // No node answers, so every address is unreachable too, and carries the reason.
         }
@@ -62,11 +67,10 @@ final class Observer {
         for (var entry : found.entrySet()) {
             NodeObservation occupant = entry.getValue();
             if (occupant instanceof NodeObservation.UnknownNode unknown) {
-                occupant =
-                        members.node(unknown.id()).isPresent()
-                                ? new NodeObservation.Member(
-                                        unknown.id(), inSync.getOrDefault(unknown.id(), false))
-                                : withKeys(entry.getKey(), unknown);
+                boolean isMember = members.node(unknown.id()).isPresent();
+                occupant = isMember && inSync.containsKey(unknown.id())
+                                ? new NodeObservation.Member(unknown.id(), inSync.get(unknown.id()))
+                                : outsideSnapshot(entry.getKey(), unknown, isMember);
             }
             nodes.put(entry.getKey(), occupant);
         }
@@ -76,8 +80,12 @@ final class Observer {
                 agreed,
                 migrationInterrupted,
                 platform.observe(layout),
-                durability,
-                directives);
+                durability, directives, outage);
+    }
+
+    /// {@return whether the cluster cannot serve all slots without an operator or the nodes that are down}
+    boolean needsRecovery() throws NodeException {
+        return new Survivors(known.snapshot()).needsRecovery();
     }
 
     /// {@return one of these places at which no node answers}
@@ -91,7 +99,7 @@ final class Observer {
     private static Map<String, List<DirectiveSource>> directives(ClusterSnapshot snapshot) {
         var directives = new HashMap<String, List<DirectiveSource>>();
         List<ClusterNode> nodes = snapshot.topology().nodes();
-        for (String name : List.of(DirectiveSource.APPEND_ONLY, DirectiveSource.APPEND_FSYNC)) {
+        for (String name : List.of(DirectiveSource.APPEND_ONLY, DirectiveSource.APPEND_FSYNC, Voting.DIRECTIVE)) {
             List<DirectiveSource> reported =
                     nodes.stream()
                             .flatMap(node -> DirectiveSource.of(snapshot.infoOf(node), name).stream())
@@ -103,8 +111,15 @@ final class Observer {
         return directives;
     }
 
-    private NodeObservation withKeys(HostPort place, NodeObservation.UnknownNode unknown) {
+    /// A snapshot has no answer of a node that was declared lost, even while the others still list it.
+    private NodeObservation outsideSnapshot(HostPort place, NodeObservation.UnknownNode unknown, boolean isMember) {
         try {
+            if (ClusterReader.isDeclaredLost(client.clusterInfo(place))) {
+                return new NodeObservation.Lost();
+            }
+            if (isMember) {
+                return new NodeObservation.Member(unknown.id(), false);
+            }
             long keys = client.countKeys(place, SlotSet.ALL);
             return new NodeObservation.UnknownNode(
                     unknown.id(), unknown.replica(), unknown.knownNodes(), keys, unknown.slots());

@@ -36,10 +36,11 @@ public interface Platform extends AutoCloseable {
                 public void close() {}
             };
 
-    /// A shard that still has its processes though it is not in the layout.
+    /// Processes of a shard that still run though they are not in the layout.
     ///
-    /// @param hosts the names that its nodes announce
-    record Surplus(int shard, Set<String> hosts) {
+    /// @param hosts the names that their nodes announce
+    /// @param staying how many processes the shard keeps; 0 if the whole shard goes
+    record Surplus(int shard, Set<String> hosts, int staying) {
         /// Copies the set.
         public Surplus {
             hosts = Set.copyOf(hosts);
@@ -50,7 +51,7 @@ public interface Platform extends AutoCloseable {
     ///
     /// @param outdated places whose process has to be restarted to get its new settings or program
     /// @param unsettled what is being started or stopped just now, as text; empty when nothing is
-    /// @param surplus the next shard to be taken away once its nodes have left the cluster
+    /// @param surplus the next processes to be ended once their nodes have left the cluster
     /// @param warnings what people should know, such as a shard without processes
     record Facts(
             Set<HostPort> outdated,
@@ -86,7 +87,7 @@ public interface Platform extends AutoCloseable {
     /// @throws NotNow while another process of the shard is being disrupted
     void restart(HostPort place) throws IOException;
 
-    /// Ends the processes of a shard for good. The platform's own rules decide whether its data is
+    /// Ends these processes for good. The platform's own rules decide whether their data is
     /// kept.
     void drop(Surplus surplus) throws IOException;
 

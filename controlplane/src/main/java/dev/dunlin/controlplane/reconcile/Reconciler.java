@@ -9,6 +9,7 @@ import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.ConfigurationChanges;
+import dev.dunlin.controlplane.workflow.Recoveries;
 import dev.dunlin.controlplane.workflow.journal.Failure;
 import dev.dunlin.controlplane.workflow.journal.KnownNodes;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
@@ -46,6 +47,7 @@ public final class Reconciler implements AutoCloseable {
     private static final Duration PAUSE_BUSY = Duration.ofMillis(500);
     private static final Duration PAUSE_IDLE = Duration.ofSeconds(2);
     private static final Duration PAUSE_MAX = Duration.ofMinutes(2);
+    private static final Duration WATCH_INTERVAL = Duration.ofSeconds(5);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     /// The pause after an observation, as a multiple of its duration. Even in a large cluster,
@@ -63,6 +65,9 @@ public final class Reconciler implements AutoCloseable {
     private final Thread thread;
     private volatile String status = "reading the cluster's state for the first time";
     private int failures;
+
+    /// When a running workflow was last compared with the state of the cluster, or was started.
+    private long watchedNs;
 
     /// Whether a slot migration was refused for lack of memory since the cluster was last as
     /// wanted.
@@ -87,6 +92,7 @@ public final class Reconciler implements AutoCloseable {
         this.runner = runner;
         this.platform = platform;
         this.pacer = pacer;
+ this.watchedNs = pacer.nowNs();
         this.thread = Thread.ofVirtual().name("reconciler").unstarted(this::run);
     }
 
@@ -194,6 +200,7 @@ public final class Reconciler implements AutoCloseable {
         plan.warnings()
                 .forEach(warning -> LOG.warn("reconcile plan={} warning={}", plan.id(), warning));
         started = changes.start(plan, "", reason(), 0).status().id();
+ watchedNs = pacer.nowNs();
     }
 
     /// Resumes the last change of this reconciler if it has failed. While a failed migration has
@@ -212,7 +219,7 @@ public final class Reconciler implements AutoCloseable {
         return true;
     }
 
-    private void watch(Workflow.Status running) throws Refused, IOException {
+    private void watch(Workflow.Status running) throws Refused, IOException, NodeException {
         String reason = running.reason();
         if (reason.startsWith(REASON)
                 && !reason.equals(reason())
@@ -233,7 +240,23 @@ public final class Reconciler implements AutoCloseable {
                         silent.get() + " stopped answering while the cluster formed");
                 runner.cancel(running.id());
             }
+        } else if (running.state() == Workflow.State.RUNNING && blocksRecovery(running.plan())) {
+            report(false, "Cancelled", "the cluster is down, so this cannot end: " + running.plan().kind());
+            runner.cancel(running.id());
         }
+    }
+
+    /// A creation and a takeover end an outage themselves. A slot migration fails by itself, and must be resumed to close its slots.
+    private boolean blocksRecovery(Plan plan) throws NodeException {
+        if (plan.kind() == Plan.Kind.CREATE_CLUSTER
+                || plan.kind() == Plan.Kind.RECOVER
+                || plan.stepsOf(Step.Promote.class).stream().anyMatch(Step.Promote::force)
+                || !plan.moves().isEmpty()
+                || pacer.nowNs() - watchedNs < WATCH_INTERVAL.toNanos()) {
+            return false;
+        }
+        watchedNs = pacer.nowNs();
+        return observer.needsRecovery();
     }
 
     private static List<HostPort> placesOfShards(Plan creation) {
@@ -333,7 +356,8 @@ public final class Reconciler implements AutoCloseable {
             case Decision.JoinPrimary join ->
                     changes.fillPlace(join.place(), Optional.empty(), join.gone());
             case Decision.TakeOver take -> changes.takeOver(take.place(), take.lost());
-            case Decision.Attach attach -> changes.attach(attach.replica(), attach.primary());
+            case Decision.Recover recover -> new Recoveries(changes).without(recover.gone());
+ case Decision.Attach attach -> changes.attach(attach.replica(), attach.primary());
             case Decision.Remove remove -> changes.removeNode(remove.member().value());
             case Decision.Promote promote -> changes.failover(promote.replica().value(), false);
             case Decision.SetDurability(Durability wanted) ->

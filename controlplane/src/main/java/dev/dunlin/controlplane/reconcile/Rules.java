@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides on the one change that brings a cluster nearer to its [Layout].
 ///
-/// The most urgent change comes first. The order is: add missing replicas, migrate slots, remove
+/// The most urgent change comes first. The order is: reset nodes that were declared lost, add missing replicas, migrate slots, remove
 /// unwanted nodes, restart outdated nodes, switch lossless mode on, store its directives. Data is never given up while a place that may hold it
 /// does not answer.
 final class Rules {
@@ -56,10 +56,8 @@ final class Rules {
             return creation.form();
         }
         var rules = new Rules(layout, observation);
-        var steps =
-                List.<Step>of(
-                        rules::restartOfSilent,
-                        creation::finish,
+        var recovery = new RecoveryRules(layout, observation);
+        var steps = List.<Step>of(rules::restartOfSilent, recovery::returned, () -> VoterRules.decide(layout, observation), creation::finish,
                         rules::newcomers,
                         rules::attachments,
                         rules::departed,
@@ -74,10 +72,10 @@ final class Rules {
         for (Step step : steps) {
             Decision decision = step.decide();
             if (decision != null) {
-                return decision;
+                return recovery.allow(decision);
             }
         }
-        return new Decision.Converged();
+        return recovery.allow(new Decision.Converged());
     }
 
     /// {@return the next step of a rolling restart, in place of a `move` for which the nodes lacked
@@ -402,7 +400,7 @@ final class Rules {
     }
 
     /// A member that lost its address to another node still has its name.
-    private static boolean isAt(ClusterNode node, HostPort place) {
+    static boolean isAt(ClusterNode node, HostPort place) {
         if (place.equals(node.address())) {
             return true;
         }

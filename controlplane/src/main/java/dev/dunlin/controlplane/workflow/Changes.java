@@ -38,6 +38,7 @@ import dev.dunlin.controlplane.workflow.plan.Step;
 import dev.dunlin.controlplane.workflow.plan.Strength;
 import dev.dunlin.controlplane.workflow.plan.SwitchDurability;
 import dev.dunlin.controlplane.workflow.plan.Undo;
+import dev.dunlin.controlplane.workflow.plan.VoterPlans;
 import dev.dunlin.controlplane.workflow.run.Pacer;
 import dev.dunlin.controlplane.workflow.run.WorkflowRunner;
 import java.io.IOException;
@@ -128,11 +129,15 @@ public final class Changes {
             List<HostPort> addresses, int replicas, boolean acceptNoFailover, Durability durability)
             throws Refused {
         List<NodeProbe> nodes = probe(addresses);
-        Plan plan = CreateCluster.plan(nodes, replicas, durability);
-        if (plan.shards().size() == 1) {
+        Plan plan = voterSetting().atCreation(CreateCluster.plan(nodes, replicas, durability), nodes);
+        if (plan.shards().size() == 1 && plan.stepsOf(Step.StoreConfiguration.class).isEmpty()) {
             OneShardPlans.requireVoters(client, nodes, acceptNoFailover);
         }
         return plans.keep(plan);
+    }
+
+    private VoterSetting voterSetting() {
+        return new VoterSetting(new ConfigurationChanges(this));
     }
 
     /// {@return what each of these nodes says about itself}
@@ -241,14 +246,14 @@ public final class Changes {
                             + (joining.size() == 1 ? joining.getFirst().address() : "that node"));
         }
         return checked(
-                plan.withWarnings(new ConfigurationPlans(known, snapshot).cannotStore(joining)),
-                snapshot);
+                voterSetting().beforeJoin(plan, snapshot, joining).withWarnings(new ConfigurationPlans(known, snapshot).cannotStore(joining)),
+                snapshot, joining);
     }
 
     /// Plans a cluster of blank nodes whose shards are given, the primary of each first.
     public Plan createShards(List<List<HostPort>> shards, Durability durability) throws Refused {
         var probes = probe(shards.stream().flatMap(List::stream).toList());
-        return plans.keep(CreateCluster.plan(probes, PlacementPlanner.given(shards), durability));
+        return plans.keep(voterSetting().atCreation(CreateCluster.plan(probes, PlacementPlanner.given(shards), durability), probes));
     }
 
     /// Plans to give these shards their first slots, after the creation of a lossless cluster was interrupted.
@@ -284,8 +289,7 @@ public final class Changes {
                                 FillPlace.join(topology, probe, gone, role),
                                 probe,
                                 copied,
-                                new ConfigurationChanges(this).newest(snapshot)),
-                snapshot);
+                                new ConfigurationChanges(this).newest(snapshot)), snapshot, List.of(probe));
     }
 
     /// Plans to let a blank node serve the slots of a member that is gone with all copies of its
@@ -523,9 +527,14 @@ public final class Changes {
     /// Checks that the nodes can take what a plan sends them, and keeps the plan. {@return it with
     /// its warnings and its number of keys}
     Plan checked(Plan draft, ClusterSnapshot snapshot) throws Refused {
+        return checked(draft, snapshot, List.of());
+    }
+
+    private Plan checked(Plan draft, ClusterSnapshot snapshot, List<NodeProbe> joining) throws Refused {
         Plan plan = LosslessPlans.moving(draft, snapshot);
         var warnings = new ArrayList<>(drainedWarnings(plan, snapshot));
         warnings.addAll(OneShardPlans.warnings(plan, snapshot));
+        warnings.addAll(VoterPlans.warnings(plan, snapshot, joining));
         try {
             PlanCheck check = awaitReplicas(plan, snapshot);
             warnings.addAll(check.checkMoves());

@@ -30,6 +30,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -176,6 +177,22 @@ public final class ConfigurationChanges {
                 plan.stepsOf(Step.StoreConfiguration.class).stream()
                         .<Step>map(Step.StoreConfiguration::followingOthers)
                         .toList());
+    }
+
+    /// {@return the step that stores a setting once these blank nodes have joined the first of them; empty if that one has it stored}
+    Optional<Step> setAtCreation(List<HostPort> nodes, String name, String value) throws Refused, NodeException {
+        var item = new ConfigItem(ConfigItem.Kind.SETTING, name);
+        StoredConfiguration stored = commands.stored(nodes.getFirst());
+        if (stored.value(item).isPresent()) {
+            return Optional.empty();
+        }
+        StoredConfiguration next = stored.next(Map.of(item, value), List.of());
+        var previews = new TreeMap<HostPort, Map<ConfigItem, String>>();
+        for (HostPort node : nodes) {
+            previews.put(node, commands.check(node, next));
+        }
+        var now = new ClusterConfiguration(stored, changes.known().configurations(nodes), Set.copyOf(nodes));
+        return Optional.of(step(now, now.with(next, previews)).followingOthers());
     }
 
     /// See [UserRules#combine]. A deleted user does not get its passwords back from a node that still has it.
@@ -372,7 +389,7 @@ public final class ConfigurationChanges {
         return usage;
     }
 
-    private Step step(ClusterConfiguration now, ClusterConfiguration after) throws Refused {
+    private Step.StoreConfiguration step(ClusterConfiguration now, ClusterConfiguration after) throws Refused {
         StoredConfiguration next = after.stored();
         try {
             files.prune(

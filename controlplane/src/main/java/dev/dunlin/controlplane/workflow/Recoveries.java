@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.workflow.plan.NodeProbe;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Recover;
 import dev.dunlin.controlplane.workflow.plan.Refused;
+import dev.dunlin.controlplane.workflow.plan.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Plans a recovery. It finds the blank nodes that have started at the addresses of lost ones.
@@ -24,7 +28,7 @@ public record Recoveries(Changes changes) {
         for (Survivors.Shard shard : new Survivors(snapshot).shards()) {
             if (acceptDataLoss && shard.need() == Survivors.Need.DATA) {
                 shard.durability().nodes().stream()
-                        .flatMap(node -> blankAt(node.address(), spares).stream())
+                        .flatMap(node -> blankAt(placeOf(node), spares).stream())
                         .findFirst()
                         .ifPresent(blank::add);
             }
@@ -34,6 +38,24 @@ public record Recoveries(Changes changes) {
                         snapshot,
                         Plan.Kind.RECOVER,
                         new Recover.Request(acceptDataLoss, blank, null)));
+    }
+
+    /// Plans to go on without exactly these members, whose data is known to be gone.
+    public Plan without(Set<NodeId> gone) throws Refused {
+        Plan plan = plan(true, List.of());
+        if (plan.stepsOf(Step.DeclareLost.class).stream()
+                .flatMap(step -> step.nodes().stream())
+                .anyMatch(node -> !gone.contains(node.id()))) {
+            throw new Refused(Refused.Code.STALE_PLAN, "another node has stopped answering", "clusterctl check");
+        }
+        return plan;
+    }
+
+    /// A member loses its address when a blank node answers there. It keeps its name.
+    private @Nullable HostPort placeOf(ClusterNode node) {
+        return node.address() != null
+                ? node.address()
+                : changes.known().addresses().stream().filter(seed -> seed.host().equals(node.hostname())).findFirst().orElse(null);
     }
 
     private Optional<NodeProbe> blankAt(@Nullable HostPort address, List<HostPort> named) {

@@ -209,6 +209,24 @@ class KubernetesPlatformTest {
         assertThat(api.changes).containsExactly("DELETE " + SETS + "orders-shard-3");
     }
 
+    @Test
+    void givenMorePodsThanTheLayoutHas_whenTheChartAsksForFewer_thenOnlyThenTheShardShrinks() throws IOException {
+        set(1, "new", 4, 4, 4);
+        String json = api.objects.getOrDefault(SETS + "orders-shard-1", "");
+        String annotated = json.replace("\"annotations\":{", "\"annotations\":{\"dunlin.io/pods\":\"%d\",");
+        api.objects.put(SETS + "orders-shard-1", annotated.formatted(4));
+        assertThat(platform.observe(layout()).surplus()).isEmpty();
+
+        api.objects.put(SETS + "orders-shard-1", annotated.formatted(2));
+        assertThat(platform.observe(layout()).surplus().orElseThrow().hosts())
+                .contains("orders-shard-1-2.shop.svc", "orders-shard-1-3.shop.svc")
+                .doesNotContain("orders-shard-1-1.shop.svc");
+        drop();
+
+        assertThat(api.changes).containsExactly("PATCH " + SETS + "orders-shard-1");
+        assertThat(api.bodies.getFirst()).contains("/spec/replicas\",\"value\":2");
+    }
+
     private void drop() throws IOException {
         platform.drop(platform.observe(layout()).surplus().orElseThrow());
     }

@@ -177,7 +177,7 @@ class ReconcilerTest {
         keep(layout(3, 1));
         var layout = layout(3, 1);
         platform.outdated.addAll(layout.places());
-        platform.surplus = Optional.of(new Platform.Surplus(3, Set.of("gone")));
+        platform.surplus = Optional.of(new Platform.Surplus(3, Set.of("gone"), 0));
 
         keep(layout);
 
@@ -214,6 +214,100 @@ class ReconcilerTest {
         keepFor(layout(3, 1), 1);
 
         assertThat(platform.restarted).containsExactly(node(0, 1).address);
+    }
+
+    @Test
+    void givenANewCluster_whenItsNodesAreLaterStartedWithPrimariesAsVoters_thenThatWins() throws Exception {
+        keep(dunlins(3, 1, ""));
+        assertThat(members()).allMatch(node -> node.voters().equals("all"));
+
+        keep(dunlins(3, 1, "primaries"));
+
+        assertThat(members()).allMatch(node -> node.voters().equals("primaries"));
+    }
+
+    @Test
+    void givenAClusterOfAnEarlierRelease_whenUpgraded_thenOnlyPrimariesVote() throws Exception {
+        keep(layout(3, 1));
+
+        keep(dunlins(3, 1, ""));
+
+        assertThat(members()).allMatch(node -> node.voters().equals("primaries"));
+    }
+
+    @Test
+    void givenOneShard_whenItGrowsAndRestartsWithoutTheDirective_thenAllStillVote() throws Exception {
+        keep(dunlins(1, 2, "all"));
+        Layout grown = dunlins(3, 2, "");
+        layout(1, 2).places().forEach(place -> cluster.at(place).ownVoters = "all");
+
+        keep(grown);
+        keep(dunlins(3, 2, ""));
+
+        assertThat(members()).hasSize(9).allMatch(node -> node.voters().equals("all"));
+    }
+
+    @Test
+    void givenALostMajorityThatMayReturn_whenABlankNodeAppears_thenNothingIsStarted() throws Exception {
+        keep(dunlins(3, 1, ""));
+        for (FakeCluster.Node node : List.of(node(0, 1), node(1, 1))) {
+            node.up = false;
+            node.failed = true;
+        }
+        cluster.loseVolume(node(2, 1));
+
+        try (var kept = new Kept(dunlins(3, 1, ""), Fault.NONE, 0)) {
+            kept.turn();
+
+            assertThat(kept.reconciler.status()).contains("no majority").endsWith("clusterctl recover");
+            assertThat(kept.harness.runner.list(10)).hasSize(1);
+        }
+    }
+
+    @Test
+    void givenAMajorityThatWasLostWithItsVolumes_whenKept_thenItIsRecoveredAndTheBlankNodesJoin() throws Exception {
+        keep(dunlins(3, 1, ""));
+        for (int shard = 0; shard < 3; shard++) {
+            cluster.loseVolume(node(shard, 1));
+        }
+
+        try (var kept = new Kept(dunlins(3, 1, ""), Fault.NONE, 0)) {
+            kept.turn();
+            assertThat(kept.reconciler.status()).startsWith("recover without 3 nodes");
+        }
+        keep(dunlins(3, 1, ""));
+
+        assertShards(3, 1);
+    }
+
+    @Test
+    void givenANodeThatWasDeclaredLost_whenItReturns_thenItKeepsItsDataUntilAllSlotsAreServed() throws Exception {
+        keep(layout(3, 1));
+        FakeCluster.Node lost = node(1, 0);
+        lost.declaredLost = true;
+        lost.failed = true;
+
+        keepFor(layout(3, 1), 5);
+        assertThat(lost.declaredLost).isTrue();
+
+        cluster.failOver(lost);
+        cluster.forgetEverywhere(lost);
+        lost.primary = null;
+        lost.up = true;
+        lost.failed = false;
+        keep(layout(3, 1));
+
+        assertThat(lost.declaredLost).isFalse();
+        assertThat(lost.primary).isEqualTo(node(1, 1).id);
+        assertShards(3, 1);
+    }
+
+    /// @param voters the `cluster-voters` that every node is started with
+    private Layout dunlins(int shards, int replicas, String voters) {
+        Layout layout = layout(shards, replicas);
+        cluster.runDunlin();
+        cluster.nodes.values().forEach(node -> node.ownVoters = voters);
+        return layout;
     }
 
     /// Records what it is told to do.

@@ -79,7 +79,7 @@ public final class FakeCluster {
         public @Nullable NodeId primary;
         long epoch;
         public boolean up = true;
-        boolean failed;
+        public boolean failed;
         public SlotSet slots = SlotSet.EMPTY;
         Data data = new Data();
 
@@ -164,6 +164,12 @@ public final class FakeCluster {
         /// Its `cluster-announce-location`.
         String location = "";
 
+        /// The `cluster-voters` in its own files; empty if there is none, and null if the node does not report it.
+        public @Nullable String ownVoters;
+
+        /// Whether it has heard that a recovery declared it lost.
+        public boolean declaredLost;
+
         /// By how many bytes it lags behind its primary.
         long lagBytes;
 
@@ -186,6 +192,11 @@ public final class FakeCluster {
             return Optional.ofNullable(stored)
                     .map(all ->
                             all.entries().get(new ConfigItem(ConfigItem.Kind.SETTING, setting)));
+        }
+
+        /// {@return its `cluster-voters` now}
+        public String voters() {
+            return stored("cluster-voters").orElse(ownVoters == null || ownVoters.isEmpty() ? "primaries" : ownVoters);
         }
 
         public FakeRecords.Shard record() {
@@ -235,6 +246,15 @@ public final class FakeCluster {
                 new Node(new NodeId(String.format("%040x", 0x100000 + lost.size())), dead.address);
         nodes.put(dead.address, blank);
         return blank;
+    }
+
+    /// The others drop the node from their tables, as after a recovery.
+    public void forgetEverywhere(Node gone) {
+        for (Node node : nodes.values()) {
+            if (node.known.remove(gone.id)) {
+                node.forgotten.put(gone.id, BAN_ROUNDS);
+            }
+        }
     }
 
     long greatestEpoch() {

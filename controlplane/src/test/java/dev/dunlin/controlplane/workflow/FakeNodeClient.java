@@ -155,7 +155,10 @@ public final class FakeNodeClient implements NodeClient {
         return call(
                 address,
                 node -> {
-                    var seen = SlotSet.EMPTY;
+                    if (node.declaredLost) {
+ return Map.of("cluster_state", "fail", "cluster_declared_lost", "1");
+ }
+ var seen = SlotSet.EMPTY;
                     for (ClusterNode other : cluster.view(node)) {
                         seen = seen.union(other.slots());
                     }
@@ -284,8 +287,7 @@ public final class FakeNodeClient implements NodeClient {
         send(
                 address,
                 node -> {
-                    boolean hasKeys =
-                            node.isPrimary()
+                    boolean hasKeys = node.isPrimary() && !node.declaredLost
                                     && node.data.bySlot.values().stream()
                                             .anyMatch(keys -> !keys.isEmpty());
                     if (hasKeys) {
@@ -307,7 +309,8 @@ public final class FakeNodeClient implements NodeClient {
     @Override
     public void resetHard(HostPort address) throws NodeException {
         resetSoft(address);
-        NodeId id = cluster.at(address).id;
+        cluster.at(address).declaredLost = false;
+ NodeId id = cluster.at(address).id;
         cluster.nodes.values().forEach(node -> node.forgotten.remove(id));
     }
 

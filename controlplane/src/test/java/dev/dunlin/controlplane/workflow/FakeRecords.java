@@ -86,6 +86,10 @@ public final class FakeRecords {
         if (!node.knowsLossless) {
             return;
         }
+        if (node.ownVoters != null) {
+            info.put("cluster_voters", node.voters());
+            report(node, info, "cluster-voters", node.voters(), node.ownVoters);
+        }
         if (!node.needsSlotsFirst) {
             report(node, info, "appendonly", yesNo(node.appendonly), yesNo(node.ownAppendonly));
             report(node, info, "appendfsync", node.appendfsync, node.ownAppendfsync);
@@ -112,7 +116,7 @@ public final class FakeRecords {
                 node.entry(name)
                         .map(entry -> ",stored=" + entry.value() + ",version=" + entry.version())
                         .orElse("");
-        info.put("directive_" + name, "now=" + now + ",own=" + own + stored);
+        info.put("directive_" + name.replace('-', '_'), "now=" + now + ",own=" + own + stored);
     }
 
     private static String yesNo(boolean value) {

@@ -268,7 +268,7 @@ public final class Directives {
     public static final Setting<String> CLUSTER_ANNOUNCE_HUMAN_NODENAME = CLUSTER.mutable("cluster-announce-human-nodename", text("name without spaces", SpecialTypes::nodename), "",
             "a readable node name, which other nodes learn too");
     public static final Setting<String> CLUSTER_ANNOUNCE_LOCATION = CLUSTER.mutable("cluster-announce-location", text("`zone/machine`", SpecialTypes::location), "",
-            "where the node runs, so that lossless mode can spread keepers; an empty zone stands for `availability-zone`, an empty machine for the IP address. Not in Redis");
+            "where the node runs, for plans, for `clusterctl check` and for the keepers of lossless mode; an empty zone stands for `availability-zone`, an empty machine for the IP address. Not in Redis");
     public static final Setting<String> CLUSTER_ANNOUNCE_EXTERNAL = CLUSTER.mutable("cluster-announce-external", text("`host:port`", SpecialTypes::externalAddress), "",
             "where clients outside the cluster's network reach this node's `external-port`; empty for the usual address. Not in Redis");
     public static final Setting<Integer> CLUSTER_ANNOUNCE_PORT = CLUSTER.mutable("cluster-announce-port", integer(0, 65535), 0,
@@ -290,7 +290,7 @@ public final class Directives {
     public static final Setting<Boolean> CLUSTER_FAST_FAILOVER = CLUSTER.mutable("cluster-fast-failover", yesNo(), true,
             "a primary whose process is gone counts as failed after a third of a node timeout, if a replica in sync can take over. Not in Redis");
     public static final Setting<String> CLUSTER_VOTERS = CLUSTER.mutable("cluster-voters", oneOf("primaries", "all"), "primaries",
-            "which nodes confirm a primary's lease and elect its replacement. With `all`, replicas vote too, so that one shard with three nodes fails over. Not in Redis");
+            "which nodes confirm a primary's lease and elect its replacement. With `all`, replicas vote too, so that the majority does not depend on where the primaries are. The control plane stores `all` in a new cluster with replicas. Not in Redis");
     public static final Setting<Boolean> CLUSTER_REPLICA_NO_FAILOVER = CLUSTER.mutable("cluster-replica-no-failover", yesNo(), false,
             "this replica never takes over by itself", "cluster-slave-no-failover");
     public static final Setting<Integer> CLUSTER_REPLICA_VALIDITY_FACTOR = CLUSTER.mutable("cluster-replica-validity-factor", integer(0, MAX), 10,

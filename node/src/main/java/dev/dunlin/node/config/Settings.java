@@ -76,6 +76,11 @@ public final class Settings {
         return changes;
     }
 
+    /// {@return whether the configuration file or the command line names this directive}
+    public boolean isGiven(Setting<?> setting) {
+        return inFile.contains(setting);
+    }
+
     public <T> void set(Setting<T> setting, T value) {
         values.put(setting, value);
         changes++;

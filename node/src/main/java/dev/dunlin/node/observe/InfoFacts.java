@@ -52,7 +52,7 @@ public interface InfoFacts {
     ///
     /// @param durability null until the node has joined, because only then does it know its mode
     /// @param configurationVersion that of the stored configuration
-    /// @param directiveSources where `appendonly` and `appendfsync` come from
+    /// @param directiveSources where `appendonly`, `appendfsync` and `cluster-voters` come from
     /// @param location `cluster-announce-location`
     /// @param voters `cluster-voters`
     /// @param writeRefusal the first word of the error that every write gets now, apart from OOM; empty if there is none

@@ -127,13 +127,15 @@ public final class ConfigurationStore {
         return current;
     }
 
-    /// {@return the fields of INFO that say where the directives of lossless mode come from}
+    /// {@return the fields of INFO that say where the directives come from that the control plane stores by itself}
     ///
-    /// `own` is the value that the node was started with. A `stored` value replaces it at the next start.
+    /// `own` is the value that the node was started with. A `stored` value replaces it at the next start. For `cluster-voters` it is empty
+    /// unless somebody has chosen it, because the control plane chooses otherwise.
     public Map<String, String> directiveSources() {
         var fields = new LinkedHashMap<String, String>();
-        for (Setting<?> setting : List.of(Directives.APPEND_ONLY, Directives.APPEND_FSYNC)) {
-            String text = "now=" + settings.text(setting) + ",own=" + storedSettings.own(setting);
+        for (Setting<?> setting : List.of(Directives.APPEND_ONLY, Directives.APPEND_FSYNC, Directives.CLUSTER_VOTERS)) {
+            String own = setting.equals(Directives.CLUSTER_VOTERS) ? storedSettings.given(setting) : storedSettings.own(setting);
+            String text = "now=" + settings.text(setting) + ",own=" + own;
             StoredConfiguration.Entry entry =
                     current.entries().get(new ConfigItem(ConfigItem.Kind.SETTING, setting.name()));
             if (entry != null) {
@@ -143,7 +145,7 @@ public final class ConfigurationStore {
                                 + ",version="
                                 + entry.version();
             }
-            fields.put("directive_" + setting.name(), text);
+            fields.put("directive_" + setting.name().replace('-', '_'), text);
         }
         return fields;
     }

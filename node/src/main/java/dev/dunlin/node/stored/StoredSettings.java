@@ -31,6 +31,11 @@ final class StoredSettings {
         return own.text(setting);
     }
 
+    /// {@return the same, but an empty text in place of the default}
+    String given(Setting<?> setting) {
+        return own.isGiven(setting) ? own(setting) : "";
+    }
+
     /// Checks names and values. A part of the node may still refuse the change when it is made.
     void check(Map<ConfigItem, String> set, List<ConfigItem> removed) throws ConfigurationRefused {
         change(settings.copy(), set, removed);

@@ -68,6 +68,7 @@ class StoredConfigurationNodeTest {
         assertThat(info(node, "directive_appendfsync"))
                 .isEqualTo("now=everysec,own=no,stored=always,version=1");
         assertThat(info(node, "directive_appendonly")).isEqualTo("now=no,own=no");
+        assertThat(info(node, "directive_cluster_voters")).isEqualTo("now=primaries,own=");
     }
 
     @Test

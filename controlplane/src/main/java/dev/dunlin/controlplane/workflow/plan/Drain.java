@@ -11,6 +11,7 @@ import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.planner.PlannedMigration;
 import dev.dunlin.controlplane.workflow.journal.Cordons;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +23,7 @@ import java.util.Set;
 public final class Drain {
     private Drain() {}
 
-    /// A primary hands over to a replica elsewhere. If it has none, its slots move to the other shards.
+    /// A primary hands over to a replica elsewhere, as far from the other primaries as possible. If it has none, its slots move to the other shards.
     ///
     /// @param drained the members that are drained already
     public static Plan plan(
@@ -33,6 +34,8 @@ public final class Drain {
         target.nodes().forEach(node -> unavailable.add(node.id()));
         var primaries = new ArrayList<Step.Member>();
         var failovers = new ArrayList<Step>();
+        var leaders = new ArrayList<>(new Voting(snapshot).owners());
+        leaders.removeAll(target.nodes());
         boolean movesSlots = false;
         var weights = new HashMap<NodeId, Double>();
         for (ClusterNode node :
@@ -49,7 +52,7 @@ public final class Drain {
                 ClusterNode replica =
                         elsewhere.stream()
                                 .filter(each -> RollingRestart.problem(snapshot, each) == null)
-                                .findFirst()
+                                .min(Comparator.comparingInt(each -> closeness(snapshot, each, leaders)))
                                 .orElseThrow(() ->
                                         new Refused(
                                                 Refused.Code.PRECONDITION,
@@ -59,7 +62,8 @@ public final class Drain {
                                                         + RollingRestart.problem(
                                                                 snapshot, elsewhere.getFirst()),
                                                 "clusterctl check"));
-                failovers.addAll(Failover.steps(SlotChanges.member(replica), primaries.getLast()));
+                leaders.add(replica);
+ failovers.addAll(Failover.steps(SlotChanges.member(replica), primaries.getLast()));
             }
         }
         var steps = new ArrayList<Step>();
@@ -84,6 +88,10 @@ public final class Drain {
                 SlotChanges.table(topology, moves),
                 warnings(snapshot, target, unavailable, weights.keySet()),
                 0);
+    }
+
+    private static int closeness(ClusterSnapshot snapshot, ClusterNode node, List<ClusterNode> others) {
+        return others.stream().mapToInt(other -> snapshot.placeOf(node).closeness(snapshot.placeOf(other))).sum();
     }
 
     private static List<PlannedMigration> moves(

@@ -7,6 +7,7 @@ import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Survivors;
+import dev.dunlin.controlplane.nodeclient.Voting;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -125,7 +126,10 @@ public final class Preconditions {
 
     private static @Nullable String toForget(Step.ForgetNode step, ClusterSnapshot snapshot) {
         ClusterNode node = member(snapshot, step.node());
-        return node == null ? null : toLeaveShard(snapshot, node, step.copiesLeft());
+        if (node == null) {
+            return null;
+        }
+        return new Voting(snapshot).dependsOn(node) ? "without it, the nodes that answer are no majority" : toLeaveShard(snapshot, node, step.copiesLeft());
     }
 
     private static @Nullable String toAttach(Step.AttachReplica step, ClusterSnapshot snapshot) {

@@ -24,6 +24,12 @@ public final class RemoveNode {
     public static Plan plan(ClusterSnapshot snapshot, ClusterNode node) throws Refused {
         Topology topology = snapshot.topology();
         boolean answers = snapshot.answerOf(node).isPresent();
+        if (new Voting(snapshot).dependsOn(node)) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    "without " + node.name() + ", the nodes that answer are no majority",
+                    "clusterctl status (start or remove the nodes that are down first)");
+        }
         var steps = new ArrayList<Step>();
         var warnings = new ArrayList<String>();
         List<PlannedMigration> moves = List.of();

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Plans to bring the cluster to a number of shards, and of replicas for each. Nodes join first, then slots move, then nodes leave.
 ///
-/// Drained nodes leave first, and then those with the highest addresses, which are usually the newest.
+/// Drained nodes leave first, then replicas on crowded machines, and then those with the highest addresses, which are usually the newest.
 public final class Scale {
     /// Redis Cluster is not meant for more.
     private static final int SHARDS_MAX = 1000;
@@ -99,10 +99,11 @@ public final class Scale {
                     .forEach(node ->
                             (node.isPrimary() ? leavingPrimaries : leavingReplicas).add(node));
             if (i < count) {
-                staying.add(ordered.stream().limit(wanted).toList());
+                staying.add(new ArrayList<>(ordered.stream().limit(wanted).toList()));
                 sizes.add(wanted);
             }
         }
+        VoterPlans.spread(snapshot, staying, leavingReplicas, drained);
         requireVoters();
     }
 
@@ -126,16 +127,17 @@ public final class Scale {
         }
     }
 
-    /// {@return the value of `cluster-voters` that a cluster with one or two shards needs at its new size; empty if it has that}
+    /// {@return the value of `cluster-voters` that a cluster with one or two shards is to store for its new size; empty if it needs none}
     public Optional<String> newVoters() {
         var voting = new Voting(snapshot);
-        boolean all =
-                sizes.size() < PlacementPlanner.PRIMARIES_MIN && nodesAfter() >= Voting.VOTERS_MIN;
+        boolean all = Voting.suitsAll(sizes.size(), nodesAfter());
+        // The nodes of one shard often have `all` from their own files, which the new nodes may lack.
+        boolean grows = all && sizes.size() >= PlacementPlanner.PRIMARIES_MIN;
         // Only Dunlin nodes have the directive.
         boolean possible =
                 topology.nodes().stream()
                         .allMatch(node -> !snapshot.settingOf(node, "primary-port").isEmpty());
-        return voting.applies() && possible && voting.allVote() != all
+        return voting.applies() && possible && (grows || voting.allVote() != all)
                 ? Optional.of(all ? Voting.ALL : Voting.PRIMARIES)
                 : Optional.empty();
     }
@@ -208,22 +210,24 @@ public final class Scale {
         if (!leavingReplicas.isEmpty() || !leavingPrimaries.isEmpty()) {
             steps.add(new Step.AwaitAgreement());
         }
-        boolean losesLastReplica =
-                IntStream.range(0, sizes.size())
+        var warnings = new ArrayList<String>();
+        if (new Voting(snapshot).allVote() && newVoters().isEmpty() && !fresh.isEmpty() && nodesAfter() > Voting.VOTERS_MAX) {
+            warnings.add("all " + nodesAfter() + " nodes will vote, so every primary pings every node; for less traffic: clusterctl config set cluster-voters=primaries");
+        }
+        boolean losesLastReplica = IntStream.range(0, sizes.size())
                         .anyMatch(i ->
                                 sizes.get(i) == 1
                                         && !staying.get(i).isEmpty()
                                         && !topology.replicasOf(staying.get(i).getFirst().id())
                                                 .isEmpty());
-        return Plan.of(
-                Plan.Kind.SCALE,
+        if (losesLastReplica) {
+            warnings.add("without replicas, no node can take over from a primary that fails");
+        }
+        return Plan.of(Plan.Kind.SCALE,
                 topology.fingerprint(),
                 steps,
                 SlotChanges.table(joined, moves),
-                losesLastReplica
-                        ? List.of(
-                                "without replicas, no node can take over from a primary that fails")
-                        : List.of(),
+                warnings,
                 0);
     }
 
