@@ -266,9 +266,9 @@ external:
   sourceRanges: []
 
 topology:
-  # -- Keep pods of one shard on different nodes: required, preferred or none.
+  # -- Keep pods of one shard on different machines: required, preferred or none. Unless it is none, all pods are spread where possible.
   hostAntiAffinity: preferred
-  # -- Spread the pods of one shard over zones: required, preferred or none.
+  # -- Spread the pods of one shard over zones: required, preferred or none. Unless it is none, all pods are spread where possible.
   zoneSpread: preferred
 
 pdb:

@@ -206,6 +206,10 @@ cluster-databases {{ (.Values.cluster.config).databases | default 16 }}
 {{- end }}
 cluster-config-file nodes.conf
 cluster-node-timeout {{ .Values.cluster.nodeTimeoutMs }}
+{{- if and (eq (include "dunlin.updateStrategy" .) "RollingUpdate") (eq (int .Values.cluster.replicas) 1) (not (hasKey (.Values.cluster.config | default dict) "cluster-voters")) }}
+# Kubernetes restarts one pod of each shard at once, which would be half of the voters if replicas voted.
+cluster-voters primaries
+{{- end }}
 # Addresses are those of Services, so they stay, and no client waits for DNS.
 cluster-preferred-endpoint-type ip
 # A shard is a StatefulSet: its replicas stay with it.
@@ -228,10 +232,8 @@ log-timestamp-format iso8601
 # The node looks up the address of this name when it starts.
 - --cluster-announce-ip
 - {{ include "dunlin.nodeHost" (dict "root" . "pod" "$(POD_NAME)") | quote }}
-{{- if include "dunlin.lossless" . }}
 - --cluster-announce-location
 - $(POD_ZONE)/$(POD_MACHINE)
-{{- end }}
 {{- include "dunlin.nodeSecurityArgs" . }}
 {{- end -}}
 

@@ -69,7 +69,7 @@ spec:
       port: {{ add .Values.port 10000 }}
       targetPort: bus
 {{- range $shard := until (int .Values.cluster.shards) }}
-{{- range $number := until (int (add1 $.Values.cluster.replicas)) }}
+{{- range $number := until (include "dunlin.podCount" (dict "root" $ "shard" $shard) | int) }}
 {{- with $ }}
 {{- $pod := printf "%s-shard-%d-%d" (include "dunlin.fullname" .) $shard $number }}
 ---

@@ -16,13 +16,14 @@ metadata:
     dunlin.io/shard: {{ $shard | quote }}
   annotations:
     dunlin.io/update-strategy: {{ include "dunlin.updateStrategy" . }}
+    dunlin.io/pods: {{ add1 .Values.cluster.replicas | quote }}
     {{- if .Values.persistence.enabled }}
     dunlin.io/volume-size: {{ .Values.persistence.size }}
     {{- end }}
     {{- include "dunlin.keep" . | trim | nindent 4 }}
 spec:
   serviceName: {{ include "dunlin.nodesService" . }}
-  replicas: {{ add1 .Values.cluster.replicas }}
+  replicas: {{ include "dunlin.podCount" (dict "root" . "shard" $shard) }}
   podManagementPolicy: Parallel
   minReadySeconds: {{ .Values.minReadySeconds }}
   updateStrategy:
@@ -52,7 +53,7 @@ spec:
       automountServiceAccountToken: false
       {{- include "dunlin.podCommon" . | nindent 6 }}
       terminationGracePeriodSeconds: {{ include "dunlin.graceSeconds" . }}
-      {{- if ne .Values.topology.hostAntiAffinity "none" }}
+      {{- if or (ne .Values.topology.hostAntiAffinity "none") (ne .Values.topology.zoneSpread "none") }}
       affinity:
         podAntiAffinity:
           {{- if eq .Values.topology.hostAntiAffinity "required" }}
@@ -62,16 +63,14 @@ spec:
                 matchLabels:
                   {{- include "dunlin.selector" . | nindent 18 }}
                   dunlin.io/shard: {{ $shard | quote }}
-          {{- else }}
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels:
-                    {{- include "dunlin.selector" . | nindent 20 }}
-                    dunlin.io/shard: {{ $shard | quote }}
           {{- end }}
+          preferredDuringSchedulingIgnoredDuringExecution:
+            {{- if ne .Values.topology.hostAntiAffinity "none" }}
+            {{- include "dunlin.spread" (dict "root" . "shard" $shard "key" "kubernetes.io/hostname") | trim | nindent 12 }}
+            {{- end }}
+            {{- if ne .Values.topology.zoneSpread "none" }}
+            {{- include "dunlin.spread" (dict "root" . "shard" $shard "key" "topology.kubernetes.io/zone") | trim | nindent 12 }}
+            {{- end }}
       {{- end }}
       {{- if ne .Values.topology.zoneSpread "none" }}
       topologySpreadConstraints:
@@ -100,7 +99,6 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-            {{- if include "dunlin.lossless" . }}
             - name: POD_MACHINE
               valueFrom:
                 fieldRef:
@@ -110,7 +108,6 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.labels['topology.kubernetes.io/zone']
-            {{- end }}
             {{- if eq (include "dunlin.externalType" .) "NodePort" }}
             - name: MACHINE_IP
               valueFrom:

@@ -14,14 +14,12 @@ class ChartDurabilityTest {
     @Test
     void givenNoDurability_whenRendered_thenTheModeIsLeftAsItIs() {
         assertThat(Chart.helm("default.yaml").call())
-                .doesNotContain(
-                        "--ensure-durability", "appendfsync", "--cluster-announce-location");
+                .doesNotContain("--ensure-durability", "appendfsync");
     }
 
     @Test
     void givenLossless_whenRendered_thenNodesSyncAndTheControlPlaneKeepsTheMode() {
         assertThat(lossless().set("cluster.minCopies", "2").call())
-                .contains("- $(POD_ZONE)/$(POD_MACHINE)", "fieldPath: spec.nodeName")
                 .containsPattern("appendonly yes\\s+appendfsync always\\s+cluster-enabled")
                 .containsPattern(
                         "--ensure-durability\\s+- lossless\\s+- --ensure-min-copies\\s+- \"2\"");

@@ -53,7 +53,7 @@ class ChartPortsTest {
     }
 
     @Test
-    void givenOneShard_whenItGrows_thenItKeepsItsDatabasesAndOnlyPrimariesVote() {
+    void givenOneShard_whenItGrows_thenItKeepsItsDatabasesAndLeavesTheVotersToTheControlPlane() {
         var stored = oneShard(2).render().stored();
 
         assertThat(Chart.helm("default.yaml").given(stored).call())

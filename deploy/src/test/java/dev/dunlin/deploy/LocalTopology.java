@@ -168,7 +168,8 @@ final class LocalTopology implements AutoCloseable {
                 String field = variable.getValueFrom().getFieldRef().getFieldPath();
                 value =
                         switch (field) {
-                            case "metadata.name" -> pod.name();
+                            case "metadata.name", "spec.nodeName" -> pod.name();
+                            case "metadata.labels['topology.kubernetes.io/zone']" -> "";
                             default -> throw new AssertionError("no such field: " + field);
                         };
             }

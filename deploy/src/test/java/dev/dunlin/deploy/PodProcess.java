@@ -72,6 +72,7 @@ final class PodProcess implements AutoCloseable {
         for (String word : container.getArgs()) {
             command.add(
                     word.replace("$(POD_NAME)", name)
+                            .replace("$(POD_ZONE)/$(POD_MACHINE)", "/" + name)
                             .replace("0.0.0.0:", address + ":")
                             .replace("/etc/", folder + "/etc/")
                             .replaceFirst("^/data$", data.toString()));

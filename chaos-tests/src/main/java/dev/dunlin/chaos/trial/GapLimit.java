@@ -33,7 +33,8 @@ record GapLimit(long gapMs, long goalMs, long lossWindowMs) {
     /// {@return the bar for a recovery by an operator} With a whole shard, writes of any age are gone.
     static GapLimit recovery(long recoveredAfterMs, boolean lossless, boolean shardGone) {
         long lossWindowMs = lossless ? 0 : ASYNCHRONOUS_MS;
-        return new GapLimit(untilBack(recoveredAfterMs).gapMs, 0, shardGone ? Long.MAX_VALUE : lossWindowMs);
+        return new GapLimit(
+                untilBack(recoveredAfterMs).gapMs, 0, shardGone ? Long.MAX_VALUE : lossWindowMs);
     }
 
     /// {@return the bar for an installation}

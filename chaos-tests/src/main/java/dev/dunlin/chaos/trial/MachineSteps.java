@@ -24,9 +24,11 @@ final class MachineSteps {
 
     /// {@return `obstacle`, for a trial that can stop machines at all}
     static Function<Trial, String> ifPossible(Function<Trial, String> obstacle) {
-        return trial -> trial.settings().machineStop().isEmpty() || trial.settings().machineStart().isEmpty()
-                ? "needs --machine-stop and --machine-start"
-                : obstacle.apply(trial);
+        return trial ->
+                trial.settings().machineStop().isEmpty()
+                                || trial.settings().machineStart().isEmpty()
+                        ? "needs --machine-stop and --machine-start"
+                        : obstacle.apply(trial);
     }
 
     static GapLimit loseOne(Trial trial) {
@@ -55,12 +57,23 @@ final class MachineSteps {
     }
 
     static String noMachineWithTwoShards(Trial trial) {
-        return ofTwoShards(trial).isPresent() ? "" : "no machine has pods of two shards and neither clients nor anybody else's pods";
+        return ofTwoShards(trial).isPresent()
+                ? ""
+                : "no machine has pods of two shards and neither clients nor anybody else's pods";
     }
 
     private static Optional<List<Release.Pod>> ofTwoShards(Trial trial) {
         return Machines.podsToSpare(trial).stream()
-                .map(pods -> List.copyOf(pods.stream().collect(Collectors.toMap(Release.Pod::owner, pod -> pod, (one, _) -> one, TreeMap::new)).values()))
+                .map(pods ->
+                        List.copyOf(
+                                pods.stream()
+                                        .collect(
+                                                Collectors.toMap(
+                                                        Release.Pod::owner,
+                                                        pod -> pod,
+                                                        (one, _) -> one,
+                                                        TreeMap::new))
+                                        .values()))
                 .filter(pods -> pods.size() >= 2)
                 .map(pods -> pods.subList(0, 2))
                 .findFirst();
@@ -95,20 +108,32 @@ final class MachineSteps {
 
     /// The control plane may be on a lost machine, so clusterctl runs in a pod that is left. The lost machines come back with their volumes.
     static GapLimit loseTwo(Trial trial) {
-        List<Release.Pod> lost = Machines.podsToSpare(trial).stream().limit(2).flatMap(List::stream).toList();
+        List<Release.Pod> lost =
+                Machines.podsToSpare(trial).stream().limit(2).flatMap(List::stream).toList();
         List<String> machines = lost.stream().map(Release.Pod::machine).distinct().toList();
-        List<Release.Pod> left = Release.in(trial.namespace()).nodes().stream().filter(pod -> !machines.contains(pod.machine())).toList();
-        List<Release.Pod> ofLostShards = lost.stream().filter(pod -> left.stream().noneMatch(other -> other.owner().equals(pod.owner()))).toList();
+        List<Release.Pod> left =
+                Release.in(trial.namespace()).nodes().stream()
+                        .filter(pod -> !machines.contains(pod.machine()))
+                        .toList();
+        List<Release.Pod> ofLostShards =
+                lost.stream()
+                        .filter(pod ->
+                                left.stream().noneMatch(other -> other.owner().equals(pod.owner())))
+                        .toList();
         boolean shardGone = !ofLostShards.isEmpty();
         long startNs = System.nanoTime();
         machines.forEach(machine -> stop(trial, machine));
 
         var command = new ArrayList<String>();
-        await(trial, "check advises a recovery", () -> {
-            command.clear();
-            command.addAll(advice(trial, left.getFirst()));
-            return command.contains("recover") && command.contains(ACCEPT_LOSS) == shardGone;
-        });
+        await(
+                trial,
+                "check advises a recovery",
+                () -> {
+                    command.clear();
+                    command.addAll(advice(trial, left.getFirst()));
+                    return command.contains("recover")
+                            && command.contains(ACCEPT_LOSS) == shardGone;
+                });
         if (shardGone) {
             startBlank(trial, ofLostShards.getFirst(), machines);
             command.addAll(List.of("--spare", trial.address(ofLostShards.getFirst())));
@@ -117,7 +142,8 @@ final class MachineSteps {
         trial.tell("clusterctl " + String.join(" ", command));
         Shell.Result result = clusterctl(trial, left.getFirst(), command);
         if (!result.succeeded()) {
-            throw new NotHealedException("the advised command has failed: " + result.error().strip());
+            throw new NotHealedException(
+                    "the advised command has failed: " + result.error().strip());
         }
         long recoveredAfterMs = (System.nanoTime() - startNs) / 1_000_000;
         trial.awaitWriting();
@@ -134,13 +160,27 @@ final class MachineSteps {
         String output = clusterctl(trial, pod, List.of("check", "-o", "json")).output();
         var words = new ArrayList<String>();
         if (output.startsWith("{")) {
-            Namespace.json(output).findPath("findings").path(0).path("remedyArguments").forEach(word -> words.add(word.asText()));
+            Namespace.json(output)
+                    .findPath("findings")
+                    .path(0)
+                    .path("remedyArguments")
+                    .forEach(word -> words.add(word.asText()));
         }
         return words.stream().skip(1).toList();
     }
 
     private static Shell.Result clusterctl(Trial trial, Release.Pod pod, List<String> arguments) {
-        var words = new ArrayList<>(trial.namespace().command("exec", pod.name(), "--", "/opt/java/bin/java", "@/opt/dunlin/java.options", "-Xmx192m", "dev.dunlin.cli.ClusterCtl"));
+        var words =
+                new ArrayList<>(
+                        trial.namespace()
+                                .command(
+                                        "exec",
+                                        pod.name(),
+                                        "--",
+                                        "/opt/java/bin/java",
+                                        "@/opt/dunlin/java.options",
+                                        "-Xmx192m",
+                                        "dev.dunlin.cli.ClusterCtl"));
         words.addAll(arguments);
         words.add("--seed=" + trial.address(pod));
         if (trial.hasPassword()) {
@@ -152,12 +192,17 @@ final class MachineSteps {
     /// Gives up a pod's volume, as kubernetes.md describes it.
     private static void startBlank(Trial trial, Release.Pod pod, List<String> lostMachines) {
         for (String machine : lostMachines) {
-            trial.inject(() -> Namespace.run("kubectl", "cordon", machine), () -> Namespace.run("kubectl", "uncordon", machine));
+            trial.inject(
+                    () -> Namespace.run("kubectl", "cordon", machine),
+                    () -> Namespace.run("kubectl", "uncordon", machine));
         }
         trial.tell("kubectl delete pvc and pod " + pod.name());
         trial.namespace().kubectl("delete", "pvc", "data-" + pod.name(), "--wait=false");
         trial.namespace().kubectl("delete", "pod", pod.name(), "--force", "--ignore-not-found");
-        await(trial, "a blank node answers in " + pod.name(), () -> trial.ask(pod, "PING").isPresent());
+        await(
+                trial,
+                "a blank node answers in " + pod.name(),
+                () -> trial.ask(pod, "PING").isPresent());
     }
 
     /// Two of three machines have one whole shard, so the keys of the other two shards must be there.
@@ -165,7 +210,8 @@ final class MachineSteps {
         long missing = trial.filler("check");
         trial.tell(missing + " old keys were lost with their shard");
         if (2 * missing > trial.settings().keys() || trial.filler("fill") > 0) {
-            throw new NotHealedException("more keys are missing than the lost shard had, or they cannot be written again");
+            throw new NotHealedException(
+                    "more keys are missing than the lost shard had, or they cannot be written again");
         }
     }
 

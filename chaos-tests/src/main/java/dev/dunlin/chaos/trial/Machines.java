@@ -16,16 +16,22 @@ final class Machines {
 
     static Optional<String> toSpare(Trial trial) {
         Set<String> shared = shared(trial);
-        return trial.primaries().stream().map(Release.Pod::machine).filter(machine -> !shared.contains(machine)).findFirst();
+        return trial.primaries().stream()
+                .map(Release.Pod::machine)
+                .filter(machine -> !shared.contains(machine))
+                .findFirst();
     }
 
     /// {@return the nodes' pods on each machine that runs no clients or pods of anybody else}
     static List<List<Release.Pod>> podsToSpare(Trial trial) {
         Set<String> shared = shared(trial);
-        return List.copyOf(Release.in(trial.namespace()).nodes().stream()
-                .filter(pod -> !shared.contains(pod.machine()))
-                .collect(Collectors.groupingBy(Release.Pod::machine, TreeMap::new, Collectors.toList()))
-                .values());
+        return List.copyOf(
+                Release.in(trial.namespace()).nodes().stream()
+                        .filter(pod -> !shared.contains(pod.machine()))
+                        .collect(
+                                Collectors.groupingBy(
+                                        Release.Pod::machine, TreeMap::new, Collectors.toList()))
+                        .values());
     }
 
     private static Set<String> shared(Trial trial) {
@@ -34,7 +40,7 @@ final class Machines {
                         Namespace.run("kubectl", "get", "pods", "--all-namespaces", "-o", "json"));
         Set<String> shared = shared(pods, trial.namespace().name());
         shared.add(trial.settings().clientMachine());
- return shared;
+        return shared;
     }
 
     /// {@return the machines that run clients or other people's pods. Pods of

@@ -60,9 +60,20 @@ final class Steps {
                             "machine",
                             "lose a machine",
                             false,
-                            MachineSteps.ifPossible(Steps::noMachineToSpare), MachineSteps::loseOne),
- new Step("two-primaries", "lose a machine with two primaries", false, MachineSteps.ifPossible(MachineSteps::noMachineWithTwoShards), MachineSteps::loseTwoPrimaries),
- new Step("two-machines", "lose two machines, and recover", false, MachineSteps.ifPossible(MachineSteps::noMajorityToSpare), MachineSteps::loseTwo),
+                            MachineSteps.ifPossible(Steps::noMachineToSpare),
+                            MachineSteps::loseOne),
+                    new Step(
+                            "two-primaries",
+                            "lose a machine with two primaries",
+                            false,
+                            MachineSteps.ifPossible(MachineSteps::noMachineWithTwoShards),
+                            MachineSteps::loseTwoPrimaries),
+                    new Step(
+                            "two-machines",
+                            "lose two machines, and recover",
+                            false,
+                            MachineSteps.ifPossible(MachineSteps::noMajorityToSpare),
+                            MachineSteps::loseTwo),
                     Step.possible("shard", "delete a whole shard", false, Steps::deleteShard),
                     Step.possible("all", "delete all pods", false, Steps::deleteAll),
                     Step.possible(

@@ -18,7 +18,6 @@ import dev.dunlin.testkit.Seeds;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -72,8 +71,17 @@ class DisasterTest {
 
     /// @param zones whether a place is a zone with a machine for each node, or one machine
     @ParameterizedTest
-    @CsvSource({"3, false, false", "3, true, false", "3, false, true", "3, true, true", "1, false, false", "1, true, false", "1, true, true"})
-    void givenAnyPlacementThatFailoversReach_whenAMachineOrZoneIsLost_thenTheClusterHealsByItself(int shards, boolean lossless, boolean zones) {
+    @CsvSource({
+        "3, false, false",
+        "3, true, false",
+        "3, false, true",
+        "3, true, true",
+        "1, false, false",
+        "1, true, false",
+        "1, true, true"
+    })
+    void givenAnyPlacementThatFailoversReach_whenAMachineOrZoneIsLost_thenTheClusterHealsByItself(
+            int shards, boolean lossless, boolean zones) {
         int placements = shards == 1 ? 3 : 8;
         Seeds.forEachSeed(
                 SEEDS,
@@ -108,13 +116,17 @@ class DisasterTest {
     /// @param placement has a digit for each shard, which says which of its nodes leads it
     private static void place(SimCluster cluster, int shards, boolean zones, int placement) {
         for (SimNode node : cluster.nodes()) {
-            node.locate(zones ? Location.of("z" + placeOf(node), "m" + node.index) : Location.of("", "m" + placeOf(node)));
+            node.locate(
+                    zones
+                            ? Location.of("z" + placeOf(node), "m" + node.index)
+                            : Location.of("", "m" + placeOf(node)));
         }
         int size = cluster.nodes().size() / shards;
         for (int shard = 0, digits = placement; shard < shards; shard++, digits /= size) {
             SimNode leader = cluster.node(shard + shards * (digits % size));
             if (!leader.serves()) {
-                leader.command(new ClusterCommand.Failover(ClusterCommand.FailoverMode.COORDINATED));
+                leader.command(
+                        new ClusterCommand.Failover(ClusterCommand.FailoverMode.COORDINATED));
                 cluster.runUntil(leader::serves, 10, SECONDS);
             }
         }

@@ -142,7 +142,9 @@ public final class PlaceChecks {
                                                         < snapshot.topology().nodes().size());
         boolean allCan =
                 Voting.suitsAll(voting.owners().size(), snapshot.topology().nodes().size())
-                        && snapshot.answering(node -> !Voting.canVoteAsReplica(snapshot.infoOf(node))).isEmpty();
+                        && snapshot.answering(
+                                        node -> !Voting.canVoteAsReplica(snapshot.infoOf(node)))
+                                .isEmpty();
         Remedy remedy = allWouldDo && allCan ? VoterChecks.LET_ALL_VOTE : spread(loss);
         String evidence =
                 now

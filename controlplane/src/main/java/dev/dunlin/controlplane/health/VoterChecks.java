@@ -103,7 +103,8 @@ final class VoterChecks {
         for (ClusterNode node : nodes) {
             if (Voting.lacksDirective(snapshot.infoOf(node))) {
                 return Remedy.clusterctl("remove-node", node.name())
-                        .noting("it does not vote as a replica; it can join again once cluster-voters is primaries");
+                        .noting(
+                                "it does not vote as a replica; it can join again once cluster-voters is primaries");
             }
         }
         return Voting.suitsAll(new Voting(snapshot).owners().size(), nodes.size())

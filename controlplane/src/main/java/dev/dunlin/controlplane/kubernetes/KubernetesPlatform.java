@@ -143,7 +143,8 @@ public final class KubernetesPlatform implements Platform {
                 unsettled = "pods of " + set.getMetadata().getName() + " are not available yet";
             }
         }
-        return new Facts(outdated, unsettled, surplus(layout).or(() -> surplusPods(layout, sets)), warnings);
+        return new Facts(
+                outdated, unsettled, surplus(layout).or(() -> surplusPods(layout, sets)), warnings);
     }
 
     private @Nullable StatefulSet statefulSet(int shard) throws IOException {
@@ -217,7 +218,8 @@ public final class KubernetesPlatform implements Platform {
     }
 
     private static boolean isToShrink(StatefulSet set, int pods) {
-        return set.getSpec().getReplicas() > pods && Integer.toString(pods).equals(annotation(set, PODS));
+        return set.getSpec().getReplicas() > pods
+                && Integer.toString(pods).equals(annotation(set, PODS));
     }
 
     private boolean isLeftOver(int shard) throws IOException {
@@ -306,7 +308,12 @@ public final class KubernetesPlatform implements Platform {
     }
 
     private void resize(StatefulSet set, int pods) throws IOException {
-        disownFields(patch(set, "[{\"op\":\"replace\",\"path\":\"/spec/replicas\",\"value\":" + pods + "}]"));
+        disownFields(
+                patch(
+                        set,
+                        "[{\"op\":\"replace\",\"path\":\"/spec/replicas\",\"value\":"
+                                + pods
+                                + "}]"));
     }
 
     /// Kubernetes records who changed a field. Helm 4 refuses to overwrite the field of another

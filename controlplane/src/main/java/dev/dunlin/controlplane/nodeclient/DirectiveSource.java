@@ -20,7 +20,10 @@ public record DirectiveSource(String now, String own, @Nullable String stored, l
     /// {@return the directive in a node's `INFO`; empty for other servers and for earlier releases}
     public static Optional<DirectiveSource> of(Map<String, String> info, String name) {
         var parts = new HashMap<String, String>();
-        for (String part : info.getOrDefault("directive_" + name.replace('-', '_'), "").strip().split(",", -1)) {
+        for (String part :
+                info.getOrDefault("directive_" + name.replace('-', '_'), "")
+                        .strip()
+                        .split(",", -1)) {
             String[] pair = part.split("=", 2);
             if (pair.length == 2) {
                 parts.put(pair[0], pair[1]);

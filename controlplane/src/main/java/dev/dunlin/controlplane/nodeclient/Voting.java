@@ -23,7 +23,8 @@ public record Voting(ClusterSnapshot snapshot) {
 
     /// {@return whether `all` is the right setting for a cluster of this size}
     public static boolean suitsAll(int shards, int nodes) {
-        return nodes >= VOTERS_MIN && (shards < VOTERS_MIN || (nodes > shards && nodes <= VOTERS_MAX));
+        return nodes >= VOTERS_MIN
+                && (shards < VOTERS_MIN || (nodes > shards && nodes <= VOTERS_MAX));
     }
 
     /// {@return whether a node with this `INFO` is known to vote as a replica, if it is told to}
@@ -51,7 +52,10 @@ public record Voting(ClusterSnapshot snapshot) {
     }
 
     private String setting(ClusterNode node) {
-        return lacksDirective(snapshot.infoOf(node)) ? PRIMARIES : snapshot.infoOf(node).getOrDefault("cluster_voters", snapshot.settingOf(node, DIRECTIVE));
+        return lacksDirective(snapshot.infoOf(node))
+                ? PRIMARIES
+                : snapshot.infoOf(node)
+                        .getOrDefault("cluster_voters", snapshot.settingOf(node, DIRECTIVE));
     }
 
     /// {@return whether a node with this `INFO` is a Redis or a Valkey}
@@ -87,7 +91,10 @@ public record Voting(ClusterSnapshot snapshot) {
     public boolean dependsOn(ClusterNode member) {
         List<ClusterNode> nodes = snapshot.topology().nodes();
         long up = nodes.stream().filter(node -> snapshot.answerOf(node).isPresent()).count();
-        return allVote() && snapshot.answerOf(member).isPresent() && 2 * up == nodes.size() + 1 && up > 1;
+        return allVote()
+                && snapshot.answerOf(member).isPresent()
+                && 2 * up == nodes.size() + 1
+                && up > 1;
     }
 
     /// {@return whether replicas vote, and these nodes take the majority with them} A handover does not help then.

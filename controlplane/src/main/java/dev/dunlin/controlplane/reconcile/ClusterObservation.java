@@ -24,7 +24,8 @@ record ClusterObservation(
         boolean migrationInterrupted,
         Platform.Facts platform,
         List<ShardDurability> durability,
-        DirectiveRules.Facts directives, RecoveryRules.Outage outage) {
+        DirectiveRules.Facts directives,
+        RecoveryRules.Outage outage) {
     /// Copies the map and the list.
     ClusterObservation {
         nodes = Map.copyOf(nodes);

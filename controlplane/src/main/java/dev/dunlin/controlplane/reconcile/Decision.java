@@ -201,8 +201,10 @@ public sealed interface Decision {
         @Override
         public String text() {
             return surplus.staying() == 0
- ? "remove shard " + surplus.shard() + ", which is empty now"
- : "shrink shard " + surplus.shard() + ", whose other nodes have left the cluster";
+                    ? "remove shard " + surplus.shard() + ", which is empty now"
+                    : "shrink shard "
+                            + surplus.shard()
+                            + ", whose other nodes have left the cluster";
         }
     }
 }

@@ -25,7 +25,9 @@ final class DirectiveRules {
         /// {@return the directive on every member; empty unless all report it from the same version}
         List<DirectiveSource> settled(String name) {
             List<DirectiveSource> all = nodes.getOrDefault(name, List.of());
-            return all.stream().allMatch(node -> node.version() == all.getFirst().version()) ? all : List.of();
+            return all.stream().allMatch(node -> node.version() == all.getFirst().version())
+                    ? all
+                    : List.of();
         }
 
         boolean isOurs(DirectiveSource source) {

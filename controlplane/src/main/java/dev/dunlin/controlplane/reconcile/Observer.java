@@ -51,7 +51,7 @@ final class Observer {
         List<ShardDurability> durability = List.of();
         DirectiveRules.Facts directives = DirectiveRules.Facts.NONE;
         RecoveryRules.Outage outage = RecoveryRules.Outage.NONE;
- Map<NodeId, Boolean> inSync = new HashMap<>();
+        Map<NodeId, Boolean> inSync = new HashMap<>();
         try {
             ClusterSnapshot snapshot = known.snapshot();
             members = members(snapshot);
@@ -59,7 +59,7 @@ final class Observer {
             durability = ShardDurability.all(snapshot);
             directives = new DirectiveRules.Facts(directives(snapshot), ownVersions);
             inSync = inSync(snapshot);
- outage = RecoveryRules.Outage.of(new Survivors(snapshot));
+            outage = RecoveryRules.Outage.of(new Survivors(snapshot));
         } catch (NodeException _) {
             // No node answers, so every address is unreachable too, and carries the reason.
         }
@@ -68,7 +68,8 @@ final class Observer {
             NodeObservation occupant = entry.getValue();
             if (occupant instanceof NodeObservation.UnknownNode unknown) {
                 boolean isMember = members.node(unknown.id()).isPresent();
-                occupant = isMember && inSync.containsKey(unknown.id())
+                occupant =
+                        isMember && inSync.containsKey(unknown.id())
                                 ? new NodeObservation.Member(unknown.id(), inSync.get(unknown.id()))
                                 : outsideSnapshot(entry.getKey(), unknown, isMember);
             }
@@ -80,7 +81,9 @@ final class Observer {
                 agreed,
                 migrationInterrupted,
                 platform.observe(layout),
-                durability, directives, outage);
+                durability,
+                directives,
+                outage);
     }
 
     /// {@return whether the cluster cannot serve all slots without an operator or the nodes that are down}
@@ -99,10 +102,15 @@ final class Observer {
     private static Map<String, List<DirectiveSource>> directives(ClusterSnapshot snapshot) {
         var directives = new HashMap<String, List<DirectiveSource>>();
         List<ClusterNode> nodes = snapshot.topology().nodes();
-        for (String name : List.of(DirectiveSource.APPEND_ONLY, DirectiveSource.APPEND_FSYNC, Voting.DIRECTIVE)) {
+        for (String name :
+                List.of(
+                        DirectiveSource.APPEND_ONLY,
+                        DirectiveSource.APPEND_FSYNC,
+                        Voting.DIRECTIVE)) {
             List<DirectiveSource> reported =
                     nodes.stream()
-                            .flatMap(node -> DirectiveSource.of(snapshot.infoOf(node), name).stream())
+                            .flatMap(node ->
+                                    DirectiveSource.of(snapshot.infoOf(node), name).stream())
                             .toList();
             if (!nodes.isEmpty() && reported.size() == nodes.size()) {
                 directives.put(name, reported);
@@ -112,7 +120,8 @@ final class Observer {
     }
 
     /// A snapshot has no answer of a node that was declared lost, even while the others still list it.
-    private NodeObservation outsideSnapshot(HostPort place, NodeObservation.UnknownNode unknown, boolean isMember) {
+    private NodeObservation outsideSnapshot(
+            HostPort place, NodeObservation.UnknownNode unknown, boolean isMember) {
         try {
             if (ClusterReader.isDeclaredLost(client.clusterInfo(place))) {
                 return new NodeObservation.Lost();

@@ -92,7 +92,7 @@ public final class Reconciler implements AutoCloseable {
         this.runner = runner;
         this.platform = platform;
         this.pacer = pacer;
- this.watchedNs = pacer.nowNs();
+        this.watchedNs = pacer.nowNs();
         this.thread = Thread.ofVirtual().name("reconciler").unstarted(this::run);
     }
 
@@ -200,7 +200,7 @@ public final class Reconciler implements AutoCloseable {
         plan.warnings()
                 .forEach(warning -> LOG.warn("reconcile plan={} warning={}", plan.id(), warning));
         started = changes.start(plan, "", reason(), 0).status().id();
- watchedNs = pacer.nowNs();
+        watchedNs = pacer.nowNs();
     }
 
     /// Resumes the last change of this reconciler if it has failed. While a failed migration has
@@ -241,7 +241,10 @@ public final class Reconciler implements AutoCloseable {
                 runner.cancel(running.id());
             }
         } else if (running.state() == Workflow.State.RUNNING && blocksRecovery(running.plan())) {
-            report(false, "Cancelled", "the cluster is down, so this cannot end: " + running.plan().kind());
+            report(
+                    false,
+                    "Cancelled",
+                    "the cluster is down, so this cannot end: " + running.plan().kind());
             runner.cancel(running.id());
         }
     }
@@ -357,7 +360,7 @@ public final class Reconciler implements AutoCloseable {
                     changes.fillPlace(join.place(), Optional.empty(), join.gone());
             case Decision.TakeOver take -> changes.takeOver(take.place(), take.lost());
             case Decision.Recover recover -> new Recoveries(changes).without(recover.gone());
- case Decision.Attach attach -> changes.attach(attach.replica(), attach.primary());
+            case Decision.Attach attach -> changes.attach(attach.replica(), attach.primary());
             case Decision.Remove remove -> changes.removeNode(remove.member().value());
             case Decision.Promote promote -> changes.failover(promote.replica().value(), false);
             case Decision.SetDurability(Durability wanted) ->

@@ -19,7 +19,8 @@ final class RecoveryRules {
         static final Outage NONE = new Outage(false, false, List.of());
 
         static Outage of(Survivors survivors) {
-            return new Outage(survivors.needsRecovery(), survivors.lacksMajority(), survivors.silent());
+            return new Outage(
+                    survivors.needsRecovery(), survivors.lacksMajority(), survivors.silent());
         }
     }
 
@@ -40,17 +41,26 @@ final class RecoveryRules {
         }
         if (outage.lacksMajority()) {
             return nothingCanReturn()
-                    ? new Decision.Recover(outage.silent().stream().map(ClusterNode::id).collect(Collectors.toSet()))
+                    ? new Decision.Recover(
+                            outage.silent().stream()
+                                    .map(ClusterNode::id)
+                                    .collect(Collectors.toSet()))
                     : waiting("no majority of the voters is left");
         }
         return switch (next) {
-            case Decision.Wait _, Decision.TakeOver _, Decision.SetDurability _, Decision.FinishShards _ -> next;
+            case Decision.Wait _,
+                    Decision.TakeOver _,
+                    Decision.SetDurability _,
+                    Decision.FinishShards _ ->
+                    next;
             default -> nothingCanReturn() ? next : waiting("a shard has no node that may lead it");
         };
     }
 
     private static Decision waiting(String cause) {
-        return new Decision.Wait(cause + "; start the nodes that are down, or if they are gone for good: clusterctl recover");
+        return new Decision.Wait(
+                cause
+                        + "; start the nodes that are down, or if they are gone for good: clusterctl recover");
     }
 
     /// In lossless mode only an operator may give up writes.
@@ -65,19 +75,24 @@ final class RecoveryRules {
                 .map(observation.nodes()::get)
                 .anyMatch(found ->
                         (found instanceof NodeObservation.UnknownNode unknown && unknown.isBlank())
-                                || (found instanceof NodeObservation.Member member && !member.id().equals(node.id())));
+                                || (found instanceof NodeObservation.Member member
+                                        && !member.id().equals(node.id())));
     }
 
     /// Resets a node that was declared lost, so that it can join again. It keeps its data until the others serve all slots.
     @Nullable Decision returned() {
         for (HostPort place : layout.places()) {
             if (observation.nodes().get(place) instanceof NodeObservation.Lost) {
-                boolean served = observation.agreed()
-                        && !outage.needsRecovery()
-                        && outage.silent().stream().allMatch(node -> node.slots().isEmpty());
+                boolean served =
+                        observation.agreed()
+                                && !outage.needsRecovery()
+                                && outage.silent().stream()
+                                        .allMatch(node -> node.slots().isEmpty());
                 return served
                         ? new Decision.Reset(place)
-                        : new Decision.Wait(place + " was declared lost, and keeps its data until all slots are served; if that lasts: clusterctl recover");
+                        : new Decision.Wait(
+                                place
+                                        + " was declared lost, and keeps its data until all slots are served; if that lasts: clusterctl recover");
             }
         }
         return null;

@@ -57,7 +57,12 @@ final class Rules {
         }
         var rules = new Rules(layout, observation);
         var recovery = new RecoveryRules(layout, observation);
-        var steps = List.<Step>of(rules::restartOfSilent, recovery::returned, () -> VoterRules.decide(layout, observation), creation::finish,
+        var steps =
+                List.<Step>of(
+                        rules::restartOfSilent,
+                        recovery::returned,
+                        () -> VoterRules.decide(layout, observation),
+                        creation::finish,
                         rules::newcomers,
                         rules::attachments,
                         rules::departed,

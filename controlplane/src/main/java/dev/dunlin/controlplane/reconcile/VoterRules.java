@@ -21,19 +21,26 @@ final class VoterRules {
         int size = layout.places().size();
         if (observation.directives().isOurs(nodes.getFirst())) {
             // The stored value would win over the one that the nodes are started with.
-            boolean overruled = nodes.stream().allMatch(node -> node.own().equals(Voting.PRIMARIES));
+            boolean overruled =
+                    nodes.stream().allMatch(node -> node.own().equals(Voting.PRIMARIES));
             boolean unsuitable = size < Voting.VOTERS_MIN || size > Voting.VOTERS_MAX;
             return (overruled || unsuitable) && observation.agreed()
                     ? new Decision.RemoveDirectives(List.of(Voting.DIRECTIVE))
                     : null;
         }
-        long owners = observation.members().primaries().stream().filter(node -> !node.slots().isEmpty()).count();
+        long owners =
+                observation.members().primaries().stream()
+                        .filter(node -> !node.slots().isEmpty())
+                        .count();
         boolean forming = owners == 0 && nodes.stream().allMatch(node -> node.own().isEmpty());
         // Only the pods of a single shard are started with `all`.
-        boolean growing = owners < Voting.VOTERS_MIN
-                && layout.shards().size() >= Voting.VOTERS_MIN
-                && nodes.stream().allMatch(node -> node.now().equals(Voting.ALL));
-        return nodes.getFirst().stored() == null && (forming || growing) && Voting.suitsAll(layout.shards().size(), size)
+        boolean growing =
+                owners < Voting.VOTERS_MIN
+                        && layout.shards().size() >= Voting.VOTERS_MIN
+                        && nodes.stream().allMatch(node -> node.now().equals(Voting.ALL));
+        return nodes.getFirst().stored() == null
+                        && (forming || growing)
+                        && Voting.suitsAll(layout.shards().size(), size)
                 ? new Decision.StoreDirectives(Map.of(Voting.DIRECTIVE, Voting.ALL))
                 : null;
     }

@@ -129,7 +129,8 @@ public final class Changes {
             List<HostPort> addresses, int replicas, boolean acceptNoFailover, Durability durability)
             throws Refused {
         List<NodeProbe> nodes = probe(addresses);
-        Plan plan = voterSetting().atCreation(CreateCluster.plan(nodes, replicas, durability), nodes);
+        Plan plan =
+                voterSetting().atCreation(CreateCluster.plan(nodes, replicas, durability), nodes);
         if (plan.shards().size() == 1 && plan.stepsOf(Step.StoreConfiguration.class).isEmpty()) {
             OneShardPlans.requireVoters(client, nodes, acceptNoFailover);
         }
@@ -246,14 +247,22 @@ public final class Changes {
                             + (joining.size() == 1 ? joining.getFirst().address() : "that node"));
         }
         return checked(
-                voterSetting().beforeJoin(plan, snapshot, joining).withWarnings(new ConfigurationPlans(known, snapshot).cannotStore(joining)),
-                snapshot, joining);
+                voterSetting()
+                        .beforeJoin(plan, snapshot, joining)
+                        .withWarnings(new ConfigurationPlans(known, snapshot).cannotStore(joining)),
+                snapshot,
+                joining);
     }
 
     /// Plans a cluster of blank nodes whose shards are given, the primary of each first.
     public Plan createShards(List<List<HostPort>> shards, Durability durability) throws Refused {
         var probes = probe(shards.stream().flatMap(List::stream).toList());
-        return plans.keep(voterSetting().atCreation(CreateCluster.plan(probes, PlacementPlanner.given(shards), durability), probes));
+        return plans.keep(
+                voterSetting()
+                        .atCreation(
+                                CreateCluster.plan(
+                                        probes, PlacementPlanner.given(shards), durability),
+                                probes));
     }
 
     /// Plans to give these shards their first slots, after the creation of a lossless cluster was interrupted.
@@ -289,7 +298,9 @@ public final class Changes {
                                 FillPlace.join(topology, probe, gone, role),
                                 probe,
                                 copied,
-                                new ConfigurationChanges(this).newest(snapshot)), snapshot, List.of(probe));
+                                new ConfigurationChanges(this).newest(snapshot)),
+                snapshot,
+                List.of(probe));
     }
 
     /// Plans to let a blank node serve the slots of a member that is gone with all copies of its
@@ -530,7 +541,8 @@ public final class Changes {
         return checked(draft, snapshot, List.of());
     }
 
-    private Plan checked(Plan draft, ClusterSnapshot snapshot, List<NodeProbe> joining) throws Refused {
+    private Plan checked(Plan draft, ClusterSnapshot snapshot, List<NodeProbe> joining)
+            throws Refused {
         Plan plan = LosslessPlans.moving(draft, snapshot);
         var warnings = new ArrayList<>(drainedWarnings(plan, snapshot));
         warnings.addAll(OneShardPlans.warnings(plan, snapshot));

@@ -180,7 +180,8 @@ public final class ConfigurationChanges {
     }
 
     /// {@return the step that stores a setting once these blank nodes have joined the first of them; empty if that one has it stored}
-    Optional<Step> setAtCreation(List<HostPort> nodes, String name, String value) throws Refused, NodeException {
+    Optional<Step> setAtCreation(List<HostPort> nodes, String name, String value)
+            throws Refused, NodeException {
         var item = new ConfigItem(ConfigItem.Kind.SETTING, name);
         StoredConfiguration stored = commands.stored(nodes.getFirst());
         if (stored.value(item).isPresent()) {
@@ -191,7 +192,9 @@ public final class ConfigurationChanges {
         for (HostPort node : nodes) {
             previews.put(node, commands.check(node, next));
         }
-        var now = new ClusterConfiguration(stored, changes.known().configurations(nodes), Set.copyOf(nodes));
+        var now =
+                new ClusterConfiguration(
+                        stored, changes.known().configurations(nodes), Set.copyOf(nodes));
         return Optional.of(step(now, now.with(next, previews)).followingOthers());
     }
 
@@ -389,7 +392,8 @@ public final class ConfigurationChanges {
         return usage;
     }
 
-    private Step.StoreConfiguration step(ClusterConfiguration now, ClusterConfiguration after) throws Refused {
+    private Step.StoreConfiguration step(ClusterConfiguration now, ClusterConfiguration after)
+            throws Refused {
         StoredConfiguration next = after.stored();
         try {
             files.prune(

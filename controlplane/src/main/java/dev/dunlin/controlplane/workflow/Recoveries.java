@@ -46,7 +46,10 @@ public record Recoveries(Changes changes) {
         if (plan.stepsOf(Step.DeclareLost.class).stream()
                 .flatMap(step -> step.nodes().stream())
                 .anyMatch(node -> !gone.contains(node.id()))) {
-            throw new Refused(Refused.Code.STALE_PLAN, "another node has stopped answering", "clusterctl check");
+            throw new Refused(
+                    Refused.Code.STALE_PLAN,
+                    "another node has stopped answering",
+                    "clusterctl check");
         }
         return plan;
     }
@@ -55,7 +58,10 @@ public record Recoveries(Changes changes) {
     private @Nullable HostPort placeOf(ClusterNode node) {
         return node.address() != null
                 ? node.address()
-                : changes.known().addresses().stream().filter(seed -> seed.host().equals(node.hostname())).findFirst().orElse(null);
+                : changes.known().addresses().stream()
+                        .filter(seed -> seed.host().equals(node.hostname()))
+                        .findFirst()
+                        .orElse(null);
     }
 
     private Optional<NodeProbe> blankAt(@Nullable HostPort address, List<HostPort> named) {

@@ -20,7 +20,8 @@ import java.util.Optional;
 record VoterSetting(ConfigurationChanges configuration) {
     /// {@return the plan of a new cluster, in which all nodes vote unless somebody has chosen the setting or a node cannot vote}
     Plan atCreation(Plan plan, List<NodeProbe> nodes) throws Refused {
-        if (!Voting.suitsAll(plan.shards().size(), nodes.size()) || !nodes.stream().allMatch(VoterSetting::leavesTheChoice)) {
+        if (!Voting.suitsAll(plan.shards().size(), nodes.size())
+                || !nodes.stream().allMatch(VoterSetting::leavesTheChoice)) {
             return plan;
         }
         try {
@@ -28,19 +29,30 @@ record VoterSetting(ConfigurationChanges configuration) {
             // No node is a replica yet, so no election can overlap with the change.
             int afterJoin = steps.indexOf(plan.stepsOf(Step.JoinNodes.class).getFirst()) + 1;
             configuration
-                    .setAtCreation(nodes.stream().map(NodeProbe::address).toList(), Voting.DIRECTIVE, Voting.ALL)
+                    .setAtCreation(
+                            nodes.stream().map(NodeProbe::address).toList(),
+                            Voting.DIRECTIVE,
+                            Voting.ALL)
                     .ifPresent(step -> steps.add(afterJoin, step));
             return plan.withSteps(steps);
         } catch (NodeException e) {
             if (e.isTransient()) {
-                throw new Refused(Refused.Code.UNREACHABLE, "no answer from " + e.text(), e.adviceOr("run the command again"));
+                throw new Refused(
+                        Refused.Code.UNREACHABLE,
+                        "no answer from " + e.text(),
+                        e.adviceOr("run the command again"));
             }
-            return plan.withWarnings(List.of("only primaries will vote, because cluster-voters cannot be stored: " + e.text()));
+            return plan.withWarnings(
+                    List.of(
+                            "only primaries will vote, because cluster-voters cannot be stored: "
+                                    + e.text()));
         }
     }
 
     private static boolean leavesTheChoice(NodeProbe node) {
-        return DirectiveSource.of(node.info(), Voting.DIRECTIVE).filter(source -> source.own().isEmpty()).isPresent();
+        return DirectiveSource.of(node.info(), Voting.DIRECTIVE)
+                .filter(source -> source.own().isEmpty())
+                .isPresent();
     }
 
     /// {@return the plan, which first lets only primaries vote if a Redis or a Valkey joins} Nothing can be stored once that is a member.
@@ -48,13 +60,22 @@ record VoterSetting(ConfigurationChanges configuration) {
     /// One or two shards would lose their failover, so there `check` only reports the difference.
     Plan beforeJoin(Plan plan, ClusterSnapshot snapshot, List<NodeProbe> joining) throws Refused {
         var voting = new Voting(snapshot);
-        Optional<NodeProbe> other = joining.stream().filter(node -> Voting.lacksDirective(node.info())).findFirst();
+        Optional<NodeProbe> other =
+                joining.stream().filter(node -> Voting.lacksDirective(node.info())).findFirst();
         if (other.isEmpty() || voting.applies() || !voting.allVote()) {
             return plan;
         }
         var steps = new ArrayList<>(plan.steps());
-        steps.addAll(0, configuration.setSettingsAsPart(Map.of(Voting.DIRECTIVE, Voting.PRIMARIES)).steps());
+        steps.addAll(
+                0,
+                configuration
+                        .setSettingsAsPart(Map.of(Voting.DIRECTIVE, Voting.PRIMARIES))
+                        .steps());
         return plan.withSteps(steps)
-                .withWarnings(List.of("only primaries will vote, because " + other.get().address() + " does not vote as a replica"));
+                .withWarnings(
+                        List.of(
+                                "only primaries will vote, because "
+                                        + other.get().address()
+                                        + " does not vote as a replica"));
     }
 }

@@ -210,10 +210,12 @@ class KubernetesPlatformTest {
     }
 
     @Test
-    void givenMorePodsThanTheLayoutHas_whenTheChartAsksForFewer_thenOnlyThenTheShardShrinks() throws IOException {
+    void givenMorePodsThanTheLayoutHas_whenTheChartAsksForFewer_thenOnlyThenTheShardShrinks()
+            throws IOException {
         set(1, "new", 4, 4, 4);
         String json = api.objects.getOrDefault(SETS + "orders-shard-1", "");
-        String annotated = json.replace("\"annotations\":{", "\"annotations\":{\"dunlin.io/pods\":\"%d\",");
+        String annotated =
+                json.replace("\"annotations\":{", "\"annotations\":{\"dunlin.io/pods\":\"%d\",");
         api.objects.put(SETS + "orders-shard-1", annotated.formatted(4));
         assertThat(platform.observe(layout()).surplus()).isEmpty();
 

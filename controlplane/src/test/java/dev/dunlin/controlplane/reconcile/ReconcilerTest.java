@@ -217,7 +217,8 @@ class ReconcilerTest {
     }
 
     @Test
-    void givenANewCluster_whenItsNodesAreLaterStartedWithPrimariesAsVoters_thenThatWins() throws Exception {
+    void givenANewCluster_whenItsNodesAreLaterStartedWithPrimariesAsVoters_thenThatWins()
+            throws Exception {
         keep(dunlins(3, 1, ""));
         assertThat(members()).allMatch(node -> node.voters().equals("all"));
 
@@ -236,7 +237,8 @@ class ReconcilerTest {
     }
 
     @Test
-    void givenOneShard_whenItGrowsAndRestartsWithoutTheDirective_thenAllStillVote() throws Exception {
+    void givenOneShard_whenItGrowsAndRestartsWithoutTheDirective_thenAllStillVote()
+            throws Exception {
         keep(dunlins(1, 2, "all"));
         Layout grown = dunlins(3, 2, "");
         layout(1, 2).places().forEach(place -> cluster.at(place).ownVoters = "all");
@@ -248,7 +250,8 @@ class ReconcilerTest {
     }
 
     @Test
-    void givenALostMajorityThatMayReturn_whenABlankNodeAppears_thenNothingIsStarted() throws Exception {
+    void givenALostMajorityThatMayReturn_whenABlankNodeAppears_thenNothingIsStarted()
+            throws Exception {
         keep(dunlins(3, 1, ""));
         for (FakeCluster.Node node : List.of(node(0, 1), node(1, 1))) {
             node.up = false;
@@ -259,13 +262,16 @@ class ReconcilerTest {
         try (var kept = new Kept(dunlins(3, 1, ""), Fault.NONE, 0)) {
             kept.turn();
 
-            assertThat(kept.reconciler.status()).contains("no majority").endsWith("clusterctl recover");
+            assertThat(kept.reconciler.status())
+                    .contains("no majority")
+                    .endsWith("clusterctl recover");
             assertThat(kept.harness.runner.list(10)).hasSize(1);
         }
     }
 
     @Test
-    void givenAMajorityThatWasLostWithItsVolumes_whenKept_thenItIsRecoveredAndTheBlankNodesJoin() throws Exception {
+    void givenAMajorityThatWasLostWithItsVolumes_whenKept_thenItIsRecoveredAndTheBlankNodesJoin()
+            throws Exception {
         keep(dunlins(3, 1, ""));
         for (int shard = 0; shard < 3; shard++) {
             cluster.loseVolume(node(shard, 1));
@@ -281,7 +287,8 @@ class ReconcilerTest {
     }
 
     @Test
-    void givenANodeThatWasDeclaredLost_whenItReturns_thenItKeepsItsDataUntilAllSlotsAreServed() throws Exception {
+    void givenANodeThatWasDeclaredLost_whenItReturns_thenItKeepsItsDataUntilAllSlotsAreServed()
+            throws Exception {
         keep(layout(3, 1));
         FakeCluster.Node lost = node(1, 0);
         lost.declaredLost = true;

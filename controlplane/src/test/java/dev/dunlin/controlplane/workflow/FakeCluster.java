@@ -196,7 +196,8 @@ public final class FakeCluster {
 
         /// {@return its `cluster-voters` now}
         public String voters() {
-            return stored("cluster-voters").orElse(ownVoters == null || ownVoters.isEmpty() ? "primaries" : ownVoters);
+            return stored("cluster-voters")
+                    .orElse(ownVoters == null || ownVoters.isEmpty() ? "primaries" : ownVoters);
         }
 
         public FakeRecords.Shard record() {

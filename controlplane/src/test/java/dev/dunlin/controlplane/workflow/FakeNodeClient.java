@@ -156,9 +156,9 @@ public final class FakeNodeClient implements NodeClient {
                 address,
                 node -> {
                     if (node.declaredLost) {
- return Map.of("cluster_state", "fail", "cluster_declared_lost", "1");
- }
- var seen = SlotSet.EMPTY;
+                        return Map.of("cluster_state", "fail", "cluster_declared_lost", "1");
+                    }
+                    var seen = SlotSet.EMPTY;
                     for (ClusterNode other : cluster.view(node)) {
                         seen = seen.union(other.slots());
                     }
@@ -287,7 +287,9 @@ public final class FakeNodeClient implements NodeClient {
         send(
                 address,
                 node -> {
-                    boolean hasKeys = node.isPrimary() && !node.declaredLost
+                    boolean hasKeys =
+                            node.isPrimary()
+                                    && !node.declaredLost
                                     && node.data.bySlot.values().stream()
                                             .anyMatch(keys -> !keys.isEmpty());
                     if (hasKeys) {
@@ -310,7 +312,7 @@ public final class FakeNodeClient implements NodeClient {
     public void resetHard(HostPort address) throws NodeException {
         resetSoft(address);
         cluster.at(address).declaredLost = false;
- NodeId id = cluster.at(address).id;
+        NodeId id = cluster.at(address).id;
         cluster.nodes.values().forEach(node -> node.forgotten.remove(id));
     }
 

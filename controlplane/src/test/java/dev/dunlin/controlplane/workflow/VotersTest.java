@@ -56,52 +56,84 @@ class VotersTest {
 
     private static List<Finding> findings(Harness harness) throws Refused {
         ClusterSnapshot snapshot = harness.changes.snapshot();
-        return Stream.concat(HealthChecks.run(snapshot, false).stream(), PlaceChecks.notes(snapshot).stream())
-                .filter(finding -> Set.of(Finding.Check.SINGLE_POINT_OF_FAILURE, Finding.Check.NO_AUTOMATIC_FAILOVER, Finding.Check.VOTERS_DIFFER).contains(finding.check()))
+        return Stream.concat(
+                        HealthChecks.run(snapshot, false).stream(),
+                        PlaceChecks.notes(snapshot).stream())
+                .filter(finding ->
+                        Set.of(
+                                        Finding.Check.SINGLE_POINT_OF_FAILURE,
+                                        Finding.Check.NO_AUTOMATIC_FAILOVER,
+                                        Finding.Check.VOTERS_DIFFER)
+                                .contains(finding.check()))
                 .toList();
     }
 
     private static List<String> texts(Harness harness) throws Refused {
         return findings(harness).stream()
-                .map(finding -> finding.severity() + " " + finding.object() + ": " + String.join(" ", finding.remedy().arguments()))
+                .map(finding ->
+                        finding.severity()
+                                + " "
+                                + finding.object()
+                                + ": "
+                                + String.join(" ", finding.remedy().arguments()))
                 .toList();
     }
 
     @ParameterizedTest
-    @CsvSource({"'', ab bc ca, all", "'', abc, all", "'', a b c, primaries", "'', ab, primaries", "primaries, ab bc ca, primaries", ", ab bc ca, primaries"})
-    void givenBlankNodes_whenCreated_thenReplicasVoteUnlessThatIsUselessRefusedOrUnknown(@Nullable String own, String shards, String expected) throws Exception {
+    @CsvSource({
+        "'', ab bc ca, all",
+        "'', abc, all",
+        "'', a b c, primaries",
+        "'', ab, primaries",
+        "primaries, ab bc ca, primaries",
+        ", ab bc ca, primaries"
+    })
+    void givenBlankNodes_whenCreated_thenReplicasVoteUnlessThatIsUselessRefusedOrUnknown(
+            @Nullable String own, String shards, String expected) throws Exception {
         try (var _ = create(own, shards.split(" ", -1))) {
             assertThat(cluster.nodes.values()).allMatch(node -> node.voters().equals(expected));
         }
     }
 
     @Test
-    void givenTheDefaultOnThreeMachines_whenTwoPrimariesShareOne_thenNoLossStopsIt() throws Exception {
+    void givenTheDefaultOnThreeMachines_whenTwoPrimariesShareOne_thenNoLossStopsIt()
+            throws Exception {
         try (var harness = create("", "ab", "bc", "ca")) {
             harness.complete(harness.changes.failover("127.0.0.1:7001", false));
 
             assertThat(findings(harness)).isEmpty();
-            assertThat(PlaceChecks.losses(harness.changes.snapshot())).hasSize(3).allMatch(loss -> loss.stops().isEmpty() && !loss.afterFailover());
+            assertThat(PlaceChecks.losses(harness.changes.snapshot()))
+                    .hasSize(3)
+                    .allMatch(loss -> loss.stops().isEmpty() && !loss.afterFailover());
         }
     }
 
     @Test
-    void givenOnlyPrimariesVote_whenAFailoverPutsTwoOnAMachine_thenTheNoteBecomesAWarningThatItsRemedyEnds() throws Exception {
+    void
+            givenOnlyPrimariesVote_whenAFailoverPutsTwoOnAMachine_thenTheNoteBecomesAWarningThatItsRemedyEnds()
+                    throws Exception {
         try (var harness = create("primaries", "ab", "bc", "ca")) {
-            assertThat(findings(harness)).hasSize(3).allMatch(finding -> finding.severity() == Finding.Severity.INFO);
+            assertThat(findings(harness))
+                    .hasSize(3)
+                    .allMatch(finding -> finding.severity() == Finding.Severity.INFO);
 
             harness.complete(harness.changes.failover("127.0.0.1:7001", false));
-            assertThat(texts(harness)).contains("WARN machine b: clusterctl config set cluster-voters=all");
+            assertThat(texts(harness))
+                    .contains("WARN machine b: clusterctl config set cluster-voters=all");
 
-            harness.complete(new ConfigurationChanges(harness.changes).setSettings(Map.of("cluster-voters", "all")));
+            harness.complete(
+                    new ConfigurationChanges(harness.changes)
+                            .setSettings(Map.of("cluster-voters", "all")));
             assertThat(findings(harness)).isEmpty();
         }
     }
 
     @Test
-    void givenNodesThatCannotAllVote_whenTwoPrimariesShareAMachine_thenAFailoverIsAdvised() throws Exception {
+    void givenNodesThatCannotAllVote_whenTwoPrimariesShareAMachine_thenAFailoverIsAdvised()
+            throws Exception {
         try (var harness = create(null, "ab", "ac", "ba")) {
-            assertThat(texts(harness)).contains("WARN machine a: clusterctl failover 127.0.0.1:7011");
+            assertThat(texts(harness))
+                    .contains("WARN machine a: clusterctl failover 127.0.0.1:7011");
         }
     }
 
@@ -109,10 +141,14 @@ class VotersTest {
     void givenSixMachines_whenOneZoneHasHalfOfThem_thenOnlyTheZoneIsNamed() throws Exception {
         try (var harness = create("", "ad", "be", "cf")) {
             for (FakeCluster.Node node : cluster.nodes.values()) {
-                node.location = (node.isPrimary() ? "west" : "z" + node.address.port()) + node.location;
+                node.location =
+                        (node.isPrimary() ? "west" : "z" + node.address.port()) + node.location;
             }
 
-            assertThat(texts(harness)).singleElement().asString().startsWith("WARN zone west: clusterctl replace-node");
+            assertThat(texts(harness))
+                    .singleElement()
+                    .asString()
+                    .startsWith("WARN zone west: clusterctl replace-node");
         }
     }
 
@@ -138,21 +174,27 @@ class VotersTest {
     }
 
     @Test
-    void givenThreeNodesOnEachMachine_whenAReplicaOfEachShardLeaves_thenTwoStayOnEach() throws Exception {
+    void givenThreeNodesOnEachMachine_whenAReplicaOfEachShardLeaves_thenTwoStayOnEach()
+            throws Exception {
         try (var harness = create("", "abc", "bac", "cab")) {
-            Plan plan = new Maintenance(harness.changes).scale(new Scale.Size(null, 1), List.of(), 0);
+            Plan plan =
+                    new Maintenance(harness.changes).scale(new Scale.Size(null, 1), List.of(), 0);
             harness.complete(plan);
 
             assertThat(plan.warnings()).isEmpty();
-            assertThat(PlaceChecks.losses(harness.changes.snapshot())).hasSize(3).allMatch(loss -> loss.nodes().size() == 2);
+            assertThat(PlaceChecks.losses(harness.changes.snapshot()))
+                    .hasSize(3)
+                    .allMatch(loss -> loss.nodes().size() == 2);
         }
     }
 
     @Test
-    void givenFiveVoters_whenOneMoreIsToLeave_thenThePlanNamesTheMachinesWithHalfOfThem() throws Exception {
+    void givenFiveVoters_whenOneMoreIsToLeave_thenThePlanNamesTheMachinesWithHalfOfThem()
+            throws Exception {
         try (var harness = create("", "ab", "bc", "a")) {
             assertThat(harness.changes.removeNode("127.0.0.1:7011").warnings())
-                    .contains("machine a will have at least half of the voters, so its loss would stop the cluster");
+                    .contains(
+                            "machine a will have at least half of the voters, so its loss would stop the cluster");
         }
     }
 
@@ -162,13 +204,15 @@ class VotersTest {
             cluster.at(7003).up = false;
             cluster.at(7004).up = false;
 
-            assertThatThrownBy(() -> harness.changes.removeNode("127.0.0.1:7001")).hasMessageContaining("no majority");
+            assertThatThrownBy(() -> harness.changes.removeNode("127.0.0.1:7001"))
+                    .hasMessageContaining("no majority");
             assertThat(harness.changes.removeNode("127.0.0.1:7004").steps()).isNotEmpty();
         }
     }
 
     @Test
-    void givenTwoReplicas_whenTheirPrimaryIsDrained_thenTheOneOnAMachineWithoutAPrimaryTakesOver() throws Exception {
+    void givenTwoReplicas_whenTheirPrimaryIsDrained_thenTheOneOnAMachineWithoutAPrimaryTakesOver()
+            throws Exception {
         try (var harness = create("primaries", "abd", "bc", "cb")) {
             harness.complete(new Maintenance(harness.changes).drain("a", 0));
 

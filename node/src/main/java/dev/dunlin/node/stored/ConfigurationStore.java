@@ -133,8 +133,15 @@ public final class ConfigurationStore {
     /// unless somebody has chosen it, because the control plane chooses otherwise.
     public Map<String, String> directiveSources() {
         var fields = new LinkedHashMap<String, String>();
-        for (Setting<?> setting : List.of(Directives.APPEND_ONLY, Directives.APPEND_FSYNC, Directives.CLUSTER_VOTERS)) {
-            String own = setting.equals(Directives.CLUSTER_VOTERS) ? storedSettings.given(setting) : storedSettings.own(setting);
+        for (Setting<?> setting :
+                List.of(
+                        Directives.APPEND_ONLY,
+                        Directives.APPEND_FSYNC,
+                        Directives.CLUSTER_VOTERS)) {
+            String own =
+                    setting.equals(Directives.CLUSTER_VOTERS)
+                            ? storedSettings.given(setting)
+                            : storedSettings.own(setting);
             String text = "now=" + settings.text(setting) + ",own=" + own;
             StoredConfiguration.Entry entry =
                     current.entries().get(new ConfigItem(ConfigItem.Kind.SETTING, setting.name()));

@@ -52,7 +52,9 @@ public final class Drain {
                 ClusterNode replica =
                         elsewhere.stream()
                                 .filter(each -> RollingRestart.problem(snapshot, each) == null)
-                                .min(Comparator.comparingInt(each -> closeness(snapshot, each, leaders)))
+                                .min(
+                                        Comparator.comparingInt(
+                                                each -> closeness(snapshot, each, leaders)))
                                 .orElseThrow(() ->
                                         new Refused(
                                                 Refused.Code.PRECONDITION,
@@ -63,7 +65,7 @@ public final class Drain {
                                                                 snapshot, elsewhere.getFirst()),
                                                 "clusterctl check"));
                 leaders.add(replica);
- failovers.addAll(Failover.steps(SlotChanges.member(replica), primaries.getLast()));
+                failovers.addAll(Failover.steps(SlotChanges.member(replica), primaries.getLast()));
             }
         }
         var steps = new ArrayList<Step>();
@@ -90,8 +92,11 @@ public final class Drain {
                 0);
     }
 
-    private static int closeness(ClusterSnapshot snapshot, ClusterNode node, List<ClusterNode> others) {
-        return others.stream().mapToInt(other -> snapshot.placeOf(node).closeness(snapshot.placeOf(other))).sum();
+    private static int closeness(
+            ClusterSnapshot snapshot, ClusterNode node, List<ClusterNode> others) {
+        return others.stream()
+                .mapToInt(other -> snapshot.placeOf(node).closeness(snapshot.placeOf(other)))
+                .sum();
     }
 
     private static List<PlannedMigration> moves(

@@ -129,7 +129,9 @@ public final class Preconditions {
         if (node == null) {
             return null;
         }
-        return new Voting(snapshot).dependsOn(node) ? "without it, the nodes that answer are no majority" : toLeaveShard(snapshot, node, step.copiesLeft());
+        return new Voting(snapshot).dependsOn(node)
+                ? "without it, the nodes that answer are no majority"
+                : toLeaveShard(snapshot, node, step.copiesLeft());
     }
 
     private static @Nullable String toAttach(Step.AttachReplica step, ClusterSnapshot snapshot) {

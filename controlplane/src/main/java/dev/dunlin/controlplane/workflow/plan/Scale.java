@@ -131,7 +131,8 @@ public final class Scale {
     public Optional<String> newVoters() {
         var voting = new Voting(snapshot);
         boolean all = Voting.suitsAll(sizes.size(), nodesAfter());
-        // The nodes of one shard often have `all` from their own files, which the new nodes may lack.
+        // The nodes of one shard often have `all` from their own files, which the new nodes may
+        // lack.
         boolean grows = all && sizes.size() >= PlacementPlanner.PRIMARIES_MIN;
         // Only Dunlin nodes have the directive.
         boolean possible =
@@ -211,10 +212,17 @@ public final class Scale {
             steps.add(new Step.AwaitAgreement());
         }
         var warnings = new ArrayList<String>();
-        if (new Voting(snapshot).allVote() && newVoters().isEmpty() && !fresh.isEmpty() && nodesAfter() > Voting.VOTERS_MAX) {
-            warnings.add("all " + nodesAfter() + " nodes will vote, so every primary pings every node; for less traffic: clusterctl config set cluster-voters=primaries");
+        if (new Voting(snapshot).allVote()
+                && newVoters().isEmpty()
+                && !fresh.isEmpty()
+                && nodesAfter() > Voting.VOTERS_MAX) {
+            warnings.add(
+                    "all "
+                            + nodesAfter()
+                            + " nodes will vote, so every primary pings every node; for less traffic: clusterctl config set cluster-voters=primaries");
         }
-        boolean losesLastReplica = IntStream.range(0, sizes.size())
+        boolean losesLastReplica =
+                IntStream.range(0, sizes.size())
                         .anyMatch(i ->
                                 sizes.get(i) == 1
                                         && !staying.get(i).isEmpty()
@@ -223,7 +231,8 @@ public final class Scale {
         if (losesLastReplica) {
             warnings.add("without replicas, no node can take over from a primary that fails");
         }
-        return Plan.of(Plan.Kind.SCALE,
+        return Plan.of(
+                Plan.Kind.SCALE,
                 topology.fingerprint(),
                 steps,
                 SlotChanges.table(joined, moves),

@@ -23,17 +23,32 @@ public final class VoterPlans {
     private VoterPlans() {}
 
     /// {@return a warning for each machine or zone whose loss would stop the cluster after the plan, but not before}
-    public static List<String> warnings(Plan plan, ClusterSnapshot snapshot, List<NodeProbe> joining) {
-        Set<NodeId> leaving = plan.stepsOf(Step.ForgetNode.class).stream().map(step -> step.node().id()).collect(Collectors.toSet());
+    public static List<String> warnings(
+            Plan plan, ClusterSnapshot snapshot, List<NodeProbe> joining) {
+        Set<NodeId> leaving =
+                plan.stepsOf(Step.ForgetNode.class).stream()
+                        .map(step -> step.node().id())
+                        .collect(Collectors.toSet());
         List<ClusterNode> nodes = snapshot.topology().nodes();
-        List<ClusterNode> staying = nodes.stream().filter(node -> !leaving.contains(node.id())).toList();
+        List<ClusterNode> staying =
+                nodes.stream().filter(node -> !leaving.contains(node.id())).toList();
         // A node that does not answer does not tell its place.
-        if (!new Voting(snapshot).allVote() || staying.stream().anyMatch(node -> snapshot.answerOf(node).isEmpty())) {
+        if (!new Voting(snapshot).allVote()
+                || staying.stream().anyMatch(node -> snapshot.answerOf(node).isEmpty())) {
             return List.of();
         }
-        Set<String> crowded = crowded(Stream.concat(staying.stream().map(snapshot::placeOf), joining.stream().map(NodeProbe::place)).toList());
+        Set<String> crowded =
+                crowded(
+                        Stream.concat(
+                                        staying.stream().map(snapshot::placeOf),
+                                        joining.stream().map(NodeProbe::place))
+                                .toList());
         crowded.removeAll(crowded(nodes.stream().map(snapshot::placeOf).toList()));
-        return crowded.stream().map(name -> name + " will have at least half of the voters, so its loss would stop the cluster").toList();
+        return crowded.stream()
+                .map(name ->
+                        name
+                                + " will have at least half of the voters, so its loss would stop the cluster")
+                .toList();
     }
 
     private static Set<String> crowded(List<Place> voters) {
@@ -52,10 +67,15 @@ public final class VoterPlans {
     ///
     /// @param staying the nodes of each shard, its primary first
     /// @param drained these never come to stay
-    static void spread(ClusterSnapshot snapshot, List<List<ClusterNode>> staying, List<ClusterNode> leaving, Set<NodeId> drained) {
+    static void spread(
+            ClusterSnapshot snapshot,
+            List<List<ClusterNode>> staying,
+            List<ClusterNode> leaving,
+            Set<NodeId> drained) {
         var places = new HashMap<NodeId, Place>();
         snapshot.topology().nodes().forEach(node -> places.put(node.id(), snapshot.placeOf(node)));
-        Function<ClusterNode, Place> placeOf = node -> Objects.requireNonNull(places.get(node.id()));
+        Function<ClusterNode, Place> placeOf =
+                node -> Objects.requireNonNull(places.get(node.id()));
         // Each exchange lowers the sum over all pairs of nodes, so this ends.
         boolean improved = true;
         while (improved) {
@@ -67,7 +87,9 @@ public final class VoterPlans {
                         ClusterNode leaves = leaving.get(j);
                         if (shard.getFirst().id().equals(leaves.primary())
                                 && !drained.contains(leaves.id())
-                                && closeness(placeOf.apply(leaves), stays, staying, placeOf) < closeness(placeOf.apply(stays), stays, staying, placeOf)) {
+                                && closeness(placeOf.apply(leaves), stays, staying, placeOf)
+                                        < closeness(
+                                                placeOf.apply(stays), stays, staying, placeOf)) {
                             shard.set(i, leaves);
                             leaving.set(j, stays);
                             improved = true;
@@ -79,7 +101,11 @@ public final class VoterPlans {
     }
 
     /// {@return how close `replica` would be to the other nodes that stay, if it were at `place`}
-    private static long closeness(Place place, ClusterNode replica, List<List<ClusterNode>> staying, Function<ClusterNode, Place> placeOf) {
+    private static long closeness(
+            Place place,
+            ClusterNode replica,
+            List<List<ClusterNode>> staying,
+            Function<ClusterNode, Place> placeOf) {
         long sum = 0;
         for (List<ClusterNode> shard : staying) {
             long weight = shard.contains(replica) ? SAME_SHARD_WEIGHT : 1;

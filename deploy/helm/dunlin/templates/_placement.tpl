@@ -1,0 +1,56 @@
+{{/* SPDX-License-Identifier: Apache-2.0 */}}
+
+{{/*
+The preferences that spread the pods of `shard` and of the whole release over the machines or zones of `key`.
+
+They are no spread constraints: these ignore all machines without a zone, and allow only one selector for each key.
+
+The scheduler places one pod at a time. If two shards take the same two of three machines, one of these gets half of all pods. The last two terms
+prevent that within each group of three shards, as long as a shard's pods are placed in the order of their numbers.
+*/}}
+{{- define "dunlin.spread" -}}
+{{- $first := sub .shard (mod .shard 3) -}}
+{{- $pod := printf "statefulset.kubernetes.io/pod-name: %s-shard" (include "dunlin.fullname" .root) -}}
+{{- $terms := list
+  (list 100 (printf "dunlin.io/shard: %q" (toString .shard)))
+  (list 30 "app.kubernetes.io/component: node")
+  (list 15 (printf "%s-%d-1" $pod (add $first (mod (add .shard 1) 3))))
+  (list 30 (printf "%s-%d-1" $pod (add $first (mod (add .shard 2) 3)))) -}}
+{{- range $terms }}
+- weight: {{ first . }}
+  podAffinityTerm:
+    topologyKey: {{ $.key }}
+    labelSelector:
+      matchLabels:
+        {{- include "dunlin.selector" $.root | nindent 8 }}
+        {{ last . }}
+{{- end }}
+{{- end -}}
+
+{{/*
+How many pods `shard` gets. Pods that end together still count as voters and keepers. So when cluster.replicas is lowered, the pods stay until the
+control plane has removed their nodes and shrinks the StatefulSet. If it cannot do that, a step that ends half of the voters is refused.
+*/}}
+{{- define "dunlin.podCount" -}}
+{{- $root := .root -}}
+{{- $name := printf "%s-shard-%d" (include "dunlin.fullname" $root) .shard -}}
+{{- if not (hasKey $root $name) -}}
+{{- $set := lookup "apps/v1" "StatefulSet" $root.Release.Namespace $name | default dict -}}
+{{- $_ := set $root $name (dig "spec" "replicas" 0 $set | int) -}}
+{{- end -}}
+{{- $running := get $root $name | int -}}
+{{- $wanted := add1 $root.Values.cluster.replicas | int -}}
+{{- if include "dunlin.controlAccount" $root -}}
+{{- max $running $wanted -}}
+{{- else -}}
+{{- if le (mul 2 $wanted) $running -}}
+{{- $conf := lookup "v1" "ConfigMap" $root.Release.Namespace (include "dunlin.fullname" $root) | default dict | dig "data" "redis.conf" "" -}}
+{{- if gt $running 2 -}}
+{{- fail (printf "cluster.replicas=%d would end half of the pods or more at once, which can stop the cluster: set cluster.replicas=%d first, and wait until CLUSTER NODES no longer lists the pods that have ended." (sub $wanted 1) (div $running 2)) -}}
+{{- else if not (or (include "dunlin.oneShard" $root) (contains "cluster-voters primaries" $conf)) -}}
+{{- fail "cluster.replicas=0 would end half of the pods at once, which stops the cluster if replicas vote: set cluster.config.cluster-voters=primaries first, and wait until all nodes have it." -}}
+{{- end -}}
+{{- end -}}
+{{- $wanted -}}
+{{- end -}}
+{{- end -}}
