@@ -156,6 +156,24 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses writes"
           description: "The label err says what it lacks: memory (OOM), a working disk (MISCONF) or replicas (NOREPLICAS)."
+      - alert: DunlinCommitsWaiting
+        expr: |-
+          dunlin_durability_commit_wait_seconds{job=~".*dunlin.*"} >= 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} holds back replies, because it commits nothing"
+          description: "A member of the in-sync set is slow or down. Run clusterctl check."
+      - alert: DunlinSlotsHeld
+        expr: |-
+          dunlin_cluster_held_slots{job=~".*dunlin.*"} > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has slots that refuse clients until a backup is loaded"
+          description: "Unless clusterctl recover --from is still running, run clusterctl check."
       - alert: DunlinDiskFailing
         expr: |-
           redis_rdb_last_bgsave_status{job=~".*dunlin.*"} == 0
@@ -185,6 +203,15 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has over 90% of maxclients"
           description: "Look for leaked connections in CLIENT LIST, or raise maxclients."
+      - alert: DunlinConnectionsRefused
+        expr: |-
+          rate(redis_rejected_connections_total{job=~".*dunlin.*"}[5m]) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} refuses new connections"
+          description: "Look for leaked connections in CLIENT LIST, or raise maxclients and the limit of open files."
       - alert: DunlinLoginsFailing
         expr: |-
           rate(redis_acl_access_denied_auth_total{job=~".*dunlin.*"}[5m]) > 0.1
@@ -203,6 +230,27 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has a certificate that expires within 7 days"
           description: "Renew it, and see in the log that the node has read the new one."
+      - alert: DunlinBackupFailed
+        expr: |-
+          max by (namespace, job) (dunlin_backup_last_failure_timestamp_seconds{job=~".*dunlin.*"})
+          >= (max by (namespace, job) (dunlin_backup_last_success_timestamp_seconds{job=~".*dunlin.*"}) > 0)
+          and min by (namespace, job) (dunlin_backup_max_age_seconds{job=~".*dunlin.*"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The last backup of {{ $labels.job }} has failed"
+          description: "The output of clusterctl backup names the cause."
+      - alert: DunlinBackupOld
+        expr: |-
+          time() - (max by (namespace, job) (dunlin_backup_last_success_timestamp_seconds{job=~".*dunlin.*"}) > 0)
+          > (min by (namespace, job) (dunlin_backup_max_age_seconds{job=~".*dunlin.*"}) > 0)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The last whole backup of {{ $labels.job }} is older than cluster-backup-max-age"
+          description: "See why clusterctl backup does not run, or raise that directive."
   - name: dunlin-control-plane
     rules:
       - alert: DunlinClusterUnreachable

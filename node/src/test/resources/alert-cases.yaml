@@ -243,3 +243,70 @@ tests:
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         eval_time: 20m
         exp_samples: [{labels: '{alertname="DunlinLossAccepted",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_durability_commit_wait_seconds{job="dunlin",instance="bad"}', values: 0+60x20}
+      - {series: 'dunlin_durability_commit_wait_seconds{job="dunlin",instance="good"}', values: 0.1+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinCommitsWaiting",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_cluster_held_slots{job="dunlin",instance="bad"}', values: 5461+0x20}
+      - {series: 'dunlin_cluster_held_slots{job="dunlin",instance="good"}', values: 5461+0x10 0+0x10}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinSlotsHeld",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'redis_rejected_connections_total{job="dunlin",instance="bad"}', values: 0+5x20}
+      - {series: 'redis_rejected_connections_total{job="dunlin",instance="good"}', values: 7+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinConnectionsRefused",instance="bad"}', value: 1}]
+  # Backups are judged for a whole job, by the node that knows most.
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_backup_last_success_timestamp_seconds{job="dunlin-bad",instance="a"}', values: 10+0x20}
+      - {series: 'dunlin_backup_last_failure_timestamp_seconds{job="dunlin-bad",instance="a"}', values: 20+0x20}
+      - {series: 'dunlin_backup_max_age_seconds{job="dunlin-bad",instance="a"}', values: 9000+0x20}
+      - {series: 'dunlin_backup_last_success_timestamp_seconds{job="dunlin-good",instance="a"}', values: 30+0x20}
+      - {series: 'dunlin_backup_last_failure_timestamp_seconds{job="dunlin-good",instance="a"}', values: 0+0x20}
+      - {series: 'dunlin_backup_max_age_seconds{job="dunlin-good",instance="a"}', values: 9000+0x20}
+      - {series: 'dunlin_backup_last_success_timestamp_seconds{job="dunlin-good",instance="missed"}', values: 10+0x20}
+      - {series: 'dunlin_backup_last_failure_timestamp_seconds{job="dunlin-good",instance="missed"}', values: 20+0x20}
+      - {series: 'dunlin_backup_max_age_seconds{job="dunlin-good",instance="missed"}', values: 9000+0x20}
+      - {series: 'dunlin_backup_last_success_timestamp_seconds{job="dunlin-never",instance="a"}', values: 0+0x20}
+      - {series: 'dunlin_backup_last_failure_timestamp_seconds{job="dunlin-never",instance="a"}', values: 20+0x20}
+      - {series: 'dunlin_backup_max_age_seconds{job="dunlin-never",instance="a"}', values: 9000+0x20}
+      - {series: 'dunlin_backup_last_success_timestamp_seconds{job="dunlin-off",instance="a"}', values: 10+0x20}
+      - {series: 'dunlin_backup_last_failure_timestamp_seconds{job="dunlin-off",instance="a"}', values: 20+0x20}
+      - {series: 'dunlin_backup_max_age_seconds{job="dunlin-off",instance="a"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinBackupFailed",job="dunlin-bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_backup_last_success_timestamp_seconds{job="dunlin-bad",instance="a"}', values: 10+0x20}
+      - {series: 'dunlin_backup_last_failure_timestamp_seconds{job="dunlin-bad",instance="a"}', values: 0+0x20}
+      - {series: 'dunlin_backup_max_age_seconds{job="dunlin-bad",instance="a"}', values: 600+0x20}
+      - {series: 'dunlin_backup_last_success_timestamp_seconds{job="dunlin-good",instance="a"}', values: 900+0x20}
+      - {series: 'dunlin_backup_last_failure_timestamp_seconds{job="dunlin-good",instance="a"}', values: 0+0x20}
+      - {series: 'dunlin_backup_max_age_seconds{job="dunlin-good",instance="a"}', values: 600+0x20}
+      - {series: 'dunlin_backup_last_success_timestamp_seconds{job="dunlin-good",instance="missed"}', values: 10+0x20}
+      - {series: 'dunlin_backup_last_failure_timestamp_seconds{job="dunlin-good",instance="missed"}', values: 0+0x20}
+      - {series: 'dunlin_backup_max_age_seconds{job="dunlin-good",instance="missed"}', values: 600+0x20}
+      - {series: 'dunlin_backup_last_success_timestamp_seconds{job="dunlin-never",instance="a"}', values: 0+0x20}
+      - {series: 'dunlin_backup_last_failure_timestamp_seconds{job="dunlin-never",instance="a"}', values: 0+0x20}
+      - {series: 'dunlin_backup_max_age_seconds{job="dunlin-never",instance="a"}', values: 600+0x20}
+      - {series: 'dunlin_backup_last_success_timestamp_seconds{job="dunlin-off",instance="a"}', values: 10+0x20}
+      - {series: 'dunlin_backup_last_failure_timestamp_seconds{job="dunlin-off",instance="a"}', values: 0+0x20}
+      - {series: 'dunlin_backup_max_age_seconds{job="dunlin-off",instance="a"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinBackupOld",job="dunlin-bad"}', value: 1}]

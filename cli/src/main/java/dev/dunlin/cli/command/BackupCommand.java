@@ -2,9 +2,11 @@
 package dev.dunlin.cli.command;
 
 import dev.dunlin.backup.Backup;
+import dev.dunlin.backup.BackupReport;
 import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.Retention;
 import dev.dunlin.backup.StoredBackup;
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.command.options.DataOptions;
@@ -30,6 +32,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  clusterctl backup backups --keep 7   a new one, and at most six older ones",
             "  clusterctl backup backups --list",
+            "  clusterctl backup backups --partial  what is left of a cluster that is down",
             "  clusterctl backup s3://bucket/shop --seed 10.0.0.5:6379"
         })
 final class BackupCommand implements Callable<Integer> {
@@ -61,6 +64,12 @@ final class BackupCommand implements Callable<Integer> {
             paramLabel = "N",
             description = "Then delete backups older than N days, unless --keep keeps them.")
     int keepDays;
+
+    @Option(
+            names = "--partial",
+            description =
+                    "If the cluster is down, save the shards whose primaries answer. Such a backup is marked as partial, and replaces no other.")
+    boolean partial;
 
     @Option(names = "--list", description = "Only list the backups in PLACE.")
     boolean list;
@@ -96,25 +105,77 @@ final class BackupCommand implements Callable<Integer> {
     }
 
     private Results.Result work(DataRun run) throws IOException {
-        Store store = place.store(session.environment(), run, sse, kmsKeyId);
-        var catalog = new Catalog(store);
         if (list) {
-            return Results.list(catalog.states());
+            return Results.list(new Catalog(store(run)).states());
         }
         if (verify) {
-            StoredBackup backup = catalog.chosen();
+            StoredBackup backup = new Catalog(store(run)).chosen();
             backup.verify(run.progress());
             return Results.verified(backup);
         }
-        run.stateNow(() -> "no backup was made, and none was deleted");
-        Backup.Made made = Backup.take(cluster.servers(session, run), store, run.progress());
+        return make(run);
+    }
+
+    private Store store(DataRun run) throws IOException {
+        return place.store(session.environment(), run, sse, kmsKeyId);
+    }
+
+    private Results.Result make(DataRun run) throws IOException {
+        Store store;
+        Backup.Made made;
+        try {
+            store = store(run);
+            run.stateNow(() -> "no backup was made, and none was deleted");
+            made = Backup.take(cluster.servers(session, run), store, partial, run.progress());
+        } catch (IOException e) {
+            throw reported(e, run);
+        }
+        if (made.stored().isNamedPartial()) {
+            if (prunes()) {
+                run.progress()
+                        .note("warning: the backup is partial, so all older backups are kept");
+            }
+            return Results.made(made, List.of(), run.seconds());
+        }
+        report(run).made(store.address(""));
         run.stateNow(() -> made.stored().address() + " is complete, but older backups are left");
         List<String> deleted = List.of();
         if (prunes() && made.keys() == 0) {
             run.progress().note("warning: the cluster is empty, so all older backups are kept");
         } else if (prunes()) {
-            deleted = catalog.prune(new Retention(keep, Duration.ofDays(keepDays)), made.stored());
+            deleted =
+                    new Catalog(store)
+                            .prune(new Retention(keep, Duration.ofDays(keepDays)), made.stored());
         }
         return Results.made(made, deleted, run.seconds());
+    }
+
+    private BackupReport report(DataRun run) throws IOException {
+        return new BackupReport(cluster.servers(session, run), run.progress());
+    }
+
+    /// Tells the nodes of a failure, unless the user has caused it. {@return the error to show}
+    private IOException reported(IOException failure, DataRun run) {
+        BackupException.Kind kind =
+                failure instanceof BackupException known
+                        ? known.kind()
+                        : BackupException.Kind.FAILED;
+        if (kind != BackupException.Kind.USAGE && !run.isInterrupted()) {
+            try {
+                report(run).failed();
+            } catch (IOException | CliException e) {
+                // The nodes cannot be reached, and the backup will be reported as old instead.
+                failure.addSuppressed(e);
+            }
+        }
+        if (failure instanceof BackupException known
+                && kind == BackupException.Kind.UNSETTLED
+                && !partial) {
+            return new BackupException(
+                    kind,
+                    String.valueOf(known.getMessage()),
+                    known.next() + "; if shards are down, --partial saves the others");
+        }
+        return failure;
     }
 }

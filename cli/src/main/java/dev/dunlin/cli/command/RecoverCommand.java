@@ -1,17 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import dev.dunlin.base.secrets.NodeLogin;
+import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;
 import dev.dunlin.cli.command.options.CommonOptions;
+import dev.dunlin.cli.command.options.StoreOptions;
+import dev.dunlin.cli.command.session.BackupRecovery;
 import dev.dunlin.cli.command.session.ChangeFlow;
 import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.data.DataRun;
+import dev.dunlin.controlplane.v1.GetStatusRequest;
 import dev.dunlin.controlplane.v1.Plan;
 import dev.dunlin.controlplane.v1.RecoverRequest;
+import dev.dunlin.controlplane.v1.Workflow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,18 +33,35 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "Refused (exit 4) if a shard has no copy left, unless you accept that.",
+            "Refused (exit 4) if a shard has no copy left, unless you name a backup or accept",
+            "the loss. --from writes to the nodes itself, so it needs their password even",
+            "with a control plane. If it is interrupted, run it again.",
             "",
             "Examples:",
             "  clusterctl recover --dry-run    what each node has, and what would be lost",
             "  clusterctl recover",
             "  clusterctl recover --seed 10.0.0.4:6379    without a control plane",
+            "  clusterctl recover --from backups --dry-run",
             "  clusterctl recover --accept-data-loss --spare 10.0.0.9:6379"
         })
 final class RecoverCommand implements Callable<Integer> {
     private final Session session;
 
     @Mixin ChangeOptions change = new ChangeOptions();
+
+    @Option(
+            names = "--from",
+            paramLabel = "PLACE",
+            description =
+                    "Load the shards of which no node answers from the newest backup in this directory or s3://BUCKET/PREFIX, or from PLACE/NAME. Their slots refuse clients until then.")
+    @Nullable String from;
+
+    @Mixin StoreOptions store = new StoreOptions();
+
+    @Option(
+            names = "--skip-memory-check",
+            description = "Load the backup even if it seems not to fit under maxmemory.")
+    boolean skipMemoryCheck;
 
     @Option(
             names = "--accept-data-loss",
@@ -58,20 +83,94 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        requireValid();
+        if (from != null) {
+            return fromBackup(from);
+        }
+        try (Connection connection = session.connect(common)) {
+            var flow = new ChangeFlow(session, connection, common.output, change);
+            flow.run(plan(connection, flow), commandWithYes());
+            return ExitCode.OK.status();
+        }
+    }
+
+    private void requireValid() {
+        if (from == null && (store.isGiven() || skipMemoryCheck)) {
+            throw CliException.usage(
+                    "--skip-memory-check and the --s3 options are for --from",
+                    "clusterctl recover --from PLACE");
+        }
+        if (from != null && acceptDataLoss) {
+            throw CliException.usage(
+                    "--from and --accept-data-loss are mutually exclusive", "leave one out");
+        }
+        if (from != null && change.detach) {
+            throw CliException.usage(
+                    "--from cannot detach, because this command loads the backup itself",
+                    "leave out --detach");
+        }
+    }
+
+    private int fromBackup(String place) {
+        NodeLogin login = session.nodeLogin(common);
+        try (Connection connection = session.connect(common, login)) {
+            var flow = new ChangeFlow(session, connection, common.output, change);
+            Plan plan = plan(connection, flow);
+            if (!plan.hasHold()) {
+                session.note("note: every slot has a surviving copy, so the backup is not used");
+                flow.run(plan, commandWithYes());
+                return ExitCode.OK.status();
+            }
+            return new DataRun(session.terminal())
+                    .run(
+                            common.output,
+                            run ->
+                                    new BackupRecovery(flow, change, run, commandWithYes())
+                                            .run(
+                                                    plan,
+                                                    store.store(
+                                                            place,
+                                                            session.environment(),
+                                                            run,
+                                                            null,
+                                                            null),
+                                                    login,
+                                                    skipMemoryCheck));
+        }
+    }
+
+    /// First waits for a recovery that was confirmed earlier and is still running.
+    private Plan plan(Connection connection, ChangeFlow flow) {
+        for (Workflow running :
+                connection
+                        .call(c -> c.cluster().getStatus(GetStatusRequest.getDefaultInstance()))
+                        .getRunningList()) {
+            if (running.getKind().equals("RECOVER")
+                    && !running.getPaused()
+                    && !change.dryRun
+                    && !change.detach) {
+                session.note("continuing " + running.getId() + ", which is not finished");
+                flow.await(running);
+            }
+        }
         var request =
                 RecoverRequest.newBuilder()
                         .setAcceptDataLoss(acceptDataLoss)
+                        .setFromBackup(from != null)
                         .addAllSpares(spares)
                         .setOptions(ChangeOptions.planOnly())
                         .build();
+        return connection.call(c -> c.durability().recover(request)).getPlan();
+    }
+
+    private String commandWithYes() {
+        if (from != null) {
+            return "the same with --yes";
+        }
         var line =
                 new StringBuilder("clusterctl recover")
                         .append(acceptDataLoss ? " --accept-data-loss" : "");
         spares.forEach(spare -> line.append(" --spare ").append(spare));
-        try (Connection connection = session.connect(common)) {
-            Plan plan = connection.call(c -> c.durability().recover(request)).getPlan();
-            new ChangeFlow(session, connection, common.output, change).run(plan, line + " --yes");
-            return ExitCode.OK.status();
-        }
+        return line + " --yes";
     }
 }

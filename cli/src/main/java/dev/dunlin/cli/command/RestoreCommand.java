@@ -59,9 +59,15 @@ final class RestoreCommand implements Callable<Integer> {
 
     private Results.Result work(DataRun run) throws IOException {
         Load load = target.load(session, cluster, run);
-        StoredBackup backup = new Catalog(place.store(session.environment(), run)).chosen();
+        StoredBackup backup = new Catalog(place.store(session.environment(), run)).chosenWhole();
         run.progress()
                 .note("reading " + backup.address() + " (" + Words.bytes(backup.bytes()) + ")");
+        if (!configuration.only && !backup.missingSlots().isEmpty()) {
+            run.progress()
+                    .note(
+                            "warning: this backup is partial: it has no keys of the slots "
+                                    + backup.missingSlots());
+        }
         if (!configuration.isWanted()) {
             Results.Result result = data(load, backup, run);
             run.progress()

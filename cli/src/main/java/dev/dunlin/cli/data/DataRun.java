@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// One run of `backup`, `restore` or `import`, from its progress line to its exit status.
+/// One run of `backup`, `restore`, `import` or `recover --from`, from its progress line to its exit status.
 ///
 /// Thread: the command's. A timer draws the progress, and a shutdown hook handles Ctrl-C and
 /// SIGTERM.
@@ -59,6 +59,11 @@ public final class DataRun {
     /// {@return what is closed at the end}
     public Resources open() {
         return open;
+    }
+
+    /// {@return whether Ctrl-C or SIGTERM has interrupted the work}
+    public boolean isInterrupted() {
+        return interrupted;
     }
 
     public double seconds() {

@@ -9,6 +9,7 @@ import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.Plan;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +24,8 @@ public final class Results {
 
     private Results() {}
 
-    public static Result made(Backup.Made made, List<String> deleted, double seconds) {
+    public static Result made(Backup.Made made, List<String> deleted, double seconds)
+            throws IOException {
         StoredBackup backup = made.stored();
         var text =
                 new StringBuilder(
@@ -34,6 +36,11 @@ public final class Results {
                                         Words.bytes(backup.bytes()),
                                         Words.duration(seconds),
                                         backup.address()));
+        if (backup.isNamedPartial()) {
+            text.append("The backup is partial: it lacks the slots ")
+                    .append(backup.missingSlots())
+                    .append('\n');
+        }
         deleted.forEach(name -> text.append("Deleted ").append(name).append('\n'));
         return new Result(
                 text.toString(),
@@ -52,7 +59,12 @@ public final class Results {
         List<Map<String, Object>> documents = new ArrayList<>();
         backups.forEach((backup, state) -> {
             String word = state.name().toLowerCase(Locale.ROOT);
-            table.row(backup.name(), word, backup.shards(), Words.bytes(backup.bytes()));
+            boolean partial = state == StoredBackup.State.COMPLETE && backup.isNamedPartial();
+            table.row(
+                    backup.name(),
+                    partial ? "partial" : word,
+                    backup.shards(),
+                    Words.bytes(backup.bytes()));
             documents.add(
                     document(
                             backup,
@@ -75,6 +87,8 @@ public final class Results {
                         backup.address(),
                         "complete",
                         backup.isComplete(),
+                        "partial",
+                        backup.isNamedPartial(),
                         "shards",
                         backup.shards(),
                         "bytes",

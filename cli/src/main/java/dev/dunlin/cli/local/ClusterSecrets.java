@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.base.file.SmallFile;
+import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.base.secrets.Passwords;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ClientCredentials;
@@ -106,5 +107,10 @@ public final class ClusterSecrets {
                 "cannot use " + file + ": " + cause.getMessage(),
                 "nothing was changed",
                 "check the file, and run clusterctl as the user who made the cluster");
+    }
+
+    /// {@return how to log in to the nodes}
+    public NodeLogin nodeLogin() {
+        return new NodeLogin("", "", exist() ? passwordFile() : null, null);
     }
 }

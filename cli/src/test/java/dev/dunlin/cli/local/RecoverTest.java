@@ -129,6 +129,41 @@ class RecoverTest {
     }
 
     @Test
+    void givenAWholeShardIsGone_whenRecoveredFromABackup_thenOnlyItsSlotsGoBackInTime()
+            throws IOException {
+        start("--durability async");
+        String place = temp.resolve("backups").toString();
+        cluster.ok("backup", place);
+        String script =
+                IntStream.range(0, KEYS)
+                        .mapToObj(i -> "SET key" + i + " new\n")
+                        .collect(Collectors.joining());
+        Programs.output(script, "redis-cli", "-c", "-p", cluster.port(0));
+        String primary = cluster.primaries().getLast();
+        long gone = Long.parseLong(ask(primary, "DBSIZE"));
+        kill(List.of(primary, cluster.replicaOf(primary)));
+        Await.until(
+                "the shard is lost", () -> firstFinding().path("id").asText().equals("SHARD_LOST"));
+        assertThat(cluster.ok("backup", place, "--partial", "--keep", "1").out())
+                .contains("is partial");
+        assertThat(cluster.ok("backup", place, "--list").out()).contains("complete", " partial");
+
+        JsonNode plan = followAdvice("SHARD_LOST");
+
+        assertThat(plan.at("/backup/keys").asLong()).isEqualTo(gone);
+        assertThat(keys()).isEqualTo(KEYS);
+        String values =
+                Programs.output(
+                        script.replace("SET", "GET").replace(" new", ""),
+                        "redis-cli",
+                        "-c",
+                        "-u",
+                        "redis://" + cluster.primaries().getFirst());
+        assertThat(values.lines().filter("new"::equals).count()).isEqualTo(KEYS - gone);
+        assertThat(cluster.status().path("slotsOk").asInt()).isEqualTo(16_384);
+    }
+
+    @Test
     void givenAWholeShardIsGone_whenItsLossIsAccepted_thenTheOtherShardsKeepTheirKeys()
             throws IOException {
         start("--durability async");

@@ -11,6 +11,7 @@ import dev.dunlin.controlplane.v1.SetDurabilityRequest;
 import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.Recoveries;
 import dev.dunlin.controlplane.workflow.plan.Plan;
+import dev.dunlin.controlplane.workflow.plan.Recover;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.plan.Strength;
 import io.grpc.stub.StreamObserver;
@@ -83,6 +84,19 @@ public final class DurabilityService extends DurabilityServiceGrpc.DurabilitySer
         for (String spare : request.getSparesList()) {
             spares.add(ClusterService.address(spare));
         }
-        return new Recoveries(changes).plan(request.getAcceptDataLoss(), spares);
+        return new Recoveries(changes).plan(missing(request), spares);
+    }
+
+    private static Recover.Missing missing(RecoverRequest request) throws Refused {
+        if (!request.getFromBackup()) {
+            return request.getAcceptDataLoss() ? Recover.Missing.EMPTY : Recover.Missing.REFUSE;
+        }
+        if (request.getAcceptDataLoss()) {
+            throw new Refused(
+                    Refused.Code.INVALID,
+                    "slots cannot both come from a backup and start empty",
+                    "clusterctl recover --help");
+        }
+        return Recover.Missing.BACKUP;
     }
 }

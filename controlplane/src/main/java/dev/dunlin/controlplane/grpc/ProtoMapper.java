@@ -11,6 +11,7 @@ import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Holds;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.Eta;
 import dev.dunlin.controlplane.v1.Finding;
@@ -76,7 +77,13 @@ final class ProtoMapper {
                         .setHealthy(healthy)
                         .setFingerprint(topology.fingerprint())
                         .setSlotsAssigned(topology.assigned().count())
-                        .setSlotsOk((int) Math.min(slotsOk, snapshot.served().count()))
+                        .setSlotsOk(
+                                (int)
+                                        Math.min(
+                                                slotsOk,
+                                                snapshot.served()
+                                                        .minus(new Holds(snapshot).newest().slots())
+                                                        .count()))
                         .setOpenSlots(openSlots(snapshot))
                         .setCurrentEpoch(epoch)
                         .setUpkeep(upkeep)
@@ -260,6 +267,15 @@ final class ProtoMapper {
                             .setOffset(position.offset())
                             .setInSync(copy.member())
                             .setChosen(copy.chosen()));
+        }
+        for (Step.HoldSlots hold : plan.stepsOf(Step.HoldSlots.class)) {
+            for (var destination : hold.destinations()) {
+                message.getHoldBuilder()
+                        .setSerial(hold.serial())
+                        .putSlots(
+                                destination.node().address().toString(),
+                                destination.slots().toString());
+            }
         }
         for (Step step : plan.steps()) {
             message.addSteps(step.text());

@@ -31,10 +31,7 @@ final class ClientChecks {
         checks.add(
                 Check.CONNECTIONS_REFUSED,
                 Severity.ERROR,
-                snapshot.answering(node ->
-                        Info.number(snapshot.infoOf(node), "connected_clients", 0)
-                                >= Info.number(
-                                        snapshot.infoOf(node), "maxclients", Long.MAX_VALUE)),
+                snapshot.answering(node -> isFull(snapshot.infoOf(node))),
                 "new connections are refused, because maxclients is reached",
                 Remedy.clusterctl("config set maxclients=NUMBER")
                         .noting("close idle connections, or allow more"));
@@ -77,23 +74,32 @@ final class ClientChecks {
         add(
                 Check.MEMORY_NEAR_LIMIT,
                 Severity.WARN,
-                primaries(info -> isTight(NodeMemory.of(info)) && !isOutOfMemory(info)),
+                primaries(info -> isTight(info) && !isOutOfMemory(info)),
                 "more than 90% of maxmemory is used, and writes are refused at the limit",
                 moreMemory);
     }
 
-    /// A node that evicts is above its limit only for a moment, unless it has no key that its policy allows.
-    private static boolean isOutOfMemory(Map<String, String> info) {
-        NodeMemory memory = NodeMemory.of(info);
-        boolean hasVictims =
-                memory.evicts()
-                        && (!info.getOrDefault("maxmemory_policy", "").startsWith("volatile")
-                                || Info.ofDatabases(info, "expires").anyMatch(keys -> keys > 0));
-        return memory.usedBytes() > memory.limitBytes() && !hasVictims;
+    /// The connections of replicas count towards the limit, but are not among `connected_clients`.
+    private static boolean isFull(Map<String, String> info) {
+        return Info.number(info, "connected_clients", 0) + Info.number(info, "connected_slaves", 0)
+                >= Info.number(info, "maxclients", Long.MAX_VALUE);
     }
 
-    private static boolean isTight(NodeMemory memory) {
-        return !memory.evicts() && NodeMemory.isTight(memory.usedBytes(), memory.limitBytes());
+    private static boolean isOutOfMemory(Map<String, String> info) {
+        NodeMemory memory = NodeMemory.of(info);
+        return memory.usedBytes() > memory.limitBytes() && !canEvict(info);
+    }
+
+    private static boolean isTight(Map<String, String> info) {
+        NodeMemory memory = NodeMemory.of(info);
+        return NodeMemory.isTight(memory.usedBytes(), memory.limitBytes()) && !canEvict(info);
+    }
+
+    /// A node that evicts refuses no writes, unless it has no key that its policy allows.
+    private static boolean canEvict(Map<String, String> info) {
+        return NodeMemory.of(info).evicts()
+                && (!info.getOrDefault("maxmemory_policy", "").startsWith("volatile")
+                        || Info.ofDatabases(info, "expires").anyMatch(keys -> keys > 0));
     }
 
     /// SHARD_STOPPED reports a lossless shard that refuses writes.

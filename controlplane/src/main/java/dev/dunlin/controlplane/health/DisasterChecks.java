@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import dev.dunlin.base.cluster.BackupStatus;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.controlplane.health.Finding.Check;
 import dev.dunlin.controlplane.health.Finding.Severity;
@@ -27,7 +28,14 @@ final class DisasterChecks {
         for (Survivors.Shard shard : survivors.shards()) {
             ShardDurability durability = shard.durability();
             if (shard.need() == Survivors.Need.DATA) {
-                remedy = Remedy.clusterctl("recover --accept-data-loss").noting(IF_GONE);
+                BackupStatus backup = BackupChecks.status(snapshot);
+                remedy =
+                        backup.madeSeconds() > 0
+                                ? BackupChecks.recoverFrom(backup).noting(IF_GONE)
+                                : Remedy.clusterctl("recover --accept-data-loss")
+                                        .noting(
+                                                IF_GONE
+                                                        + " (with a backup, use --from PLACE instead)");
                 findings.add(
                         new Finding(
                                 Check.SHARD_LOST,

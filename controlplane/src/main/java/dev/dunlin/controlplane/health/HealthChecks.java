@@ -57,6 +57,7 @@ public final class HealthChecks {
         checks.findings.addAll(DurabilityChecks.run(snapshot, moving));
         checks.findings.addAll(ClientChecks.run(snapshot));
         checks.findings.addAll(DisasterChecks.run(snapshot));
+        checks.findings.addAll(BackupChecks.run(snapshot));
         checks.findings.addAll(PlaceChecks.warnings(snapshot));
         checks.findings.sort(Finding.ORDER);
         return List.copyOf(checks.findings);

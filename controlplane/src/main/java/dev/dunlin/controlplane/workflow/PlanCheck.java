@@ -5,7 +5,9 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.NodeMemory;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Holds;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.workflow.migration.MigrationTarget;
@@ -57,8 +59,15 @@ final class PlanCheck {
     }
 
     /// {@return a warning for each shard that would be nearly full} Throws [Refused] if the slots
-    /// do not fit.
+    /// do not fit, or are held.
     List<String> checkMoves() throws Refused, NodeException {
+        SlotSet held = new Holds(snapshot).newest().slots();
+        if (plan.moves().stream().anyMatch(move -> move.slots().intersects(held))) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    "the slots " + held + " cannot move while they wait for a backup",
+                    "clusterctl check");
+        }
         var warnings = new ArrayList<String>();
         for (NodeId id : targets()) {
             MigrationTarget target = target(id);

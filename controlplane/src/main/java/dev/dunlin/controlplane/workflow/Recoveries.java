@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 /// Thread: any; calls ask the nodes and block.
 public record Recoveries(Changes changes) {
     /// @param spares further blank nodes, which are used first
-    public Plan plan(boolean acceptDataLoss, List<HostPort> spares) throws Refused {
+    public Plan plan(Recover.Missing missing, List<HostPort> spares) throws Refused {
         ClusterSnapshot snapshot = changes.settled();
         List<NodeProbe> blank = new ArrayList<>(changes.probe(spares));
         for (Survivors.Shard shard : new Survivors(snapshot).shards()) {
-            if (acceptDataLoss && shard.need() == Survivors.Need.DATA) {
+            if (missing != Recover.Missing.REFUSE && shard.need() == Survivors.Need.DATA) {
                 shard.durability().nodes().stream()
                         .flatMap(node -> blankAt(placeOf(node), spares).stream())
                         .findFirst()
@@ -35,9 +35,7 @@ public record Recoveries(Changes changes) {
         }
         return changes.keep(
                 Recover.plan(
-                        snapshot,
-                        Plan.Kind.RECOVER,
-                        new Recover.Request(acceptDataLoss, blank, null)));
+                        snapshot, Plan.Kind.RECOVER, new Recover.Request(missing, blank, null)));
     }
 
     /// Plans to go on without exactly these members, whose data is known to be gone.

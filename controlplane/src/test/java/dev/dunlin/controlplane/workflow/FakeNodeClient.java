@@ -177,7 +177,6 @@ public final class FakeNodeClient implements NodeClient {
                     info.put("master_link_status", node.linkUp ? "up" : "down");
                     info.put("master_repl_offset", "1000000000");
                     info.put("slave_repl_offset", Long.toString(1_000_000_000 - node.lagBytes));
-                    info.putAll(node.moreInfo);
                     info.put("announced_location", node.location);
                     if (node.stored != null) {
                         info.put(
@@ -187,6 +186,7 @@ public final class FakeNodeClient implements NodeClient {
                     long keys = node.data.bySlot.values().stream().mapToLong(Map::size).sum();
                     info.put("used_memory", Long.toString(keys * FakeCluster.KEY_BYTES));
                     info.put("maxmemory", Long.toString(node.maxMemory));
+                    info.putAll(node.moreInfo);
                     info.put("evicted_keys", Long.toString(node.evictedKeys));
                     for (FakeCluster.Node other : cluster.nodes.values()) {
                         if (node.id.equals(other.primary) && other.up && other.linkUp) {

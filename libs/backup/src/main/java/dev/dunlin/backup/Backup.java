@@ -15,6 +15,7 @@ import dev.dunlin.backup.server.Shard;
 import dev.dunlin.backup.server.Snapshot;
 import dev.dunlin.backup.store.Digests;
 import dev.dunlin.backup.store.Store;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.StoredConfiguration;
 import java.io.IOException;
 import java.security.MessageDigest;
@@ -43,7 +44,11 @@ public final class Backup {
     }
 
     /// Adds a backup to the store. One that fails is deleted.
-    public static Made take(Servers servers, Store store, Progress progress) throws IOException {
+    ///
+    /// @param partial whether shards without a primary that answers are left out
+    public static Made take(Servers servers, Store store, boolean partial, Progress progress)
+            throws IOException {
+        Servers.Attempt<List<Shard>> shards = partial ? servers::survivingShards : servers::shards;
         // This also finds a wrong bucket or key before the nodes start their snapshots.
         if (StoredBackup.at(store, "").exists()) {
             throw new BackupException(
@@ -55,9 +60,10 @@ public final class Backup {
         Optional<StoredConfiguration> configuration =
                 servers.withRetries(
                         progress,
-                        () -> ServerConfiguration.forBackup(servers, servers.shards(), progress));
+                        () -> ServerConfiguration.forBackup(servers, shards.run(), progress));
         try {
-            return attempt(servers, ClusterSnapshot.Content.DATA, configuration, store, progress);
+            return attempt(
+                    servers, shards, ClusterSnapshot.Content.DATA, configuration, store, progress);
         } catch (BackupException e) {
             if (e.kind() != BackupException.Kind.LOST) {
                 throw e;
@@ -67,19 +73,30 @@ public final class Backup {
                             + e.getMessage()
                             + "; retrying once, with snapshots that the nodes first save to disk");
             return attempt(
-                    servers, ClusterSnapshot.Content.SAVED_DATA, configuration, store, progress);
+                    servers,
+                    shards,
+                    ClusterSnapshot.Content.SAVED_DATA,
+                    configuration,
+                    store,
+                    progress);
         }
     }
 
     private static Made attempt(
             Servers servers,
+            Servers.Attempt<List<Shard>> shards,
             ClusterSnapshot.Content content,
             Optional<StoredConfiguration> configuration,
             Store store,
             Progress progress)
             throws IOException {
-        try (ClusterSnapshot clusterSnapshot = ClusterSnapshot.take(servers, content, progress)) {
-            var backup = new Backup(store, Catalog.folderAt(Instant.now()));
+        try (ClusterSnapshot clusterSnapshot =
+                ClusterSnapshot.take(servers, shards, content, progress)) {
+            var backup =
+                    new Backup(
+                            store,
+                            Catalog.folderAt(
+                                    Instant.now(), !clusterSnapshot.slots().equals(SlotSet.ALL)));
             try {
                 return backup.write(clusterSnapshot, configuration, progress);
             } catch (IOException e) {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup;
 
+import dev.dunlin.backup.load.SlotLoad;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.store.Store;
+import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,7 +21,10 @@ import java.util.Optional;
 
 /// The backups in a store. Each is a directory that is named after its time in UTC; everything else
 /// there is ignored.
+///
+/// The name of a backup that lacks slots ends with `-partial`. Earlier releases ignore it, so they cannot take it for a whole one.
 public final class Catalog {
+    static final String PARTIAL = "-partial";
     private static final DateTimeFormatter FOLDER =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z/'", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
@@ -31,13 +36,13 @@ public final class Catalog {
         this.store = store;
     }
 
-    static String folderAt(Instant time) {
-        return FOLDER.format(time);
+    static String folderAt(Instant time, boolean partial) {
+        return FOLDER.format(time).replace("/", partial ? PARTIAL + "/" : "/");
     }
 
-    private static Optional<Instant> timeOf(String folder) {
+    static Optional<Instant> timeOf(String folder) {
         try {
-            return Optional.of(FOLDER.parse(folder, Instant::from));
+            return Optional.of(FOLDER.parse(folder.replace(PARTIAL + "/", "/"), Instant::from));
         } catch (DateTimeParseException _) {
             return Optional.empty();
         }
@@ -66,10 +71,56 @@ public final class Catalog {
     /// older backup is used only if it is named.
     public StoredBackup chosen() throws IOException {
         StoredBackup itself = StoredBackup.at(store, "");
-        if (itself.exists()) {
-            return itself;
+        return itself.exists() ? itself : newest(all());
+    }
+
+    /// {@return the same as [#chosen]} A partial backup is used only if it is named, or if there is no whole one.
+    public StoredBackup chosenWhole() throws IOException {
+        StoredBackup chosen = chosen();
+        if (!chosen.isNamedPartial() || StoredBackup.at(store, "").exists()) {
+            return chosen;
         }
-        List<StoredBackup> all = all();
+        for (StoredBackup older : all().reversed()) {
+            if (!older.isNamedPartial() && older.hasData()) {
+                throw new BackupException(
+                        BackupException.Kind.PRECONDITION,
+                        "the newest backup, "
+                                + chosen.address()
+                                + ", is partial: it lacks the slots "
+                                + chosen.missingSlots(),
+                        "name it, or the newest whole one: " + older.address());
+            }
+        }
+        return chosen;
+    }
+
+    /// {@return the same as [#chosen], but without the partial backups that lack any slot of this load}
+    public StoredBackup chosenFor(SlotLoad load) throws IOException {
+        SlotSet slots = load.slots();
+        StoredBackup chosen = StoredBackup.at(store, "");
+        if (!chosen.exists()) {
+            List<StoredBackup> all = all();
+            List<StoredBackup> fitting = new ArrayList<>();
+            for (StoredBackup backup : all) {
+                if (!backup.isNamedPartial()
+                        || (backup.state() == StoredBackup.State.COMPLETE
+                                && backup.slots().containsAll(slots))) {
+                    fitting.add(backup);
+                }
+            }
+            chosen = newest(fitting.isEmpty() ? all : fitting);
+        }
+        SlotSet missing = slots.minus(chosen.slots());
+        if (!missing.isEmpty()) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "the backup " + chosen.address() + " is partial: it lacks the slots " + missing,
+                    "name another one as PLACE/NAME; clusterctl backup PLACE --list shows all");
+        }
+        return chosen;
+    }
+
+    private StoredBackup newest(List<StoredBackup> all) throws IOException {
         if (all.isEmpty()) {
             throw new BackupException(
                     BackupException.Kind.NOT_FOUND,
@@ -96,6 +147,8 @@ public final class Catalog {
     }
 
     /// Deletes the backups before `latest` that `retention` does not keep. {@return their names}
+    ///
+    /// A partial backup does not count as a newer one, so it never replaces another.
     public List<String> prune(Retention retention, StoredBackup latest) throws IOException {
         List<String> deleted = new ArrayList<>();
         int newer = 0;
@@ -111,7 +164,9 @@ public final class Catalog {
             if (!retention.keeps(backup.isComplete(), newer, age)) {
                 backup.delete();
                 deleted.add(backup.name());
-            } else if (backup.hasData() && backup.state() == StoredBackup.State.COMPLETE) {
+            } else if (!backup.isNamedPartial()
+                    && backup.hasData()
+                    && backup.state() == StoredBackup.State.COMPLETE) {
                 newer++;
             }
         }

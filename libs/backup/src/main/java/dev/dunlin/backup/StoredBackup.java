@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
 import java.security.MessageDigest;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -81,6 +82,25 @@ public final class StoredBackup {
     /// {@return whether it was written to its end} Only [#verify] tells whether it is still intact.
     public boolean isComplete() {
         return files.containsKey(SUMS);
+    }
+
+    /// {@return when it was made; empty if its directory was renamed}
+    public Optional<Instant> time() {
+        return Catalog.timeOf(name() + "/");
+    }
+
+    /// {@return whether its name says that it lacks slots} [#missingSlots] also knows that of a renamed one.
+    public boolean isNamedPartial() {
+        return name().endsWith(Catalog.PARTIAL);
+    }
+
+    /// {@return the slots that it lacks, such as `0-5460`; empty for a whole backup}
+    public String missingSlots() throws IOException {
+        return slots().complement().toString();
+    }
+
+    SlotSet slots() throws IOException {
+        return shardInputs().stream().map(Input::slots).reduce(SlotSet.EMPTY, SlotSet::union);
     }
 
     /// Reads the manifest, to find files that are missing.

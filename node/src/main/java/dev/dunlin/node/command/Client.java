@@ -43,6 +43,7 @@ public final class Client {
     private boolean noTouch;
     private boolean awaitsCommit = true;
     private boolean readOnly;
+    private long holdSerial;
     private boolean followsRedirects;
     private boolean importSource;
     private boolean asking;
@@ -313,6 +314,15 @@ public final class Client {
         awaitsCommit = on;
     }
 
+    /// {@return the serial of the hold whose slots this client loads; 0 for none}
+    public long holdSerial() {
+        return holdSerial;
+    }
+
+    public void holdSerial(long serial) {
+        holdSerial = serial;
+    }
+
     /// {@return whether the client has sent READONLY, so that it may read from a replica}
     public boolean readOnly() {
         return readOnly;
@@ -533,6 +543,7 @@ public final class Client {
         noTouch = false;
         awaitsCommit = true;
         readOnly = false;
+        holdSerial = 0;
         importSource = false;
         asking = false;
         copying = SlotSet.EMPTY;

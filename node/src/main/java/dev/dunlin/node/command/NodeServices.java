@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.node.backup.HeldSlots;
+import dev.dunlin.node.backup.LastBackup;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Settings;
@@ -139,6 +141,10 @@ public interface NodeServices {
 
     /// {@return the node's copy of the cluster's stored configuration}
     ConfigurationStore storedConfiguration();
+
+    HeldSlots heldSlots();
+
+    LastBackup lastBackup();
 
     /// Writes the libraries that the stored configuration has changed, if this node may change its data now.
     void writeStoredLibraries();

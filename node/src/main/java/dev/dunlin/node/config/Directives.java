@@ -291,6 +291,8 @@ public final class Directives {
             "a primary whose process is gone counts as failed after a third of a node timeout, if a replica in sync can take over. Not in Redis");
     public static final Setting<String> CLUSTER_VOTERS = CLUSTER.mutable("cluster-voters", oneOf("primaries", "all"), "primaries",
             "which nodes confirm a primary's lease and elect its replacement. With `all`, replicas vote too, so that the majority does not depend on where the primaries are. The control plane stores `all` in a new cluster with replicas. Not in Redis");
+    public static final Setting<Integer> CLUSTER_BACKUP_MAX_AGE = CLUSTER.mutable("cluster-backup-max-age", integer(0, MAX), 172_800,
+            "seconds after which `clusterctl check` and the alerts report the last backup as old; 0 to report neither old nor failed backups. Not in Redis");
     public static final Setting<Boolean> CLUSTER_REPLICA_NO_FAILOVER = CLUSTER.mutable("cluster-replica-no-failover", yesNo(), false,
             "this replica never takes over by itself", "cluster-slave-no-failover");
     public static final Setting<Integer> CLUSTER_REPLICA_VALIDITY_FACTOR = CLUSTER.mutable("cluster-replica-validity-factor", integer(0, MAX), 10,

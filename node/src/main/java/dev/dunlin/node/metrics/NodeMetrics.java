@@ -201,6 +201,12 @@ final class NodeMetrics {
                 "Slots that this node has marked as migrating or importing.");
         page.counter("dunlin_lease_waits_total", membership.leaseWaits(),
                 "Times that clients waited because the primary's lease had lapsed.");
+        InfoFacts.Backups backups = membership.backups();
+        page.gauge("dunlin_cluster_held_slots", backups.hold().slots().intersect(view.me().slots()).count(),
+                "Slots of this node that refuse clients until a backup is loaded.");
+        page.gauge("dunlin_backup_last_success_timestamp_seconds", backups.last().madeSeconds(), "When the last whole backup was made; 0 for never.");
+        page.gauge("dunlin_backup_last_failure_timestamp_seconds", backups.last().failedSeconds(), "When a backup failed after that; 0 if none did.");
+        page.gauge("dunlin_backup_max_age_seconds", backups.ageMaxSeconds(), "The directive cluster-backup-max-age.");
         DurabilityFacts durability = membership.durability();
         if (durability != null) {
             durability(page, durability);
@@ -218,6 +224,7 @@ final class NodeMetrics {
         page.counter("dunlin_durability_losses_accepted_total", record == null ? 0 : record.lossesAccepted(),
                 "Times that an operator accepted a loss of writes in this shard.");
         page.gauge("dunlin_durability_uncommitted_bytes", facts.uncommittedBytes(), "Bytes of writes that wait for their commit.");
+        page.gauge("dunlin_durability_commit_wait_seconds", facts.commitWaitMs() / 1e3, "For how long replies have waited without any commit.");
         page.counter("dunlin_durability_commit_samples_total", facts.commitSamples(), "Commits whose latency was measured.");
         page.counter("dunlin_durability_commit_seconds_total", facts.commitNanoseconds() / 1e9, "Latency of the measured commits.");
     }

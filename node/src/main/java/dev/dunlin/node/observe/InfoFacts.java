@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.observe;
 
+import dev.dunlin.base.cluster.BackupStatus;
 import dev.dunlin.base.cluster.DataPosition;
+import dev.dunlin.base.cluster.SlotHold;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +69,11 @@ public interface InfoFacts {
             Map<String, String> promotion,
             String voters,
             DataPosition data,
-            String writeRefusal) {}
+            String writeRefusal,
+            Backups backups) {}
+
+    /// @param ageMaxSeconds `cluster-backup-max-age`
+    record Backups(BackupStatus last, int ageMaxSeconds, SlotHold hold) {}
 
     /// @param transport how sockets are watched: `io_uring`, `epoll` or `nio`
     /// @param runId 40 hexadecimal digits, different at each start

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.observe;
 
+import dev.dunlin.base.cluster.BackupStatus;
+import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.node.config.Version;
 import java.util.List;
 import java.util.Set;
@@ -88,6 +90,7 @@ public final class InfoSections {
                     .field("data_epoch", membership.data().epoch())
                     .field("data_offset", membership.data().offset())
                     .field("write_refusal", membership.writeRefusal());
+            backups(text, membership.backups());
             membership.directiveSources().forEach(text::field);
             membership.promotion().forEach(text::field);
             DurabilityFacts durability = membership.durability();
@@ -95,6 +98,15 @@ public final class InfoSections {
                 durability.fields().forEach(text::field);
             }
         }
+    }
+
+    private static void backups(InfoText text, InfoFacts.Backups backups) {
+        text.field(BackupStatus.MADE_FIELD, backups.last().madeSeconds())
+                .field(BackupStatus.FAILED_FIELD, backups.last().failedSeconds())
+                .field(BackupStatus.PLACE_FIELD, backups.last().place())
+                .field(BackupStatus.AGE_MAX_FIELD, backups.ageMaxSeconds())
+                .field(SlotHold.SERIAL_FIELD, backups.hold().serial())
+                .field(SlotHold.SLOTS_FIELD, backups.hold().slots().toString());
     }
 
     private static void server(InfoText text, InfoFacts.Server server) {

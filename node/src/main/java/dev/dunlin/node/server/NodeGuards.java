@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.client.HotSettings;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Client;
@@ -47,6 +49,7 @@ final class NodeGuards implements Guards, PrimaryLease {
     private final NodeState state;
     private final NodeLoop loop;
     private final ConfigurationGuard configuration;
+    private final HeldSlots heldSlots;
     private final KeyRouting routing = new KeyRouting();
     private final StopLimit stopLimit = new StopLimit();
     private final StallGuard stallGuard;
@@ -67,7 +70,9 @@ final class NodeGuards implements Guards, PrimaryLease {
             HotSettings settings,
             NodeState state,
             NodeLoop loop,
-            ConfigurationGuard configuration) {
+            ConfigurationGuard configuration,
+            HeldSlots heldSlots) {
+        this.heldSlots = heldSlots;
         this.configuration = configuration;
         this.loop = loop;
         this.settings = settings;
@@ -333,6 +338,9 @@ final class NodeGuards implements Guards, PrimaryLease {
                 }
                 return redirect;
             }
+            if (isHeld(ctx, client, command, args)) {
+                return HeldSlots.REFUSAL;
+            }
         }
         if (joined != null
                 && concernsLosslessData(joined, command)
@@ -378,6 +386,14 @@ final class NodeGuards implements Guards, PrimaryLease {
         return refusalWhileBusy(ctx, command);
     }
 
+    /// {@return whether the command names a slot that waits for a backup, which this client does not load}
+    private boolean isHeld(CommandContext ctx, Client client, Command command, Args args) {
+        SlotHold hold = heldSlots.current();
+        return !hold.slots().isEmpty()
+                && client.holdSerial() != hold.serial()
+                && routing.namesSlot(ctx, client, command, args, hold.slots());
+    }
+
     /// {@return the primary's address as an error, if the client follows redirections and should use its command there; else null}
     @Nullable RespError redirect(Client client, Command command) {
         boolean servedHere =
@@ -420,6 +436,9 @@ final class NodeGuards implements Guards, PrimaryLease {
             RespError redirect = routing.refusal(ctx, joined, client, command, args);
             if (redirect != null) {
                 return inScript(redirect, command);
+            }
+            if (isHeld(ctx, client, command, args)) {
+                return HeldSlots.REFUSAL;
             }
             if (!joined.stoppedSlots().isEmpty()
                     && routing.namesSlot(ctx, client, command, args, joined.stoppedSlots())) {

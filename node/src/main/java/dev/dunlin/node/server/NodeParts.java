@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.node.backup.HeldSlots;
+import dev.dunlin.node.backup.LastBackup;
 import dev.dunlin.node.client.BusyClients;
 import dev.dunlin.node.client.ClientMemory;
 import dev.dunlin.node.client.ClientRegistry;
@@ -88,6 +90,8 @@ final class NodeParts {
     // Threads, clocks and settings
     final Settings settings;
     final ConfigurationStore storedConfiguration;
+    final HeldSlots heldSlots;
+    final LastBackup lastBackup;
     final HotSettings hotSettings;
     final boolean clustered;
     final InstantSource wallClock;
@@ -179,6 +183,8 @@ final class NodeParts {
             commands.rename(renaming);
         }
         storedConfiguration = ConfigurationStore.open(settings);
+        heldSlots = new HeldSlots(settings);
+        lastBackup = new LastBackup(settings);
         NetworkDirectives.offerStandaloneDatabases(settings);
         hotSettings = new HotSettings(settings);
         transport = Transport.choose(settings.get(Directives.IO_TRANSPORT));
@@ -210,7 +216,11 @@ final class NodeParts {
                         retries);
         guards =
                 new NodeGuards(
-                        hotSettings, policy, loop, new ConfigurationGuard(configurationSync));
+                        hotSettings,
+                        policy,
+                        loop,
+                        new ConfigurationGuard(configurationSync),
+                        heldSlots);
         log = new ReplicationLog(ReplicationLog.CHUNK_BYTES, replicationConfig().backlogBytes());
         writeLog = new LogWriter(log);
         runner = new CommandRunner(commands, context, guards, writeLog);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.node.backup.HeldSlots;
+import dev.dunlin.node.backup.LastBackup;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandTable;
@@ -214,6 +216,16 @@ final class WiredServices implements NodeServices {
     @Override
     public ConfigurationStore storedConfiguration() {
         return parts.storedConfiguration;
+    }
+
+    @Override
+    public HeldSlots heldSlots() {
+        return parts.heldSlots;
+    }
+
+    @Override
+    public LastBackup lastBackup() {
+        return parts.lastBackup;
     }
 
     @Override

@@ -87,13 +87,9 @@ public final class DataOptions extends LocalOptions {
                                         "this command needs the address of a node",
                                         "add --seed HOST:PORT, or start a local cluster with clusterctl up"));
         session.requireOurs(this, state);
-        var secrets = new ClusterSecrets(local);
         return new Access(
                 state.nodePorts().stream().map(port -> "127.0.0.1:" + port).toList(),
-                password.isGiven()
-                        ? login
-                        : new NodeLogin(
-                                "", "", secrets.exist() ? secrets.passwordFile() : null, null));
+                password.isGiven() ? login : new ClusterSecrets(local).nodeLogin());
     }
 
     public Servers servers(List<String> seeds, NodeLogin login, DataRun run) throws IOException {

@@ -63,12 +63,7 @@ public final class ChangeFlow {
                     format, PlanView.render(plan, options.slotsPerSecondMax()), Document.of(plan));
             return Outcome.NOT_RUN;
         }
-        if (!options.yes && !costsNothing(plan)) {
-            approve(plan, commandWithYes);
-        } else if (format == OutputFormat.TABLE) {
-            session.terminal().err().print(PlanView.warnings(plan));
-            session.terminal().err().flush();
-        }
+        confirm(plan, commandWithYes);
         approved.run();
         Workflow started = start(plan);
         if (options.detach && !connection.isInProcess()) {
@@ -83,6 +78,25 @@ public final class ChangeFlow {
             return Outcome.DETACHED;
         }
         return follow(started);
+    }
+
+    /// Shows the plan and asks, as the options say. Throws [CliException] unless it may be carried out.
+    public void confirm(Plan plan, String commandWithYes) {
+        if (!options.yes && !costsNothing(plan)) {
+            approve(plan, commandWithYes);
+        } else if (format == OutputFormat.TABLE) {
+            session.terminal().err().print(PlanView.warnings(plan));
+            session.terminal().err().flush();
+        }
+    }
+
+    /// Follows a workflow to its end, and leaves the result to the caller. Throws [CliException] unless it succeeds.
+    public Workflow await(Workflow started) {
+        Workflow ended =
+                new WorkflowWatcher(session.terminal(), connection)
+                        .watch(started, options.timeoutSeconds, restarter);
+        WorkflowWatcher.requireSuccess(ended);
+        return ended;
     }
 
     /// Follows a workflow to its end. Throws [CliException] unless it succeeds.
@@ -128,7 +142,8 @@ public final class ChangeFlow {
         }
     }
 
-    private Workflow start(Plan plan) {
+    /// Starts a plan that is confirmed.
+    public Workflow start(Plan plan) {
         var request =
                 StartWorkflowRequest.newBuilder()
                         .setPlanId(plan.getId())

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.session;
 
+import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.Environment;
@@ -27,16 +28,8 @@ public record Session(Terminal terminal, Environment environment) {
 
     public Connection connect(CommonOptions options) {
         if (options.seed != null) {
-            String seed = requireAddress("--seed", options.seed);
-            if (options.credentials.isGiven()) {
-                throw CliException.usage(
-                        "--token-file and the --tls options are for a control plane, and --seed uses none",
-                        "for TLS to the nodes: --node-tls-ca FILE");
-            }
-            return Connection.inProcess(
-                    seed,
-                    environment.seedDirectory(seed),
-                    options.password.login(this, options.nodeTls.files(environment)));
+            String seed = seed(options, options.seed);
+            return Connection.inProcess(seed, environment.seedDirectory(seed), nodeLogin(options));
         }
         if (options.password.isGiven()) {
             throw new CliException(
@@ -50,6 +43,37 @@ public record Session(Terminal terminal, Environment environment) {
                     "the --node-tls options are for --seed; a control plane has its own",
                     "for TLS to the control plane: --tls-ca FILE");
         }
+        return toServer(options);
+    }
+
+    /// The same, for a command that also talks to the nodes itself. It may have their login beside a control plane.
+    public Connection connect(CommonOptions options, NodeLogin login) {
+        if (options.seed == null) {
+            return toServer(options);
+        }
+        String seed = seed(options, options.seed);
+        return Connection.inProcess(seed, environment.seedDirectory(seed), login);
+    }
+
+    /// {@return how to log in to the nodes} It may ask for the password.
+    public NodeLogin nodeLogin(CommonOptions options) {
+        var local = new ClusterDirectory(directory(options));
+        return isLocal(options) && !options.password.isGiven() && local.load().isPresent()
+                ? new ClusterSecrets(local).nodeLogin()
+                : options.password.login(this, options.nodeTls.files(environment));
+    }
+
+    private static String seed(CommonOptions options, String text) {
+        String seed = requireAddress("--seed", text);
+        if (options.credentials.isGiven()) {
+            throw CliException.usage(
+                    "--token-file and the --tls options are for a control plane, and --seed uses none",
+                    "for TLS to the nodes: --node-tls-ca FILE");
+        }
+        return seed;
+    }
+
+    private Connection toServer(CommonOptions options) {
         if (options.server != null || !environment.variable("DUNLIN_SERVER").isEmpty()) {
             String server =
                     options.server == null ? environment.variable("DUNLIN_SERVER") : options.server;

@@ -40,7 +40,9 @@ public final class AcceptLoss {
         }
         if (survivors.lacksMajority()) {
             return Recover.plan(
-                    snapshot, Plan.Kind.ACCEPT_LOSS, new Recover.Request(false, List.of(), node));
+                    snapshot,
+                    Plan.Kind.ACCEPT_LOSS,
+                    new Recover.Request(Recover.Missing.REFUSE, List.of(), node));
         }
         return plan(
                         snapshot,
@@ -61,7 +63,7 @@ public final class AcceptLoss {
             return Recover.plan(
                     snapshot,
                     Plan.Kind.ACCEPT_LOSS,
-                    new Recover.Request(true, List.of(node), null));
+                    new Recover.Request(Recover.Missing.EMPTY, List.of(node), null));
         }
         requireStopped(snapshot, shard, node.id());
         node.requireEmpty();

@@ -46,6 +46,7 @@ public final class Preconditions {
             // These take neither data nor a role from a node.
             case Step.AssignSlots _,
                     Step.SetEpoch _,
+                    Step.HoldSlots _,
                     Step.JoinNodes _,
                     Step.AwaitReplicas _,
                     Step.AwaitAgreement _,

@@ -24,24 +24,33 @@ public final class Recover {
     private final Request request;
     private final List<Step.Member> lost;
     private final Deque<NodeProbe> spares;
+    private final HoldPlan hold;
     private final List<Step> steps = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final List<Plan.Copy> copies = new ArrayList<>();
 
+    /// What becomes of slots of which no copy is left.
+    public enum Missing {
+        REFUSE,
+        /// They start without keys.
+        EMPTY,
+        /// They start without keys and are held. The caller loads a backup and releases them.
+        BACKUP
+    }
+
     /// What the operator has asked for.
     ///
-    /// @param acceptDataLoss whether shards without any copy may start empty
     /// @param spares blank nodes for such shards
     /// @param leader the node that is to lead its shard in place of the best copy; or null
-    public record Request(
-            boolean acceptDataLoss, List<NodeProbe> spares, @Nullable ClusterNode leader) {}
+    public record Request(Missing missing, List<NodeProbe> spares, @Nullable ClusterNode leader) {}
 
-    private Recover(ClusterSnapshot snapshot, Request request) {
+    private Recover(ClusterSnapshot snapshot, Request request) throws Refused {
         this.snapshot = snapshot;
         this.request = request;
         survivors = new Survivors(snapshot);
         lost = survivors.silent().stream().map(SlotChanges::departed).toList();
         spares = new ArrayDeque<>(request.spares());
+        hold = new HoldPlan(snapshot);
     }
 
     /// {@return a plan without steps if every shard has a working primary and a majority is left}
@@ -53,6 +62,8 @@ public final class Recover {
                 || shards.stream().anyMatch(shard -> shard.need() != Survivors.Need.NOTHING)) {
             recover.requireFinalState();
             recover.plan(shards);
+        } else {
+            recover.finishLoad(shards);
         }
         return Plan.of(
                         kind,
@@ -92,6 +103,8 @@ public final class Recover {
                                     survivors.silent().stream().map(ClusterNode::name).toList())
                             + " first: a node that returns and reaches none of the others cannot know of this recovery, and may serve old data");
         }
+        // Until the lost nodes are declared, one may return with keys that no backup must replace.
+        int holdAt = steps.size();
         for (Survivors.Shard shard : shards) {
             if (shard.need() != Survivors.Need.NOTHING && shard.best() != null) {
                 lead(shard, shard.best());
@@ -102,12 +115,42 @@ public final class Recover {
                 startEmpty(shard, shards);
             }
         }
+        steps.addAll(holdAt, holdSteps(shards));
         if (!snapshot.answering(node -> !snapshot.infoOf(node).containsKey("data_epoch"))
                 .isEmpty()) {
             // Other servers and earlier releases cannot be told of a loss.
             lost.forEach(node -> steps.add(new Step.ForgetNode(node)));
         }
         steps.add(new Step.AwaitAgreement());
+    }
+
+    /// Every shard has a primary, but an earlier recovery may not have loaded its backup.
+    private void finishLoad(List<Survivors.Shard> shards) throws Refused {
+        if (request.missing() == Missing.REFUSE && !hold.waiting().isEmpty()) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    "the slots "
+                            + hold.waiting()
+                            + " wait for a backup; load it, or give it up with --accept-data-loss",
+                    "clusterctl recover --from PLACE");
+        }
+        steps.addAll(holdSteps(shards));
+    }
+
+    private List<Step> holdSteps(List<Survivors.Shard> shards) throws Refused {
+        for (Survivors.Shard shard : shards) {
+            SlotSet waiting = hold.waiting().intersect(shard.primary().slots());
+            if (waiting.isEmpty() || shard.best() == null) {
+                continue;
+            }
+            if (request.missing() == Missing.BACKUP) {
+                hold.load(shard.best(), waiting);
+            } else if (request.missing() == Missing.EMPTY) {
+                warnings.add("slots " + waiting + ": the keys that were not loaded yet are lost");
+            }
+        }
+        warnings.addAll(hold.warnings());
+        return hold.steps(request.missing() == Missing.EMPTY);
     }
 
     private void lead(Survivors.Shard shard, ClusterNode best) throws Refused {
@@ -153,12 +196,12 @@ public final class Recover {
 
     private void startEmpty(Survivors.Shard shard, List<Survivors.Shard> all) throws Refused {
         SlotSet slots = shard.primary().slots();
-        if (!request.acceptDataLoss()) {
+        if (request.missing() == Missing.REFUSE) {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     "no node that answers has a copy of the slots "
                             + slots
-                            + "; start one of them if you can, or give their keys up",
+                            + "; start one of them if you can, load a backup with --from PLACE, or give their keys up",
                     "clusterctl recover --accept-data-loss");
         }
         ClusterNode peer =
@@ -172,20 +215,31 @@ public final class Recover {
                                         "no shard has a node left, so there is nothing to recover",
                                         "create a new cluster, then clusterctl restore PLACE"));
         copies.addAll(copiesOf(survivors, shard.durability(), null));
-        warnings.add("slots " + slots + ": all keys are lost");
+        boolean fromBackup = request.missing() == Missing.BACKUP;
+        if (!fromBackup) {
+            warnings.add("slots " + slots + ": all keys are lost");
+        }
         boolean lossless = ShardDurability.anyHasRecord(snapshot);
         NodeProbe spare = spares.poll();
         if (spare == null && lossless) {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     "the lossless shard of the slots " + slots + " needs a blank node to start on",
-                    "clusterctl recover --accept-data-loss --spare HOST:PORT");
+                    "clusterctl recover "
+                            + (fromBackup ? "--from PLACE" : "--accept-data-loss")
+                            + " --spare HOST:PORT");
         }
         if (spare == null) {
+            if (fromBackup) {
+                hold.load(peer, slots);
+            }
             steps.add(new Step.TakeLostSlots(SlotChanges.member(peer), slots));
             return;
         }
         spare.requireEmpty();
+        if (fromBackup) {
+            hold.load(spare, slots);
+        }
         steps.add(new Step.JoinNodes(List.of(spare.member()), SlotChanges.member(peer)));
         if (lossless) {
             steps.add(

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = Step.DeclareLost.class, name = "declareLost"),
     @JsonSubTypes.Type(value = Step.TakeOver.class, name = "takeOver"),
     @JsonSubTypes.Type(value = Step.TakeLostSlots.class, name = "takeLostSlots"),
+    @JsonSubTypes.Type(value = Step.HoldSlots.class, name = "holdSlots"),
     @JsonSubTypes.Type(value = Step.CopyConfiguration.class, name = "copyConfiguration"),
     @JsonSubTypes.Type(value = Step.StoreConfiguration.class, name = "storeConfiguration"),
     @JsonSubTypes.Type(value = Step.RestartNode.class, name = "restartNode"),
@@ -275,6 +276,28 @@ public sealed interface Step {
         @Override
         public String text() {
             return "give the slots " + slots + " to " + node.address() + ", without their keys";
+        }
+    }
+
+    /// Makes nodes refuse clients in the slots that wait for a backup (ADR 58). Without destinations, it releases the slots.
+    record HoldSlots(List<Member> nodes, long serial, List<Destination> destinations)
+            implements Step {
+        /// The slots that are to be loaded into one primary.
+        public record Destination(Member node, SlotSet slots) {}
+
+        public SlotSet slots() {
+            return destinations.stream()
+                    .map(Destination::slots)
+                    .reduce(SlotSet.EMPTY, SlotSet::union);
+        }
+
+        @Override
+        public String text() {
+            return destinations.isEmpty()
+                    ? "let clients use the slots that were held for a backup"
+                    : "hold the slots "
+                            + slots()
+                            + " until the backup is loaded: clients get LOADING there";
         }
     }
 

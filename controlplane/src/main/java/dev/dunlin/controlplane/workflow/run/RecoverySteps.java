@@ -58,6 +58,27 @@ final class RecoverySteps {
                 });
     }
 
+    static void holdSlots(StepContext context, Step.HoldSlots step)
+            throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
+        String serial = Long.toString(step.serial());
+        for (Step.Member node : step.nodes()) {
+            context.await(
+                    step.text(),
+                    () -> {
+                        StepRunner.self(context, node);
+                        context.client()
+                                .ask(
+                                        node.address(),
+                                        "CLUSTER",
+                                        "DURABILITY",
+                                        "HOLD-SLOTS",
+                                        serial,
+                                        step.slots().toString());
+                        return null;
+                    });
+        }
+    }
+
     static void takeOver(StepContext context, Step.TakeOver step)
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         context.await(

@@ -59,6 +59,7 @@ final class StepRunner {
             case Step.AwaitInSync await -> new DurabilitySteps(context).awaitInSync(await);
             case Step.DeclareLost declare -> RecoverySteps.declareLost(context, declare);
             case Step.TakeOver take -> RecoverySteps.takeOver(context, take);
+            case Step.HoldSlots hold -> RecoverySteps.holdSlots(context, hold);
             case Step.TakeLostSlots take -> RecoverySteps.takeLostSlots(context, take);
             case Step.AcceptLoss accept -> new DurabilitySteps(context).acceptLoss(accept);
         }

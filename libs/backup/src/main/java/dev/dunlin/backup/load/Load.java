@@ -53,6 +53,13 @@ public final class Load {
             return trial.tally();
         }
         Pass pass = prepare(trial, trial.tally().commands().sum() > 0);
+        write(pass, inputs);
+        confirm(pass);
+        releaseTimes(pass);
+        return pass.tally();
+    }
+
+    void write(Pass pass, List<? extends Input> inputs) throws IOException {
         var phase = begin("writing", inputs);
         Parallel.map(
                 inputs,
@@ -64,9 +71,6 @@ public final class Load {
                     }
                     return input;
                 });
-        confirm(pass);
-        releaseTimes(pass);
-        return pass.tally();
     }
 
     /// Throws if [#run] would refuse the target before it reads any data.
@@ -210,7 +214,7 @@ public final class Load {
         state = State.COMPLETE;
     }
 
-    private static long evicted(Target target) throws IOException {
+    static long evicted(Target target) throws IOException {
         return target.sum(info -> info.number("evicted_keys"));
     }
 }

@@ -7,8 +7,10 @@ import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeMemory;
+import dev.dunlin.base.cluster.SlotHold;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 
 /// Compares the data of a trial run with the memory limits of the target's primaries and replicas.
 ///
@@ -40,11 +42,15 @@ final class MemoryCheck {
     }
 
     private void check(Shard shard, long snapshotBytes, long logBytes) throws IOException {
-        NodeMemory memory = NodeMemory.of(target.servers().info(shard).fields());
+        Map<String, String> info = target.servers().info(shard).fields();
+        NodeMemory memory = NodeMemory.of(info);
         boolean merge = options.existing() == LoadOptions.Existing.MERGE;
         long flushed = merge ? 0 : memory.dataBytes();
         // A merge may replace keys. Count on that only where being wrong evicts nothing.
-        long replaced = merge && !memory.evicts() ? Math.min(memory.dataBytes(), snapshotBytes) : 0;
+        long replaced =
+                merge && !memory.evicts() && replacesKeys(info)
+                        ? Math.min(memory.dataBytes(), snapshotBytes)
+                        : 0;
         long likely =
                 snapshotBytes == 0 ? 0 : memory.usedBytesWith(snapshotBytes) - flushed - replaced;
         long most = memory.usedBytesWith(snapshotBytes + logBytes) - flushed;
@@ -56,6 +62,11 @@ final class MemoryCheck {
                 compare("the replica " + replica, likely, most, limit);
             }
         }
+    }
+
+    /// Slots that were lost have keys only if an earlier load was interrupted.
+    private boolean replacesKeys(Map<String, String> info) {
+        return !target.isHeld() || !SlotHold.of(info).slots().isEmpty();
     }
 
     private long limitOf(HostPort replica) {

@@ -40,7 +40,9 @@ final class Pipelines implements Output, Closeable {
     @Override
     public void sendToAll(int database, List<byte[]> command) throws IOException {
         for (Pipeline pipeline : pipelines) {
-            pipeline.send(database, command);
+            if (target.takesLibraries(pipeline.shard)) {
+                pipeline.send(database, command);
+            }
         }
     }
 
@@ -84,7 +86,7 @@ final class Pipelines implements Output, Closeable {
                     || (unanswered.isEmpty()
                             && System.nanoTime() - answeredNs > IDLE_NS
                             && !link.isAlive())) {
-                link = target.servers().connect(shard.address());
+                link = target.connect(shard);
                 selected = 0;
             }
             if (database != selected) {

@@ -98,7 +98,7 @@ public final class Replay {
         slot = Slot.ofKey(key);
         database = pass.database(entry.db());
         boolean expires = entry.expireAtMs() != RdbRecord.Entry.NEVER;
-        if (!input.slots().contains(slot)) {
+        if (!input.slots().contains(slot) || !pass.target().takesKeys(slot)) {
             return;
         }
         if (database == Pass.LEFT_OUT
@@ -107,6 +107,10 @@ public final class Replay {
             return;
         }
         if (expires && pass.held() == null && entry.expireAtMs() < System.currentTimeMillis()) {
+            if (pass.target().isHeld()) {
+                // An interrupted load may have left a part of it, without its TTL.
+                commands.command("UNLINK", key);
+            }
             pass.tally().expired().increment();
             return;
         }

@@ -7,6 +7,7 @@ import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.formats.rdb.ValueCommands;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -28,14 +29,21 @@ final class Target {
 
     private final Servers servers;
     private final List<Shard> shards;
+    private final SlotHold hold;
     private final boolean cluster;
     private final int[] owners = new int[Slot.COUNT];
     private final Map<String, Optional<KeyPlaces>> commands = new ConcurrentHashMap<>();
     private final Set<Integer> databases = ConcurrentHashMap.newKeySet();
 
     Target(Servers servers) throws IOException {
+        this(servers, servers.shards(), SlotHold.NONE);
+    }
+
+    /// @param hold the only slots to write to, if it has any
+    Target(Servers servers, List<Shard> shards, SlotHold hold) throws IOException {
         this.servers = servers;
-        this.shards = servers.shards();
+        this.shards = shards;
+        this.hold = hold;
         this.cluster = servers.info(shards.getFirst()).number("cluster_enabled") != 0;
         for (int i = 0; i < shards.size(); i++) {
             int owner = i;
@@ -50,6 +58,34 @@ final class Target {
 
     List<Shard> shards() {
         return shards;
+    }
+
+    /// {@return whether only held slots are loaded, while the others keep their data}
+    boolean isHeld() {
+        return !hold.slots().isEmpty();
+    }
+
+    boolean takesKeys(int slot) {
+        return !isHeld() || hold.slots().contains(slot);
+    }
+
+    /// A shard that has survived has newer libraries than the backup.
+    boolean takesLibraries(Shard shard) {
+        return !isHeld() || hold.slots().containsAll(shard.slots());
+    }
+
+    /// {@return a new connection that may write the data, which the caller closes}
+    Link connect(Shard shard) throws IOException {
+        Link link = servers.connect(shard.address());
+        try {
+            if (isHeld() && link.info().fields().containsKey(SlotHold.SERIAL_FIELD)) {
+                link.call("CLUSTER", "DURABILITY", "LOAD-SLOTS", hold.serial());
+            }
+            return link;
+        } catch (IOException e) {
+            link.close();
+            throw e;
+        }
     }
 
     boolean isCluster() {

@@ -4,6 +4,7 @@ package dev.dunlin.backup.server;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
+import dev.dunlin.base.cluster.SlotSet;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -30,13 +31,23 @@ public final class ClusterSnapshot implements Closeable {
 
     public static ClusterSnapshot take(Servers servers, Content content, Progress progress)
             throws IOException {
+        return take(servers, servers::shards, content, progress);
+    }
+
+    /// @param chosen finds the shards to take
+    public static ClusterSnapshot take(
+            Servers servers,
+            Servers.Attempt<List<Shard>> chosen,
+            Content content,
+            Progress progress)
+            throws IOException {
         progress.begin("asking for snapshots", 0);
         return servers.withRetries(
                 progress,
                 () -> {
                     var clusterSnapshot = new ClusterSnapshot();
                     try {
-                        List<Shard> shards = servers.shards();
+                        List<Shard> shards = chosen.run();
                         clusterSnapshot.snapshots =
                                 Parallel.map(
                                         shards,
@@ -47,7 +58,7 @@ public final class ClusterSnapshot implements Closeable {
                                                         clusterSnapshot.links.add(
                                                                 servers.connect(shard.address())),
                                                         content));
-                        servers.requireUnchanged(shards);
+                        servers.requireSame(shards, chosen.run());
                         return clusterSnapshot;
                     } catch (IOException e) {
                         clusterSnapshot.close();
@@ -58,6 +69,13 @@ public final class ClusterSnapshot implements Closeable {
 
     public List<Snapshot> snapshots() {
         return snapshots;
+    }
+
+    /// {@return the slots that all snapshots have together}
+    public SlotSet slots() {
+        return snapshots.stream()
+                .map(each -> each.shard().slots())
+                .reduce(SlotSet.EMPTY, SlotSet::union);
     }
 
     /// {@return about how many keys all snapshots have}

@@ -9,6 +9,7 @@ import dev.dunlin.backup.run.Progress;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.ClusterNodesParser;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.base.secrets.NodeLogin;
@@ -115,6 +116,15 @@ public final class Servers implements Closeable {
     ///
     /// @throws BackupException unless each slot has exactly one owner, which has all of its keys
     public List<Shard> shards() throws IOException {
+        return shards(false);
+    }
+
+    /// {@return the shards whose primaries answer, in the order of their slots, even if the cluster is down} Slots that wait for a backup are left out.
+    public List<Shard> survivingShards() throws IOException {
+        return shards(true);
+    }
+
+    private List<Shard> shards(boolean surviving) throws IOException {
         HostPort seed = seed();
         ServerInfo info = ask(seed, Link::info);
         if (!info.text("sentinel_masters").isEmpty()) {
@@ -135,18 +145,64 @@ public final class Servers implements Closeable {
             // The seed's address may be that of a load balancer in front of all nodes.
             HostPort address = node.address() == null ? seed : node.address();
             Shard shard =
-                    ask(address, link -> shard(address, link.info(), ownSlots(address, link)));
+                    surviving
+                            ? survivor(address, node)
+                            : ask(address, link -> member(address, link));
+            if (shard == null) {
+                continue;
+            }
             if (shard.slots().isEmpty() || covered.intersects(shard.slots())) {
                 throw unsettled("the nodes do not agree on the slots of " + address);
             }
             covered = covered.union(shard.slots());
             shards.add(shard);
         }
-        if (!covered.equals(SlotSet.ALL)) {
+        if (covered.isEmpty() && surviving) {
+            throw new BackupException(
+                    BackupException.Kind.UNSETTLED,
+                    "no primary with slots answers, and a replica without its primary gives no snapshot",
+                    "clusterctl check");
+        }
+        if (!covered.equals(SlotSet.ALL) && !surviving) {
             throw unsettled(covered.complement().count() + " slots have no owner");
         }
         shards.sort(Comparator.comparingInt(shard -> shard.slots().next(0)));
         return shards;
+    }
+
+    private static Shard member(HostPort address, Link link) throws IOException {
+        Shard shard = shard(address, link.info(), ownSlots(address, myself(link)));
+        if (!link.call("CLUSTER", "INFO").toString().contains("cluster_state:ok")) {
+            throw unsettled(address + " says that the cluster is down");
+        }
+        return shard;
+    }
+
+    /// {@return null if the primary is gone, or has only slots that wait for a backup} It counts as gone only if the seed cannot reach it either.
+    private @Nullable Shard survivor(HostPort address, ClusterNode node) throws IOException {
+        if (!node.isUsable() || node.flags().isSuspected()) {
+            return null;
+        }
+        return ask(
+                address,
+                link -> {
+                    ServerInfo info = link.info();
+                    SlotSet own = ownSlots(address, myself(link));
+                    SlotSet whole = own.minus(SlotHold.of(info.fields()).slots());
+                    return whole.isEmpty() && !own.isEmpty() ? null : shard(address, info, whole);
+                });
+    }
+
+    /// {@return the addresses of all nodes that the seed can reach; none for a single server}
+    public List<HostPort> members() throws IOException {
+        HostPort seed = seed();
+        if (ask(seed, Link::info).number("cluster_enabled") == 0) {
+            return List.of();
+        }
+        return ask(seed, Servers::nodes).stream()
+                .filter(node -> node.isUsable() && !node.flags().isSuspected())
+                .map(node -> node.address() == null ? seed : node.address())
+                .toList();
     }
 
     /// {@return the addresses of the replicas of a cluster's shard that have not failed}
@@ -162,7 +218,11 @@ public final class Servers implements Closeable {
 
     /// Throws unless the cluster still consists of these shards.
     public void requireUnchanged(List<Shard> before) throws IOException {
-        if (!shards().equals(before)) {
+        requireSame(before, shards());
+    }
+
+    void requireSame(List<Shard> before, List<Shard> now) throws BackupException {
+        if (!now.equals(before)) {
             throw unsettled(
                     "slots have moved or a primary was replaced in the cluster of "
                             + seeds.getFirst());
@@ -188,21 +248,20 @@ public final class Servers implements Closeable {
         return new Shard(address, info.text("run_id"), slots);
     }
 
-    private static SlotSet ownSlots(HostPort address, Link link) throws IOException {
-        ClusterNode own =
-                nodes(link).stream()
-                        .filter(node -> node.flags().isMyself())
-                        .findAny()
-                        .orElseThrow(link::notRedis);
+    private static ClusterNode myself(Link link) throws IOException {
+        return nodes(link).stream()
+                .filter(node -> node.flags().isMyself())
+                .findAny()
+                .orElseThrow(link::notRedis);
+    }
+
+    private static SlotSet ownSlots(HostPort address, ClusterNode own) throws BackupException {
         if (!own.openSlots().isEmpty()) {
             throw unsettled(
                     "slot "
                             + own.openSlots().getFirst().slot()
                             + " is being migrated key by key at "
                             + address);
-        }
-        if (!link.call("CLUSTER", "INFO").toString().contains("cluster_state:ok")) {
-            throw unsettled(address + " says that the cluster is down");
         }
         return own.slots();
     }

@@ -6,6 +6,8 @@ import dev.dunlin.backup.run.BlockInput;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotHold;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbReader;
@@ -45,6 +47,10 @@ public final class Snapshot {
         this.shard = shard;
         this.link = link;
         ServerInfo before = link.info();
+        SlotSet held = SlotHold.of(before.fields()).slots().intersect(shard.slots());
+        if (!held.isEmpty()) {
+            throw Servers.unsettled("the slots " + held + " wait for clusterctl recover --from");
+        }
         keys = before.keys();
         boolean withWrites = content == ClusterSnapshot.Content.DATA_AND_WRITES;
         if (content != ClusterSnapshot.Content.SAVED_DATA) {

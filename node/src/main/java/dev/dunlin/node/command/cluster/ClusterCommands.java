@@ -386,7 +386,13 @@ public final class ClusterCommands {
         } else if (args.count() > 3 || (args.count() == 3 && !args.is(2, "soft"))) {
             throw new CommandException(RespError.SYNTAX);
         }
-        execute(ctx, new ClusterCommand.Reset(hard, ctx.keyspace().isEmpty()), reply);
+        if (member(ctx).execute(new ClusterCommand.Reset(hard, ctx.keyspace().isEmpty()))
+                instanceof CommandResult.Refused(String text)) {
+            reply.error(RespError.of(text));
+            return;
+        }
+        BackupCommands.forget(ctx);
+        reply.ok();
     }
 
     private static void saveConfig(CommandContext ctx, Args args, ReplyWriter reply) {

@@ -67,6 +67,8 @@ final class ClusterHelp {
                     "    Migrate slots from their owner to this node; list or cancel such tasks.",
                     "DURABILITY (STATUS|LOSSLESS [MIN-COPIES <count>]|ASYNC|RELEASE <node-id>|DECLARE-LOST <node-id>|ACCEPT-LOSS)",
                     "    Show or change lossless mode for the shard of this node.",
+                    "DURABILITY (HOLD-SLOTS <serial> <slots>|LOAD-SLOTS <serial>)",
+                    "    Refuse clients in slots that wait for a backup; let this connection load them. For clusterctl recover.",
                     "SLOT-STATS (SLOTSRANGE <start slot> <end slot>|ORDERBY <metric> [LIMIT <count>] [ASC|DESC])",
                     "    Return statistics of the slots of this node. See cluster-slot-stats-enabled.",
                     "SLOT-LOAD [MEMORY]",

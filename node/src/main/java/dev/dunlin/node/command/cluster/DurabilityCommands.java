@@ -14,6 +14,8 @@ import java.nio.charset.StandardCharsets;
 ///
 /// `DURABILITY STATUS | LOSSLESS [MIN-COPIES n] | ASYNC | RELEASE node-id | DECLARE-LOST node-id | ACCEPT-LOSS`
 ///
+/// [BackupCommands] has HOLD-SLOTS and LOAD-SLOTS.
+///
 /// Thread: handlers run on the node's loop.
 final class DurabilityCommands {
     private static final int COPIES_MAX = 16;
@@ -38,6 +40,10 @@ final class DurabilityCommands {
                     .forEach((name, value) ->
                             text.append(name).append(':').append(value).append("\r\n"));
             reply.verbatim("txt", text.toString().getBytes(StandardCharsets.UTF_8));
+        } else if (args.count() == 5 && args.is(2, "hold-slots")) {
+            BackupCommands.holdSlots(ctx, args, reply);
+        } else if (args.count() == 4 && args.is(2, "load-slots")) {
+            BackupCommands.loadSlots(ctx, args, reply);
         } else {
             ClusterCommands.execute(ctx, change(ctx, args), reply);
         }

@@ -88,6 +88,10 @@ public final class ReplicationCommands {
             }
             return;
         }
+        if (BackupCommands.isReport(args)) {
+            BackupCommands.report(ctx, args, reply);
+            return;
+        }
         if (args.count() == 3 && args.is(1, PsyncHandshake.NODE_ID_OPTION)) {
             requireNodeId(ctx, args.text(2));
             ctx.client().link().replicaSession().joinsCluster();

@@ -369,7 +369,11 @@ public final class NodeFacts implements InfoFacts {
                                         .position(
                                                 Objects.requireNonNull(
                                                         member.view().me().shardId())),
-                        refusal == null ? "" : refusal.prefix())
+                        refusal == null ? "" : refusal.prefix(),
+                        new Backups(
+                                services.lastBackup().status(),
+                                settings.get(Directives.CLUSTER_BACKUP_MAX_AGE),
+                                services.heldSlots().current()))
                 : null;
     }
 

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.command.session;
+
+import dev.dunlin.backup.Catalog;
+import dev.dunlin.backup.StoredBackup;
+import dev.dunlin.backup.load.LoadCounts;
+import dev.dunlin.backup.load.SlotLoad;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.backup.store.Store;
+import dev.dunlin.base.secrets.NodeLogin;
+import dev.dunlin.cli.command.options.ChangeOptions;
+import dev.dunlin.cli.command.view.PlanView;
+import dev.dunlin.cli.data.DataRun;
+import dev.dunlin.cli.data.Results;
+import dev.dunlin.cli.output.Document;
+import dev.dunlin.cli.output.Words;
+import dev.dunlin.controlplane.v1.Plan;
+import dev.dunlin.controlplane.v1.Workflow;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The course of `recover --from`: check the backup, carry out the plan, load the held slots, release them (ADR 58).
+///
+/// The data does not pass through the control plane, which need not reach the backup.
+///
+/// @param commandWithYes the command that repeats this one
+public record BackupRecovery(
+        ChangeFlow flow, ChangeOptions change, DataRun run, String commandWithYes) {
+    private static final Duration WAIT = Duration.ofSeconds(30);
+
+    /// @param plan has a hold
+    public Results.Result run(Plan plan, Store store, NodeLogin login, boolean skipMemoryCheck)
+            throws IOException {
+        Map<String, String> slotsByNode = new TreeMap<>(plan.getHold().getSlotsMap());
+        var servers = run.open().add(new Servers(List.copyOf(slotsByNode.keySet()), login, WAIT));
+        var load =
+                new SlotLoad(
+                        servers,
+                        plan.getHold().getSerial(),
+                        slotsByNode,
+                        skipMemoryCheck,
+                        run.progress());
+        StoredBackup backup = new Catalog(store).chosenFor(load);
+        run.progress().note("reading " + backup.address());
+        LoadCounts found = load.check(backup.inputs());
+        Plan shown =
+                plan.toBuilder()
+                        .addSteps(
+                                "load "
+                                        + Words.count(found.keys().sum(), "key")
+                                        + " of the slots "
+                                        + load.slotsText()
+                                        + " from "
+                                        + backup.address()
+                                        + ", and release the slots")
+                        .addWarnings("slots " + load.slotsText() + ": " + loss(backup))
+                        .build();
+        if (change.dryRun) {
+            return new Results.Result(
+                    PlanView.render(shown, 0), document(Document.of(shown), backup, load, found));
+        }
+        Workflow ended =
+                run.ask(() -> {
+                    flow.confirm(shown, commandWithYes);
+                    return flow.await(flow.start(plan));
+                });
+        run.stateNow(() ->
+                "the slots "
+                        + load.slotsText()
+                        + " wait for the backup; the same command finishes the load");
+        LoadCounts written = load.write(backup.inputs());
+        load.release();
+        String loaded =
+                Results.loaded("Restore", List.of(backup.address()), false, written, run.seconds())
+                        .text();
+        return new Results.Result(
+                loaded + "The slots " + load.slotsText() + " are served again\n",
+                document(Document.of(ended), backup, load, written));
+    }
+
+    private static String loss(StoredBackup backup) {
+        return backup.time()
+                .map(time ->
+                        "all writes since the backup of "
+                                + time.truncatedTo(ChronoUnit.SECONDS)
+                                + " ("
+                                + Words.duration(
+                                        Math.max(
+                                                0,
+                                                Duration.between(time, Instant.now()).toSeconds()))
+                                + " ago) are lost")
+                .orElse("all writes since the backup are lost; its name does not tell its time");
+    }
+
+    private static Map<String, Object> document(
+            Map<String, Object> main, StoredBackup backup, SlotLoad load, LoadCounts counts) {
+        var part = new TreeMap<String, Object>();
+        part.put("address", backup.address());
+        backup.time().ifPresent(time -> part.put("time", time.toString()));
+        part.put("slots", load.slotsText());
+        part.put("keys", counts.keys().sum());
+        part.put("expired", counts.expired().sum());
+        var document = new LinkedHashMap<>(main);
+        document.put("backup", part);
+        return document;
+    }
+}

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.health;
+
+import dev.dunlin.base.cluster.BackupStatus;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.controlplane.health.Finding.Check;
+import dev.dunlin.controlplane.health.Finding.Severity;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Holds;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+
+/// Checks the last backup, and slots that wait for one (ADR 58).
+final class BackupChecks {
+    private BackupChecks() {}
+
+    static List<Finding> run(ClusterSnapshot snapshot) {
+        var findings = new ArrayList<>(holds(snapshot));
+        findings.addAll(lastBackup(snapshot));
+        return findings;
+    }
+
+    /// {@return the newest that any node knows} A node that was down or has joined since knows less.
+    static BackupStatus status(ClusterSnapshot snapshot) {
+        return snapshot.topology().nodes().stream()
+                .map(node -> BackupStatus.of(snapshot.infoOf(node)))
+                .reduce(BackupStatus.NONE, BackupStatus::merge);
+    }
+
+    static Remedy recoverFrom(BackupStatus status) {
+        return Remedy.clusterctl("recover --from", place(status));
+    }
+
+    private static String place(BackupStatus status) {
+        return status.place().isEmpty() ? "PLACE" : status.place();
+    }
+
+    private static List<Finding> holds(ClusterSnapshot snapshot) {
+        var holds = new Holds(snapshot);
+        SlotSet waiting = holds.newest().slots();
+        if (!waiting.isEmpty()) {
+            return List.of(
+                    new Finding(
+                            Check.SLOTS_HELD,
+                            Severity.ERROR,
+                            "slots " + waiting,
+                            "clients get LOADING there until a backup is loaded",
+                            recoverFrom(status(snapshot))
+                                    .noting("unless that command is still running")));
+        }
+        var findings = new ArrayList<Finding>();
+        for (ClusterNode node : holds.unreleased()) {
+            SlotSet slots = holds.at(node).slots();
+            findings.add(
+                    new Finding(
+                            Check.SLOTS_HELD,
+                            slots.intersects(node.slots()) ? Severity.ERROR : Severity.WARN,
+                            "node " + node.name(),
+                            "it has missed the end of a recovery, and refuses clients in the slots "
+                                    + slots,
+                            Remedy.clusterctl("recover")));
+        }
+        return findings;
+    }
+
+    private static List<Finding> lastBackup(ClusterSnapshot snapshot) {
+        BackupStatus status = status(snapshot);
+        long ageMaxSeconds = numbers(snapshot, BackupStatus.AGE_MAX_FIELD).min().orElse(0);
+        if (status.madeSeconds() == 0 || ageMaxSeconds == 0) {
+            return List.of();
+        }
+        long nowSeconds =
+                TimeUnit.MICROSECONDS.toSeconds(
+                        numbers(snapshot, "server_time_usec").max().orElse(0));
+        String last = "the last whole backup is from " + time(status.madeSeconds());
+        Remedy again = Remedy.clusterctl("backup", place(status));
+        if (status.failedSeconds() >= status.madeSeconds()) {
+            return List.of(
+                    new Finding(
+                            Check.BACKUP_FAILED,
+                            Severity.WARN,
+                            "cluster",
+                            "a backup failed at " + time(status.failedSeconds()) + "; " + last,
+                            again.noting("the output of that backup names the cause")));
+        }
+        if (nowSeconds - status.madeSeconds() > ageMaxSeconds) {
+            return List.of(
+                    new Finding(
+                            Check.BACKUP_OLD,
+                            Severity.WARN,
+                            "cluster",
+                            last + ", more than " + ageMaxSeconds + " seconds ago",
+                            again.noting(
+                                    "if backups are meant to be rarer, raise cluster-backup-max-age; 0 turns this check off")));
+        }
+        return List.of();
+    }
+
+    private static Instant time(long unixSeconds) {
+        return Instant.ofEpochSecond(Math.min(unixSeconds, Instant.MAX.getEpochSecond()));
+    }
+
+    /// {@return a field of INFO, from the nodes that have it}
+    private static LongStream numbers(ClusterSnapshot snapshot, String field) {
+        return snapshot.topology().nodes().stream()
+                .mapToLong(node -> Info.number(snapshot.infoOf(node), field, -1))
+                .filter(number -> number >= 0);
+    }
+}

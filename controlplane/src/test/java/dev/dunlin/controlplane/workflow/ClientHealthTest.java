@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.controlplane.health.Finding;
+import dev.dunlin.controlplane.health.HealthChecks;
+import dev.dunlin.controlplane.workflow.plan.Plan;
+import dev.dunlin.controlplane.workflow.plan.Recover;
+import dev.dunlin.controlplane.workflow.plan.Refused;
+import dev.dunlin.controlplane.workflow.plan.Step;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The findings about what clients get, and about backups. 7001 is a primary, and 7004 a replica.
+class ClientHealthTest {
+    private static final String BACKUP = "server_time_usec=1000000000 backup_max_age=100 ";
+
+    @TempDir Path temp;
+    private final FakeCluster cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+
+    private void info(int port, String fields) {
+        for (String field : fields.split(" ", -1)) {
+            String[] pair = field.split("=", 2);
+            cluster.at(WorkflowFaultTest.at(port)).moreInfo.put(pair[0], pair[1]);
+        }
+    }
+
+    private List<Finding> problems() throws Exception {
+        try (var harness = new Harness(temp, cluster)) {
+            return HealthChecks.run(harness.changes.snapshot(), false).stream()
+                    .filter(finding -> finding.severity() != Finding.Severity.INFO)
+                    .toList();
+        }
+    }
+
+    private Plan recover(Recover.Missing missing) throws Exception {
+        try (var harness = new Harness(temp, cluster)) {
+            return new Recoveries(harness.changes).plan(missing, List.of());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "used_memory=1001 maxmemory=1000, ERROR WRITES_REFUSED, OOM",
+        "used_memory=1001 maxmemory=1000 maxmemory_policy=volatile-lru, ERROR WRITES_REFUSED, OOM",
+        "write_refusal=NOREPLICAS, ERROR WRITES_REFUSED, NOREPLICAS",
+        "write_refusal=MISCONF, ERROR WRITES_REFUSED, MISCONF",
+        "aof_last_write_status=err, ERROR WRITES_REFUSED, MISCONF",
+        "durability_commit_wait_ms=1000, ERROR COMMITS_WAITING, replies wait",
+        "connected_clients=9 connected_slaves=1 maxclients=10, ERROR CONNECTIONS_REFUSED, maxclients",
+        "used_memory=950 maxmemory=1000, WARN MEMORY_NEAR_LIMIT, 90%",
+        "used_memory=950 maxmemory=1000 maxmemory_policy=volatile-ttl, WARN MEMORY_NEAR_LIMIT, 90%",
+        "held_slots_serial=1 held_slots=5-9, ERROR SLOTS_HELD, LOADING",
+        BACKUP + "backup_last_success_time=899, WARN BACKUP_OLD, 1970-01-01T00:14:59Z",
+        BACKUP
+                + "backup_last_success_time=950 backup_last_failure_time=960, WARN BACKUP_FAILED, 00:16:00Z",
+    })
+    void givenAPrimaryInTrouble_whenChecked_thenOneFindingNamesTheCause(
+            String fields, String expected, String cause) throws Exception {
+        info(7001, fields);
+
+        assertThat(problems())
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.severity() + " " + finding.check()).isEqualTo(expected);
+                    assertThat(finding.evidence()).contains(cause);
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "7001, used_memory=900 maxmemory=1000",
+        "7001, used_memory=1001 maxmemory=1000 maxmemory_policy=allkeys-lru",
+        "7001, durability_commit_wait_ms=999",
+        "7001, connected_clients=8 connected_slaves=1 maxclients=10",
+        "7004, used_memory=1001 maxmemory=1000 write_refusal=READONLY",
+        "7001, " + BACKUP + "backup_last_success_time=900",
+        "7001, " + BACKUP + "backup_last_success_time=0 backup_last_failure_time=960",
+        "7001, "
+                + BACKUP
+                + "backup_max_age=0 backup_last_success_time=1 backup_last_failure_time=2",
+    })
+    void givenANodeThatServes_whenChecked_thenNothingIsFound(int port, String fields)
+            throws Exception {
+        info(port, fields);
+
+        assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void givenTwoPrimariesWithOneProblem_whenChecked_thenTheyShareAFinding() throws Exception {
+        info(7001, "write_refusal=NOREPLICAS");
+        info(7002, "write_refusal=NOREPLICAS");
+
+        assertThat(problems())
+                .map(Finding::object)
+                .containsExactly("nodes 127.0.0.1:7001, 127.0.0.1:7002");
+    }
+
+    @Test
+    void givenANodeThatMissedTheLastBackup_whenChecked_thenItsOldFailureDoesNotCount()
+            throws Exception {
+        info(7001, BACKUP + "backup_last_success_time=990");
+        info(7004, BACKUP + "backup_last_success_time=10 backup_last_failure_time=20");
+
+        assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void givenAnInterruptedLoad_whenRecovered_thenOnlyItsSlotsAreLoadedOrGivenUp()
+            throws Exception {
+        info(
+                7001,
+                "held_slots_serial=3 held_slots=5-9 backup_last_success_time=1 backup_place=/safe");
+
+        assertThat(problems().getFirst().remedy().line())
+                .isEqualTo("clusterctl recover --from /safe");
+        assertThatThrownBy(() -> recover(Recover.Missing.REFUSE)).isInstanceOf(Refused.class);
+        Step.HoldSlots again =
+                recover(Recover.Missing.BACKUP).stepsOf(Step.HoldSlots.class).getFirst();
+        assertThat(again.serial()).isEqualTo(4);
+        assertThat(again.slots()).isEqualTo(SlotSet.parse("5-9"));
+        assertThat(recover(Recover.Missing.EMPTY).stepsOf(Step.HoldSlots.class))
+                .map(Step.HoldSlots::slots)
+                .containsExactly(SlotSet.EMPTY);
+    }
+
+    @Test
+    void givenANodeThatMissedTheRelease_whenRecoveredFromABackup_thenNothingIsLoadedAgain()
+            throws Exception {
+        info(7001, "held_slots_serial=3 held_slots=5-9");
+        info(7002, "held_slots_serial=3 held_slots=");
+
+        assertThat(problems())
+                .map(finding -> finding.remedy().line())
+                .containsExactly("clusterctl recover");
+        assertThat(recover(Recover.Missing.BACKUP).stepsOf(Step.HoldSlots.class))
+                .map(Step.HoldSlots::slots)
+                .containsExactly(SlotSet.EMPTY);
+    }
+}

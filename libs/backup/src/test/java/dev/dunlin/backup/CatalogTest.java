@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.dunlin.backup.store.Digests;
+import dev.dunlin.backup.store.DirectoryStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// How partial backups are chosen and kept.
+class CatalogTest {
+    @TempDir Path place;
+
+    private Catalog catalog() {
+        return new Catalog(new DirectoryStore(place));
+    }
+
+    private String add(int hour, boolean partial) throws IOException {
+        Path folder =
+                Files.createDirectory(
+                        place.resolve(
+                                Catalog.folderAt(
+                                        Instant.EPOCH.plus(Duration.ofHours(hour)), partial)));
+        var shard = new Manifest.ShardFile("shard-0.rdb", partial ? "0-99" : "0-16383", "a:1", 0);
+        byte[] manifest = new Manifest(Manifest.FORMAT, 1, List.of(shard)).toBytes();
+        Files.write(folder.resolve(StoredBackup.MANIFEST), manifest);
+        Files.createFile(folder.resolve(shard.file()));
+        Files.writeString(
+                folder.resolve(StoredBackup.SUMS),
+                HexFormat.of().formatHex(Digests.sha256().digest(manifest))
+                        + "  "
+                        + StoredBackup.MANIFEST);
+        return folder.toFile().getName();
+    }
+
+    @Test
+    void givenPartialBackups_whenPruned_thenOnlyWholeOnesCount() throws IOException {
+        String oldPartial = add(1, true);
+        String whole = add(2, false);
+        String partial = add(3, true);
+        String newest = add(4, false);
+
+        assertThat(catalog().prune(new Retention(2, Duration.ZERO), catalog().chosen()))
+                .containsExactly(oldPartial);
+
+        assertThat(catalog().all()).map(StoredBackup::name).containsExactly(whole, partial, newest);
+    }
+
+    @Test
+    void givenTheNewestIsPartial_whenOneIsChosenForARestore_thenItMustBeNamedIfThereIsAWholeOne()
+            throws IOException {
+        String partial = add(2, true);
+        assertThat(catalog().chosenWhole().missingSlots()).isEqualTo("100-16383");
+
+        add(1, false);
+
+        assertThatThrownBy(catalog()::chosenWhole).hasMessageContaining("is partial");
+        assertThat(new Catalog(new DirectoryStore(place.resolve(partial))).chosenWhole().name())
+                .isEqualTo(partial);
+    }
+}

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.base.cluster;
+
+import java.util.Map;
+
+/// The slots that wait for their keys from a backup. A node serves them only to the client that loads them (ADR 58).
+///
+/// @param serial rises with each attempt to load. A release has the serial of its hold, and no slots
+public record SlotHold(long serial, SlotSet slots) {
+    public static final SlotHold NONE = new SlotHold(0, SlotSet.EMPTY);
+
+    /// Other servers and earlier releases lack this field of INFO.
+    public static final String SERIAL_FIELD = "held_slots_serial";
+
+    public static final String SLOTS_FIELD = "held_slots";
+
+    /// {@return the hold that a node's INFO reports}
+    public static SlotHold of(Map<String, String> info) {
+        return new SlotHold(
+                Info.number(info, SERIAL_FIELD, 0),
+                SlotSet.parse(info.getOrDefault(SLOTS_FIELD, "").strip()));
+    }
+
+    public boolean isNewerThan(SlotHold other) {
+        return serial > other.serial
+                || (serial == other.serial && slots.isEmpty() && !other.slots.isEmpty());
+    }
+}

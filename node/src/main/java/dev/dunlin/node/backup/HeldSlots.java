@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.backup;
+
+import dev.dunlin.base.cluster.SlotHold;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.config.TextFiles;
+import dev.dunlin.node.resp.RespError;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// This node's [SlotHold]. It is kept in `nodes.conf.held`, so that a restart does not show clients a part of the keys.
+///
+/// Thread: owned by the node's loop. A change blocks it until the file is written.
+public final class HeldSlots {
+    public static final RespError REFUSAL =
+            RespError.of("LOADING The keys of this slot are being loaded from a backup");
+
+    private static final Logger LOG = LoggerFactory.getLogger(HeldSlots.class);
+
+    private final Path file;
+    private SlotHold hold = SlotHold.NONE;
+
+    /// @throws IOException when the file is damaged
+    public HeldSlots(Settings settings) throws IOException {
+        file = Path.of(settings.path(Directives.CLUSTER_CONFIG_FILE) + ".held");
+        if (settings.get(Directives.CLUSTER_ENABLED) && Files.exists(file)) {
+            hold = parse(TextFiles.read(file));
+        }
+    }
+
+    private SlotHold parse(String text) throws IOException {
+        String[] words = (text.strip() + " ").split(" ", 2);
+        try {
+            return new SlotHold(Long.parseLong(words[0]), SlotSet.parse(words[1]));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(file + " is damaged. Replace it by that of another node", e);
+        }
+    }
+
+    public SlotHold current() {
+        return hold;
+    }
+
+    /// Throws if the old hold stays.
+    public void replace(SlotHold next) throws IOException {
+        if (!next.equals(hold)) {
+            TextFiles.replace(file, next.serial() + " " + next.slots() + "\n");
+            hold = next;
+            LOG.info("held slots changed serial={} slots=\"{}\"", next.serial(), next.slots());
+        }
+    }
+}

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.backup;
+
+import dev.dunlin.base.cluster.BackupStatus;
+import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.config.TextFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// This node's [BackupStatus]. It is kept in `nodes.conf.last-backup`.
+///
+/// The file is not synced, because clients would wait for that. Every node has one, so the loss of one does no harm.
+///
+/// Thread: owned by the node's loop.
+public final class LastBackup {
+    private static final Logger LOG = LoggerFactory.getLogger(LastBackup.class);
+    private static final Pattern LINE = Pattern.compile("(\\d{1,18}) (\\d{1,18}) (.*)\n");
+
+    private final Path file;
+    private BackupStatus status = BackupStatus.NONE;
+
+    public LastBackup(Settings settings) {
+        file = Path.of(settings.path(Directives.CLUSTER_CONFIG_FILE) + ".last-backup");
+        if (settings.get(Directives.CLUSTER_ENABLED) && Files.exists(file)) {
+            try {
+                status = parse(TextFiles.read(file));
+            } catch (IOException e) {
+                LOG.warn("the last backup is unknown file={} reason=\"{}\"", file, e.getMessage());
+            }
+        }
+    }
+
+    private static BackupStatus parse(String text) throws IOException {
+        Matcher line = LINE.matcher(text);
+        if (!line.matches()) {
+            throw new IOException("the file is damaged");
+        }
+        return new BackupStatus(
+                Long.parseLong(line.group(1)), Long.parseLong(line.group(2)), line.group(3));
+    }
+
+    public BackupStatus status() {
+        return status;
+    }
+
+    /// A success ends an earlier failure.
+    public void made(long unixSeconds, String place) {
+        replace(new BackupStatus(unixSeconds, 0, place));
+    }
+
+    public void failed(long unixSeconds) {
+        replace(new BackupStatus(status.madeSeconds(), unixSeconds, status.place()));
+    }
+
+    /// Forgets the backups of a cluster that this node has left.
+    public void forget() {
+        replace(BackupStatus.NONE);
+    }
+
+    private void replace(BackupStatus next) {
+        if (next.equals(status)) {
+            return;
+        }
+        status = next;
+        try {
+            Files.writeString(
+                    file,
+                    next.madeSeconds() + " " + next.failedSeconds() + " " + next.place() + "\n");
+        } catch (IOException e) {
+            LOG.warn("cannot store the last backup file={} reason=\"{}\"", file, e.getMessage());
+        }
+    }
+}

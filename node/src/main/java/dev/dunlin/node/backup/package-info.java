@@ -1,0 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
+/// What a node of a cluster knows about backups (ADR 58). `clusterctl` makes and loads them.
+///
+/// [HeldSlots] has the slots that wait for a backup, and [LastBackup] the result of the last one that was made.
+@NullMarked
+package dev.dunlin.node.backup;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command.cluster;
+
+import dev.dunlin.base.cluster.BackupStatus;
+import dev.dunlin.base.cluster.SlotHold;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.resp.ReplyWriter;
+import dev.dunlin.node.resp.RespError;
+import java.io.IOException;
+
+/// What `clusterctl` tells a node about backups (ADR 58).
+///
+/// ```
+/// CLUSTER DURABILITY HOLD-SLOTS serial slots     as "0-99 120"; an empty text releases them
+/// CLUSTER DURABILITY LOAD-SLOTS serial           this connection may use the held slots
+/// REPLCONF dunlin-backup-made unix-time place place
+/// REPLCONF dunlin-backup-failed unix-time
+/// ```
+///
+/// Thread: handlers run on the node's loop.
+final class BackupCommands {
+    private static final RespError OTHER_HOLD =
+            RespError.of("ERR Another recovery has held or released the slots since");
+    private static final RespError INVALID_SLOTS = RespError.of("ERR Invalid or out of range slot");
+
+    private BackupCommands() {}
+
+    static void holdSlots(CommandContext ctx, Args args, ReplyWriter reply) {
+        SlotHold next;
+        try {
+            next = new SlotHold(positive(args, 3), SlotSet.parse(args.text(4)));
+        } catch (IllegalArgumentException _) {
+            throw new CommandException(INVALID_SLOTS);
+        }
+        SlotHold current = ctx.services().heldSlots().current();
+        CommandException.check(next.equals(current) || next.isNewerThan(current), OTHER_HOLD);
+        store(ctx, next);
+        reply.ok();
+    }
+
+    static void loadSlots(CommandContext ctx, Args args, ReplyWriter reply) {
+        long serial = positive(args, 3);
+        SlotHold current = ctx.services().heldSlots().current();
+        CommandException.check(
+                serial == current.serial() && !current.slots().isEmpty(), OTHER_HOLD);
+        ctx.client().holdSerial(serial);
+        reply.ok();
+    }
+
+    /// {@return whether these arguments of REPLCONF report a backup}
+    static boolean isReport(Args args) {
+        return (args.count() == 5 && args.is(1, BackupStatus.MADE_OPTION) && args.is(3, "place"))
+                || (args.count() == 3 && args.is(1, BackupStatus.FAILED_OPTION));
+    }
+
+    static void report(CommandContext ctx, Args args, ReplyWriter reply) {
+        ClusterCommands.member(ctx);
+        if (args.is(1, BackupStatus.MADE_OPTION)) {
+            ctx.services().lastBackup().made(positive(args, 2), args.text(4));
+        } else {
+            ctx.services().lastBackup().failed(positive(args, 2));
+        }
+        reply.ok();
+    }
+
+    /// Forgets what was true of the cluster that this node has left.
+    static void forget(CommandContext ctx) {
+        ctx.services().lastBackup().forget();
+        store(ctx, SlotHold.NONE);
+    }
+
+    private static long positive(Args args, int index) {
+        long number = args.longAt(index);
+        CommandException.check(number > 0, RespError.SYNTAX);
+        return number;
+    }
+
+    private static void store(CommandContext ctx, SlotHold hold) {
+        try {
+            ctx.services().heldSlots().replace(hold);
+        } catch (IOException e) {
+            throw new CommandException(
+                    RespError.of("ERR Cannot store the held slots: " + e.getMessage()));
+        }
+    }
+}
