@@ -15,27 +15,14 @@ import java.util.stream.Collectors;
 
 /// Names what keeps a cluster from healing by itself. `clusterctl recover` repairs each of these.
 final class DisasterChecks {
-    private static final String IF_GONE =
-            "start the nodes that are down; only if they are gone for good";
-    static final Remedy RECOVER = Remedy.clusterctl("recover").noting(IF_GONE);
-
     private DisasterChecks() {}
 
-    static List<Finding> run(ClusterSnapshot snapshot) {
+    static List<Finding> run(ClusterSnapshot snapshot, Remedy remedy) {
         var survivors = new Survivors(snapshot);
         var findings = new ArrayList<Finding>();
-        Remedy remedy = RECOVER;
         for (Survivors.Shard shard : survivors.shards()) {
             ShardDurability durability = shard.durability();
             if (shard.need() == Survivors.Need.DATA) {
-                BackupStatus backup = BackupChecks.status(snapshot);
-                remedy =
-                        backup.madeSeconds() > 0
-                                ? BackupChecks.recoverFrom(backup).noting(IF_GONE)
-                                : Remedy.clusterctl("recover --accept-data-loss")
-                                        .noting(
-                                                IF_GONE
-                                                        + " (with a backup, use --from PLACE instead)");
                 findings.add(
                         new Finding(
                                 Check.SHARD_LOST,
@@ -43,16 +30,8 @@ final class DisasterChecks {
                                 "slots " + shard.primary().slots(),
                                 "every node that has them is down: " + names(durability.nodes()),
                                 remedy));
-            } else if (!durability.isStopped()
-                    && !survivors.lacksMajority()
-                    && survivors.lacksKeepers(durability)) {
-                findings.add(
-                        new Finding(
-                                Check.KEEPERS_LOST,
-                                Severity.WARN,
-                                "shard of " + shard.primary().name(),
-                                "a majority of its keepers is down, so it stops if any of its nodes fails",
-                                RECOVER));
+            } else if (survivors.lacksKeepers(durability) && !survivors.lacksMajority()) {
+                findings.add(keepersLost(survivors, durability, remedy));
             }
         }
         if (survivors.lacksMajority()) {
@@ -65,6 +44,22 @@ final class DisasterChecks {
                     new Finding(Check.MAJORITY_LOST, Severity.ERROR, "cluster", evidence, remedy));
         }
         return findings;
+    }
+
+    /// Without its keepers, a shard can neither elect a primary nor drop a member that is down.
+    private static Finding keepersLost(Survivors survivors, ShardDurability shard, Remedy remedy) {
+        boolean stopped =
+                shard.isStopped()
+                        || shard.nodes().stream()
+                                .filter(node -> shard.newest().members().contains(node.id()))
+                                .anyMatch(survivors::isDown);
+        return new Finding(
+                Check.KEEPERS_LOST,
+                stopped ? Severity.ERROR : Severity.WARN,
+                "shard of " + shard.primary().name(),
+                "a majority of its keepers is down, so it "
+                        + (stopped ? "commits no writes" : "stops if any of its nodes fails"),
+                remedy);
     }
 
     private static String names(List<ClusterNode> nodes) {

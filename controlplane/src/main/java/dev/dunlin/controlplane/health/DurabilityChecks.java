@@ -8,7 +8,6 @@ import dev.dunlin.controlplane.nodeclient.DirectiveSource;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
-import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.topology.Durability;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +32,7 @@ final class DurabilityChecks {
     private DurabilityChecks() {}
 
     /// Modes and strengths may differ while a workflow runs (`changing`).
-    static List<Finding> run(ClusterSnapshot snapshot, boolean changing) {
+    static List<Finding> run(ClusterSnapshot snapshot, boolean changing, OutageRemedies remedies) {
         var findings = new ArrayList<Finding>();
         var modes = new TreeMap<String, List<String>>();
         var strengths = new TreeMap<String, List<String>>();
@@ -60,9 +59,9 @@ final class DurabilityChecks {
                 }
             }
             if (shard.isStopped()) {
-                findings.add(stopped(snapshot, shard));
+                findings.add(stopped(snapshot, shard, remedies));
             } else if (!shard.missing().isEmpty()) {
-                findings.add(incomplete(snapshot, shard));
+                findings.add(incomplete(snapshot, shard, remedies));
             }
         }
         Severity severity = changing ? Severity.INFO : Severity.WARN;
@@ -117,7 +116,8 @@ final class DurabilityChecks {
                 .map(found -> name + " " + found.afterRestart());
     }
 
-    private static Finding stopped(ClusterSnapshot snapshot, ShardDurability shard) {
+    private static Finding stopped(
+            ClusterSnapshot snapshot, ShardDurability shard, OutageRemedies remedies) {
         Remedy remedy =
                 switch (shard.atPrimary().state()) {
                     case WAITING_FOR_COPIES ->
@@ -129,9 +129,7 @@ final class DurabilityChecks {
                             Remedy.NONE.noting(
                                     "free or repair that disk, or bring a replica into the in-sync set");
                     case OK, WAITING_FOR_MEMBER, WAITING_FOR_KEEPERS ->
-                            new Survivors(snapshot).needsRecovery()
-                                    ? DisasterChecks.RECOVER
-                                    : Remedy.WATCH;
+                            remedies.recoverOr(Remedy.WATCH);
                 };
         return new Finding(
                 Check.SHARD_STOPPED,
@@ -141,14 +139,15 @@ final class DurabilityChecks {
                 remedy);
     }
 
-    private static Finding incomplete(ClusterSnapshot snapshot, ShardDurability shard) {
+    private static Finding incomplete(
+            ClusterSnapshot snapshot, ShardDurability shard, OutageRemedies remedies) {
         String names =
                 shard.missing().stream().map(ClusterNode::name).collect(Collectors.joining(", "));
         Remedy remedy =
                 shard.missing().stream()
                         .filter(node -> snapshot.answerOf(node).isEmpty())
                         .findFirst()
-                        .map(HealthChecks::restart)
+                        .map(remedies::forNode)
                         .orElse(Remedy.WATCH.noting("a replica joins when it has caught up"));
         return new Finding(
                 Check.IN_SYNC_SET_INCOMPLETE,

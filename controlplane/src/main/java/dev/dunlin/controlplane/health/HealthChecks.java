@@ -14,6 +14,8 @@ import dev.dunlin.controlplane.health.Finding.Severity;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import dev.dunlin.controlplane.nodeclient.Survivors;
+import dev.dunlin.controlplane.topology.Place;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,12 +33,14 @@ public final class HealthChecks {
     private final ClusterSnapshot snapshot;
     private final Topology topology;
     private final boolean moving;
+    private final OutageRemedies remedies;
     private final List<Finding> findings = new ArrayList<>();
 
     private HealthChecks(ClusterSnapshot snapshot, boolean moving) {
         this.snapshot = snapshot;
         this.topology = snapshot.topology();
         this.moving = moving;
+        this.remedies = new OutageRemedies(new Survivors(snapshot));
     }
 
     /// {@return what is wrong, the worst first}
@@ -54,9 +58,9 @@ public final class HealthChecks {
         checks.versions();
         checks.findings.addAll(NodeChecks.run(snapshot, moving));
         checks.findings.addAll(VoterChecks.run(snapshot));
-        checks.findings.addAll(DurabilityChecks.run(snapshot, moving));
+        checks.findings.addAll(DisasterChecks.run(snapshot, checks.remedies.recover()));
+        checks.findings.addAll(DurabilityChecks.run(snapshot, moving, checks.remedies));
         checks.findings.addAll(ClientChecks.run(snapshot));
-        checks.findings.addAll(DisasterChecks.run(snapshot));
         checks.findings.addAll(BackupChecks.run(snapshot));
         checks.findings.addAll(PlaceChecks.warnings(snapshot));
         checks.findings.sort(Finding.ORDER);
@@ -198,7 +202,7 @@ public final class HealthChecks {
         // A target that is down may have the only copy of the keys that have moved.
         return topology.node(destination)
                 .filter(target -> !isUp(target))
-                .map(HealthChecks::restart)
+                .map(remedies::forNode)
                 .orElse(
                         Remedy.clusterctl(
                                 "reshard --from", name(owning), "--to", name(destination)));
@@ -231,11 +235,11 @@ public final class HealthChecks {
                                 ? Severity.ERROR
                                 : Severity.WARN,
                         "node " + node.name(),
-                        absence,
+                        absence + lastPlace(node),
                         silence.map(failure -> failure.adviceOr(""))
                                 .filter(advice -> !advice.isEmpty())
                                 .map(Remedy.NONE::noting)
-                                .orElse(restart(node)));
+                                .orElse(remedies.forNode(node)));
             } else if (node.flags().isFailed() || node.flags().isSuspected()) {
                 add(
                         Check.NODE_FAILED,
@@ -247,6 +251,17 @@ public final class HealthChecks {
                         Remedy.WATCH);
             }
         }
+    }
+
+    /// {@return where a silent member last answered; empty if its address says as much, or if all nodes are there}
+    private String lastPlace(ClusterNode node) {
+        Place place = snapshot.placeOf(node);
+        if (!snapshot.lastPlaces().containsKey(node.id())
+                || (node.address() != null && place.equals(Place.of(node.address())))
+                || topology.nodes().stream().map(snapshot::placeOf).allMatch(place::equals)) {
+            return "";
+        }
+        return "; it last ran on machine " + place.host() + (place.zone().isEmpty() ? "" : " in zone " + place.zone());
     }
 
     /// {@return why clients cannot reach this member, or null if they can}
@@ -290,10 +305,8 @@ public final class HealthChecks {
                         replicas.stream()
                                 .findFirst()
                                 .or(this::down)
-                                .map(HealthChecks::restart)
-                                .orElse(
-                                        Remedy.clusterctl(
-                                                "add-node --replica --primary", primary.name())));
+                                .map(remedies::forNode)
+                                .orElse(OutageRemedies.addReplica(primary)));
             }
 
             for (ClusterNode replica : replicas) {
@@ -312,19 +325,6 @@ public final class HealthChecks {
         return topology.nodes().stream()
                 .filter(node -> node.isPrimary() && node.slots().isEmpty() && !isUp(node))
                 .findFirst();
-    }
-
-    /// {@return how to get a node back}
-    static Remedy restart(ClusterNode node) {
-        boolean local =
-                node.address() != null
-                        && (node.address().host().startsWith("127.")
-                                || node.address().host().equals("localhost")
-                                || node.address().host().equals("::1"));
-        return local
-                ? Remedy.clusterctl("up").noting("this starts the local nodes that are down")
-                : Remedy.clusterctl("remove-node", node.name())
-                        .noting("start it again; only if it is gone for good");
     }
 
     private void replicaLink(ClusterNode replica) {

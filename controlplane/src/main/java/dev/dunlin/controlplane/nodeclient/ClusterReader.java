@@ -27,7 +27,8 @@ import java.util.function.Supplier;
 /// Ownership is decided as the nodes decide it: the claim with the greater config epoch wins. What
 /// a node says about itself counts for its role and its open slots.
 public final class ClusterReader {
-    private static final String DECLARED_LOST = "the cluster was recovered without this node";
+    static final String DECLARED_LOST = "the cluster was recovered without this node";
+    static final String REPLACED = "another node has this address now";
 
     private final NodeClient client;
     private final Round round;
@@ -141,9 +142,7 @@ public final class ClusterReader {
                             .anyMatch(node ->
                                     node.flags().isMyself() && !expected.contains(node.id()));
             if (another && view.size() == 1) {
-                return new Report.Silent(
-                        new NodeException(
-                                address, Reason.UNREACHABLE, "another node has this address now"));
+                return new Report.Silent(new NodeException(address, Reason.UNREACHABLE, REPLACED));
             }
             Map<String, String> info = client.info(address);
             Map<String, String> clusterInfo = client.clusterInfo(address);

@@ -49,6 +49,22 @@ public record Survivors(ClusterSnapshot snapshot) {
         return !answers(node) && (!node.isUsable() || node.flags().isSuspected());
     }
 
+    /// {@return whether a member runs, but knows that the cluster was recovered without it}
+    public boolean isDeclaredLost(ClusterNode node) {
+        return isSilentBecause(node, ClusterReader.DECLARED_LOST);
+    }
+
+    /// {@return whether a node that knows no other has started at a member's address}
+    public boolean isReplaced(ClusterNode node) {
+        return isSilentBecause(node, ClusterReader.REPLACED);
+    }
+
+    private boolean isSilentBecause(ClusterNode node, String reason) {
+        return snapshot.silence(node.address())
+                .filter(failure -> failure.text().contains(reason))
+                .isPresent();
+    }
+
     /// {@return whether no majority of the voters is left} Nodes that only the control plane cannot reach still count.
     public boolean lacksMajority() {
         var voting = new Voting(snapshot);

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.health;
+
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import dev.dunlin.controlplane.nodeclient.Survivors;
+import java.util.List;
+
+/// The advice about nodes that are down and shards that are stopped. All findings of one outage name the same command, with the options that its plan
+/// needs.
+final class OutageRemedies {
+    private final Survivors survivors;
+    private final boolean needsRecovery;
+    private final Remedy recover;
+
+    OutageRemedies(Survivors survivors) {
+        this.survivors = survivors;
+        needsRecovery = survivors.needsRecovery();
+        recover = recoveryOf(survivors);
+    }
+
+    Remedy recover() {
+        return recover;
+    }
+
+    /// {@return `recover` if the cluster cannot heal by itself, or else `otherwise`}
+    Remedy recoverOr(Remedy otherwise) {
+        return needsRecovery ? recover : otherwise;
+    }
+
+    /// {@return how to get a node back, or to go on without it} `remove-node` refuses a node that is down and has slots.
+    Remedy forNode(ClusterNode node) {
+        if (isLocal(node) && !survivors.isDeclaredLost(node)) {
+            return Remedy.clusterctl("up").noting("this starts the local nodes that are down");
+        }
+        if (node.slots().isEmpty()) {
+            return recoverOr(
+                    Remedy.clusterctl("remove-node", node.name())
+                            .noting("start it again; only if it is gone for good"));
+        }
+        return recoverOr(
+                survivors.isDown(node)
+                        ? recover.noting(
+                                "start it again, or wait until a replica takes over; only if it is gone for good and none does")
+                        : Remedy.WATCH.noting("the other nodes do not report it as down yet"));
+    }
+
+    /// Without an address, `add-node` starts a node of the local cluster.
+    static Remedy addReplica(ClusterNode primary) {
+        String words = "add-node --replica --primary";
+        return isLocal(primary)
+                ? Remedy.clusterctl(words, primary.name())
+                : Remedy.clusterctl(words, primary.name(), "HOST:PORT")
+                        .noting("HOST:PORT is a blank node");
+    }
+
+    private static Remedy recoveryOf(Survivors survivors) {
+        if (survivors.silent().isEmpty()) {
+            return Remedy.clusterctl("recover")
+                    .noting("each stopped shard goes on with its newest copy");
+        }
+        String note = "start the nodes that are down; only if they are gone for good";
+        List<Survivors.Shard> gone =
+                survivors.shards().stream()
+                        .filter(shard -> shard.need() == Survivors.Need.DATA)
+                        .toList();
+        if (gone.isEmpty()) {
+            return Remedy.clusterctl("recover").noting(note);
+        }
+        // A lossless shard starts on a blank node. The plan finds one that has taken the address of
+        // a lost node.
+        long spares =
+                ShardDurability.anyHasRecord(survivors.snapshot())
+                        ? gone.stream()
+                                .map(shard -> shard.durability().nodes())
+                                .filter(nodes -> nodes.stream().noneMatch(survivors::isReplaced))
+                                .count()
+                        : 0;
+        return Remedy.clusterctl(
+                        "recover --accept-data-loss" + " --spare HOST:PORT".repeat((int) spares))
+                .noting(spares == 0 ? note : note + "; HOST:PORT is a blank node");
+    }
+
+    private static boolean isLocal(ClusterNode node) {
+        HostPort address = node.address();
+        return address != null
+                && (address.host().startsWith("127.")
+                        || address.host().equals("localhost")
+                        || address.host().equals("::1"));
+    }
+}

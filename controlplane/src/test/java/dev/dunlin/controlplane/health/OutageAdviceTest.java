@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.ClusterNodesParser;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Topology;
+import dev.dunlin.controlplane.health.Finding.Check;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
+import dev.dunlin.controlplane.nodeclient.NodeException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// What `check` advises when nodes on other machines are down. The nodes 4 to 6 are the replicas of 1 to 3, and all vote.
+class OutageAdviceTest {
+    private static final List<String> SLOTS = List.of("0-5460", "5461-10922", "10923-16383");
+
+    /// Why each node that is down does not answer.
+    private final Map<Integer, String> down = new HashMap<>();
+
+    private boolean lossless;
+    private List<Integer> keepers = List.of(1, 2, 3);
+
+    private void lose(int... nodes) {
+        IntStream.of(nodes).forEach(node -> down.put(node, "connection refused"));
+    }
+
+    private static String id(int node) {
+        return Integer.toString(node).repeat(40);
+    }
+
+    private List<ClusterNode> view(int self) {
+        return ClusterNodesParser.parse(
+                IntStream.rangeClosed(1, 6)
+                        .mapToObj(node -> line(node, self))
+                        .collect(Collectors.joining("\n")));
+    }
+
+    private String line(int node, int self) {
+        String flags =
+                (node == self ? "myself," : "")
+                        + (node <= 3 ? "master" : "slave")
+                        + (down.containsKey(node) ? ",fail" : "");
+        String rest =
+                node <= 3
+                        ? "- 0 0 " + node + " connected " + SLOTS.get(node - 1)
+                        : id(node - 3) + " 0 0 " + (node - 3) + " connected";
+        return "%s 192.0.2.%d:6379@16379 %s %s".formatted(id(node), node, flags, rest);
+    }
+
+    private Map<String, String> info(int node) {
+        int primary = (node - 1) % 3 + 1;
+        var info = new HashMap<String, String>();
+        info.put("cluster_voters", "all");
+        info.put("durability_mode", lossless ? "lossless" : "async");
+        if (lossless) {
+            info.put("durability_in_sync", "1");
+            info.put("durability_term", "1");
+            info.put("durability_members", id(primary) + "," + id(primary + 3));
+            info.put(
+                    "durability_keepers",
+                    keepers.stream().map(OutageAdviceTest::id).collect(Collectors.joining(",")));
+            info.put("durability_commit_wait_ms", down.containsKey(node + 3) ? "5000" : "0");
+        }
+        return info;
+    }
+
+    private List<Finding> check() {
+        var reports = new HashMap<HostPort, Report>();
+        for (int node = 1; node <= 6; node++) {
+            HostPort address = Objects.requireNonNull(HostPort.parse("192.0.2." + node + ":6379"));
+            String reason = down.get(node);
+            reports.put(
+                    address,
+                    reason == null
+                            ? new Report.Answered(
+                                    view(node), info(node), Map.of("cluster_state", "ok"))
+                            : new Report.Silent(
+                                    new NodeException(
+                                            address, NodeException.Reason.UNREACHABLE, reason)));
+        }
+        return HealthChecks.run(new ClusterSnapshot(new Topology(view(0)), reports), false);
+    }
+
+    private void assertAdvice(Check cause, String command) {
+        List<Finding> findings = check();
+        assertThat(findings.getFirst().check()).isEqualTo(cause);
+        assertThat(findings)
+                .filteredOn(finding ->
+                        finding.severity() == Finding.Severity.ERROR
+                                && finding.check() != Check.COMMITS_WAITING)
+                .map(finding -> finding.remedy().line())
+                .containsOnly(command);
+    }
+
+    @Test
+    void givenALostAsyncShard_whenChecked_thenItNeedsNoSpare() {
+        lose(1, 4);
+
+        assertAdvice(Check.SHARD_LOST, "clusterctl recover --accept-data-loss");
+    }
+
+    @Test
+    void givenTwoLostLosslessShards_whenChecked_thenEachNeedsASpare() {
+        lossless = true;
+        lose(1, 4, 2, 5);
+
+        assertAdvice(
+                Check.SHARD_LOST,
+                "clusterctl recover --accept-data-loss --spare HOST:PORT --spare HOST:PORT");
+    }
+
+    @Test
+    void givenABlankNodeAtTheAddressOfALostShard_whenChecked_thenItNeedsNoSpare() {
+        lossless = true;
+        lose(1);
+        down.put(4, "another node has this address now");
+
+        assertAdvice(Check.SHARD_LOST, "clusterctl recover --accept-data-loss");
+    }
+
+    @Test
+    void givenAllPrimariesAreLost_whenChecked_thenEveryErrorAdvisesTheRecovery() {
+        lose(1, 2, 3);
+
+        assertAdvice(Check.MAJORITY_LOST, "clusterctl recover");
+    }
+
+    @Test
+    void givenPrimariesThatWereMostKeepers_whenChecked_thenTheKeepersAreTheCause() {
+        lossless = true;
+        lose(1, 2);
+
+        assertAdvice(Check.KEEPERS_LOST, "clusterctl recover");
+    }
+
+    @Test
+    void givenAPrimaryThatCannotDropItsReplica_whenChecked_thenTheKeepersComeBeforeTheWait() {
+        lossless = true;
+        keepers = List.of(3, 4, 5);
+        lose(4, 5);
+
+        assertAdvice(Check.KEEPERS_LOST, "clusterctl recover");
+    }
+
+    @Test
+    void givenAPrimaryThatNoReplicaReplaces_whenChecked_thenItIsNotToBeRemoved() {
+        lose(1);
+
+        assertAdvice(Check.NODE_UNREACHABLE, "clusterctl recover");
+        assertThat(check().getFirst().remedy().note()).contains("wait until a replica takes over");
+    }
+
+    @Test
+    void givenALostReplica_whenChecked_thenItIsToBeRemoved() {
+        lose(4);
+
+        assertThat(check().getFirst().remedy().line())
+                .isEqualTo("clusterctl remove-node 192.0.2.4:6379");
+    }
+}
