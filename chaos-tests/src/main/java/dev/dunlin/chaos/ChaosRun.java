@@ -48,6 +48,7 @@ import picocli.CommandLine.Option;
             CrowdRun.class,
             MovesRun.class,
             MoveFaultsRun.class,
+            DrillsRun.class,
             KubernetesRun.class
         },
         sortOptions = false,

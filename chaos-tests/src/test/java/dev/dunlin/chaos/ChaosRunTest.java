@@ -40,6 +40,25 @@ class ChaosRunTest {
         assertThat(dir).isEmptyDirectory();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--disaster=flood",
+                "--durability=async-wait",
+                "--shards=2",
+                "--target=docker",
+                "--repeat=0",
+                "--node-timeout=9000",
+                "--disaster=zone --shards=1"
+            })
+    void givenAMistakeInDrills_whenStarted_thenItIsAUsageErrorAndNothingRuns(String arguments) {
+        String[] line =
+                ("drills --server=/bin/false --out=" + dir + " " + arguments).split(" ", -1);
+
+        assertThat(ChaosRun.execute(line)).isEqualTo(ExitCode.USAGE);
+        assertThat(dir).isEmptyDirectory();
+    }
+
     @Test
     void givenHelpOrList_whenStarted_thenItSucceeds() {
         assertThat(ChaosRun.execute("--help")).isEqualTo(ExitCode.OK);

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs the real clusterctl, and the control plane that it talks to. That starts with the first command that needs it.
 ///
-/// Thread: one fault at a time, which holds [Operator#TURN].
-final class Clusterctl implements AutoCloseable {
+/// Thread: one fault at a time, which holds [Operator#TURN]; or the schedule of a drill.
+public final class Clusterctl implements AutoCloseable {
     private static final String CONTROL_PLANE = "dunlin-controlplane";
     private static final Pattern READY =
             Pattern.compile("control plane ready host=\\S+ port=(\\d+) ");
@@ -40,15 +40,16 @@ final class Clusterctl implements AutoCloseable {
     private @Nullable Tool controlPlane;
     private String server = "";
     private int starts;
+    private int disks;
     private int commands;
 
     /// How a command has ended.
-    record Result(int exitCode, String output) {
+    public record Result(int exitCode, String output) {
         static final int FAILED = 1;
         static final int TIMED_OUT = 6;
         static final int CANCELLED = 8;
 
-        boolean isDone() {
+        public boolean isDone() {
             return exitCode == 0;
         }
 
@@ -65,13 +66,13 @@ final class Clusterctl implements AutoCloseable {
         }
 
         /// {@return the last lines of the output, on one line}
-        String summary() {
+        public String summary() {
             return lastLines(output);
         }
     }
 
     /// @param reportDir gets the logs
-    Clusterctl(Cluster cluster, Path reportDir) {
+    public Clusterctl(Cluster cluster, Path reportDir) {
         this.cluster = cluster;
         this.reportDir = reportDir;
     }
@@ -124,6 +125,24 @@ final class Clusterctl implements AutoCloseable {
             words.addAll(List.of("--server", server));
         }
         words.addAll(arguments);
+        return execute(words, meanwhile);
+    }
+
+    /// Runs any command through the control plane, and adds it to `clusterctl.log`.
+    public Result run(List<String> arguments) {
+        startControlPlane();
+        List<String> words = new ArrayList<>(arguments);
+        words.addAll(List.of("--server", server));
+        return execute(words, () -> {});
+    }
+
+    /// Kills the control plane. The next command starts one with an empty data directory.
+    public void loseDisk() {
+        close();
+        disks++;
+    }
+
+    private Result execute(List<String> words, Runnable meanwhile) {
         commands++;
         Path log = file(commands + ".log");
         Instant began = Instant.now();
@@ -136,7 +155,10 @@ final class Clusterctl implements AutoCloseable {
                             });
             if (!ended) {
                 throw new NotHealedException(
-                        "clusterctl " + command.words + " does not end: " + lastLines(read(log)));
+                        "clusterctl "
+                                + String.join(" ", words)
+                                + " does not end: "
+                                + lastLines(read(log)));
             }
             var result = new Result(tool.await(Duration.ZERO), read(log));
             record(began, words, result);
@@ -144,7 +166,7 @@ final class Clusterctl implements AutoCloseable {
         }
     }
 
-    static String addressOf(ChaosNode node) {
+    public static String addressOf(ChaosNode node) {
         return node.address().getHostString() + ":" + node.address().getPort();
     }
 
@@ -160,7 +182,8 @@ final class Clusterctl implements AutoCloseable {
         starts++;
         Path log = controlPlaneLog();
         List<String> options = new ArrayList<>(cluster.toolOptions());
-        options.addAll(List.of("--data-dir", file("data").toString(), "--listen", "127.0.0.1:0"));
+        options.addAll(
+                List.of("--data-dir", file("data-" + disks).toString(), "--listen", "127.0.0.1:0"));
         options.add("--seeds");
         options.add(
                 cluster.nodes().stream()

@@ -54,6 +54,10 @@ public enum Measure {
     MEMORY_MIB("most resident memory", "RSS MiB", "MiB"),
     /// Slot migrations after which the target's shard owns the slots.
     MIGRATED("migrations that took effect", "migrated", ""),
+    /// Commands that the operator of a drill ran because `clusterctl check` advised them.
+    ADVISED_COMMANDS("advised commands", "commands", ""),
+    /// A disaster to the moment from which all slots were served.
+    SERVED_MS("all slots served after the disaster", "served", "ms"),
     /// Latest wake-up of a thread of the harness.
     STALL_MS("worst stall of the machine", "stall", "ms"),
     /// Runnable threads for each processor, on average over the last minute.

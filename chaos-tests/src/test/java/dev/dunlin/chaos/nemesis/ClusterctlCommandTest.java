@@ -36,7 +36,7 @@ class ClusterctlCommandTest {
                     "accept-loss",
                     "it gives up acknowledged writes",
                     "recover",
-                    "it needs nodes that never return, and all faults of a mix heal",
+                    "all faults of a mix heal; the drills run it",
                     "restore",
                     "it replaces the keys of the workloads by older ones");
 
