@@ -8,7 +8,7 @@ import { badge, card, choice, commandLine, empty, facts, failure, muted, pager }
 
 const EVENTS_MAX = 1000;
 /** @type {Record<string, Tone>} */
-const TONES = { FAILOVER: 'warn', NODE_DOWN: 'bad', NODE_UP: 'good', NODE_RESTARTED: 'warn' };
+const TONES = { FAILOVER: 'warn', NODE_DOWN: 'bad', NODE_UP: 'good', NODE_RESTARTED: 'warn', FLUSH: 'warn' };
 
 /** @param {Api.Event} event */
 function eventRow({ number, timeMs, kind, object, text, details }) {

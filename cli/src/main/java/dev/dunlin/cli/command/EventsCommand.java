@@ -36,6 +36,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  clusterctl events",
             "  clusterctl events --kind failover --limit 10",
+            "  clusterctl events --kind flush       who ran FLUSHALL, and when",
             "  clusterctl events --watch -o json    one document a line"
         })
 final class EventsCommand implements Callable<Integer> {
@@ -59,7 +60,7 @@ final class EventsCommand implements Callable<Integer> {
             paramLabel = "KIND",
             split = ",",
             description =
-                    "Only these: failover, node-joined, node-left, node-down, node-up, node-restarted, slots-moved, workflow, order.")
+                    "Only these: failover, node-joined, node-left, node-down, node-up, node-restarted, slots-moved, workflow, order, flush.")
     List<String> kinds = new ArrayList<>();
 
     @Mixin CommonOptions common = new CommonOptions();

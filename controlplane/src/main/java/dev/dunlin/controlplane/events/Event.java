@@ -27,7 +27,8 @@ public record Event(
         NODE_RESTARTED,
         SLOTS_MOVED,
         WORKFLOW,
-        ORDER
+        ORDER,
+        FLUSH
     }
 
     /// Users' text, such as a reason, is cut to this length, so that the log stays bounded.

@@ -18,6 +18,7 @@ public final class EventRecorder {
     private final EventLog log;
     private final LongSupplier unixMs;
     private final SnapshotEvents polls = new SnapshotEvents();
+    private final FlushEvents flushes;
 
     /// Whether a workflow has started or ended since the last poll.
     private final AtomicBoolean workflowChanged = new AtomicBoolean();
@@ -25,6 +26,7 @@ public final class EventRecorder {
     public EventRecorder(EventLog log, LongSupplier unixMs) {
         this.log = log;
         this.unixMs = unixMs;
+        this.flushes = new FlushEvents(log);
     }
 
     /// @param changing whether a workflow was running during the poll
@@ -45,6 +47,7 @@ public final class EventRecorder {
                 log.add(event);
             }
         }
+        flushes.next(snapshot).forEach(log::add);
     }
 
     public void workflowChanged(Workflow.Status workflow) {

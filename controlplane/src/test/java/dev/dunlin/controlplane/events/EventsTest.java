@@ -112,6 +112,65 @@ class EventsTest {
         assertThat(failover.details()).containsEntry("possibleLoss", "true");
     }
 
+    /// {@return a cluster whose node shows these flushes, of which the first has the number `first`}
+    private static ClusterSnapshot flushed(String run, int first, String... commands) {
+        var info =
+                new HashMap<>(
+                        Map.of(
+                                "run_id",
+                                run,
+                                "flushes",
+                                Integer.toString(first + commands.length - 1)));
+        for (int i = 0; i < commands.length; i++) {
+            info.put(
+                    "flush_" + (first + i),
+                    "time="
+                            + (1000 + first + i)
+                            + " user=a,b=c addr=[::1]:"
+                            + (first + i)
+                            + " db=2 command="
+                            + commands[i]);
+        }
+        return snapshot(Map.of(node(A, null, SlotSet.ALL), info));
+    }
+
+    @Test
+    void
+            givenFlushes_whenTheControlPlaneOrTheNodeRestarts_thenEachIsLoggedOnceWithUserAddressAndTime()
+                    throws Exception {
+        var recorder = new EventRecorder(new EventLog(temp), () -> 10_000);
+        recorder.polled(flushed("x", 1, "FLUSHALL"), false);
+        recorder.polled(flushed("x", 1, "FLUSHALL"), false);
+        var log = new EventLog(temp);
+        recorder = new EventRecorder(log, () -> 20_000);
+        recorder.polled(flushed("x", 1, "FLUSHALL", "FLUSHDB ASYNC"), false);
+        recorder.polled(flushed("y", 1, "FUNCTION FLUSH"), false);
+
+        assertThat(texts(log))
+                .containsExactly(
+                        "a:1 FLUSHALL by user a,b=c from [::1]:1",
+                        "a:1 FLUSHDB ASYNC in database 2 by user a,b=c from [::1]:2",
+                        "a:1 has restarted, and runs Redis unknown",
+                        "a:1 FUNCTION FLUSH by user a,b=c from [::1]:1");
+        assertThat(log.latest(event -> event.kind() == Event.Kind.FLUSH, 9))
+                .extracting(Event::unixMs)
+                .containsExactly(1001L, 1002L, 1001L);
+    }
+
+    @Test
+    void givenAClientThatFlushesInALoop_whenPolled_thenItsCallsShareAnEventThatCountsThoseMissed()
+            throws Exception {
+        var log = new EventLog(temp);
+
+        new EventRecorder(log, () -> 10_000)
+                .polled(flushed("x", 41, "FLUSHALL", "FLUSHALL", "FLUSHALL", "SWAPDB 0 1"), false);
+
+        assertThat(texts(log))
+                .containsExactly(
+                        "a:1 FLUSHALL by user a,b=c from [::1]:41, 3 times; earlier flushes that were not recorded: 40",
+                        "a:1 SWAPDB 0 1 by user a,b=c from [::1]:44");
+    }
+
     @Test
     void givenALosslessShardOrARedisServer_whenItFailsOver_thenTheEventSaysWhatIsKnown()
             throws Exception {

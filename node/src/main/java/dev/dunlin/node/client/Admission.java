@@ -22,6 +22,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.unix.UnixChannel;
 import java.net.SocketAddress;
 import java.nio.file.Path;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether a new connection becomes a client, and tells the others why not.
@@ -123,11 +124,13 @@ public final class Admission {
         registry.add(connection.client());
         socket.channel().pipeline().addLast(connection);
         TlsHandler tls = socket.tls();
-        // The Sentinel port has no users that a certificate could name.
-        if (tls != null && socket.port() != PortKind.SENTINEL) {
+        if (tls != null) {
             tls.handshakeFuture()
                     .addListener(handshake -> {
-                        if (handshake.isSuccess()) {
+                        if (handshake.cause() instanceof SSLException) {
+                            registry.handshakeFailed(connection.client());
+                        } else if (handshake.isSuccess() && socket.port() != PortKind.SENTINEL) {
+                            // The Sentinel port has no users that a certificate could name.
                             registry.certified(
                                     connection.client(),
                                     tls.peerNames(

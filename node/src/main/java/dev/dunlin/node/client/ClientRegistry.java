@@ -31,6 +31,7 @@ public final class ClientRegistry {
     private final HeapAccount connections;
 
     private BiConsumer<Client, List<String>> onCertified = (client, names) -> {};
+    private Consumer<Client> onHandshakeFailed = client -> {};
     private long lastId;
     private int reserved;
     private boolean closed;
@@ -50,6 +51,15 @@ public final class ClientRegistry {
     /// certificate, before the client's first command.
     public void onCertified(BiConsumer<Client, List<String>> listener) {
         onCertified = listener;
+    }
+
+    /// Sets the listener for clients whose TLS handshake fails.
+    public void onHandshakeFailed(Consumer<Client> listener) {
+        onHandshakeFailed = listener;
+    }
+
+    void handshakeFailed(Client client) {
+        onHandshakeFailed.accept(client);
     }
 
     void certified(Client client, List<String> names) {

@@ -103,7 +103,7 @@ public final class AccessControl {
     }
 
     /// The Sentinel port has one user. As in Redis, it accepts any password while it needs none.
-    private void logInAtSentinel(Args args, String userName, String secret) {
+    private void logInAtSentinel(Args args, String command, String userName, String secret) {
         String password = sentinelPassword();
         if (!userName.equals(User.DEFAULT)
                 || !(password.isEmpty()
@@ -116,6 +116,7 @@ public final class AccessControl {
                             context(ctx.client()),
                             shown(args, 0),
                             User.DEFAULT));
+            auditLogin(command, userName, userName.equals(User.DEFAULT));
             throw new CommandException(RespError.WRONG_PASS);
         }
         if (!password.isEmpty()) {
@@ -125,13 +126,14 @@ public final class AccessControl {
 
     /// Logs in the client whose command is running.
     ///
+    /// @param command the original name of that command
     /// @param name position of the user's name, 0 for `default`
     /// @throws CommandException WRONGPASS; the client remains the user that it was
-    public void logIn(Args args, int name, int password) {
+    public void logIn(String command, Args args, int name, int password) {
         String userName = name == 0 ? User.DEFAULT : args.bytesAsText(name, Users.RULE_BYTES_MAX);
         String secret = args.bytesAsText(password, Users.RULE_BYTES_MAX);
         if (ctx.client().port() == PortKind.SENTINEL) {
-            logInAtSentinel(args, userName, secret);
+            logInAtSentinel(args, command, userName, secret);
             return;
         }
         boolean internal = userName.equals(InternalSecret.USER) && ctx.services().clusterEnabled();
@@ -148,9 +150,20 @@ public final class AccessControl {
                             context(ctx.client()),
                             shown(args, 0),
                             name == 0 ? userName : shown(args, name)));
+            auditLogin(command, userName, internal || users.find(userName) != null);
             throw new CommandException(internal ? WRONG_SECRET : RespError.WRONG_PASS);
         }
         ctx.client().logIn(user);
+    }
+
+    /// The name of a user that does not exist is left out, because it may be a password in the wrong place.
+    private void auditLogin(String command, String userName, boolean exists) {
+        ctx.audit()
+                .loginFailed(
+                        ctx.client(),
+                        exists ? userName : "",
+                        command,
+                        exists ? "password" : "unknown-user");
     }
 
     private boolean isInternalSecret(String password) {
@@ -167,13 +180,27 @@ public final class AccessControl {
                 .map(name -> users.find(new String(name.getBytes(UTF_8), ISO_8859_1)))
                 .filter(user -> user != null && user.rights().isEnabled())
                 .findFirst()
-                .ifPresent(client::logIn);
+                .ifPresentOrElse(
+                        client::logIn,
+                        () ->
+                                ctx.audit()
+                                        .loginFailed(
+                                                client,
+                                                new String(
+                                                        names.getFirst().getBytes(UTF_8),
+                                                        ISO_8859_1),
+                                                "",
+                                                "certificate"));
     }
 
     /// {@return why the client may not run or queue a command, or null when it may}
     public @Nullable RespError refusal(Client client, Command command, Args args) {
         if (client.isInternal()) {
-            return INTERNAL_COMMANDS.contains(command.name()) ? null : ONLY_MIGRATION;
+            if (INTERNAL_COMMANDS.contains(command.name())) {
+                return null;
+            }
+            ctx.audit().denied(client, command, args, new Denial(Denial.Reason.COMMAND, 0));
+            return ONLY_MIGRATION;
         }
         if (isUnrestricted(client)) {
             return null;
@@ -256,6 +283,7 @@ public final class AccessControl {
             note(
                     client,
                     new DenialLog.Event(denial.reason(), context(client), object, user.name()));
+            ctx.audit().denied(client, command, args, denial);
         }
         return denial;
     }
@@ -269,7 +297,7 @@ public final class AccessControl {
                 ctx.services().settings().get(AccessDirectives.ACL_LOG_MAX_LEN));
     }
 
-    private static String context(Client client) {
+    static String context(Client client) {
         return client.isScript() ? "lua" : client.transaction().isOpen() ? "multi" : "toplevel";
     }
 

@@ -46,6 +46,7 @@ public final class Command {
     private final boolean container;
     private final boolean hasKeys;
     private final boolean isExec;
+    private final boolean audited;
 
     private boolean isShort;
     private boolean concernsKeys;
@@ -99,6 +100,7 @@ public final class Command {
         this.keyStep = range.step;
         this.container = !subcommands.isEmpty();
         this.isExec = name.equals("exec");
+        this.audited = AuditedCommands.includes(name, flags);
         // Shard channels have slots as keys do, but there is nothing in the keyspace.
         this.hasKeys = keySpecs.stream().anyMatch(keys -> !keys.flags().contains("not_key"));
         this.concernsKeys = !keySpecs.isEmpty();
@@ -272,6 +274,11 @@ public final class Command {
     /// {@return whether it is EXEC, which most checks must judge by the queued commands}
     public boolean isExec() {
         return isExec;
+    }
+
+    /// {@return whether it is one of the [AuditedCommands]}
+    boolean isAudited() {
+        return audited;
     }
 
     public List<Command> subcommands() {

@@ -50,6 +50,7 @@ public final class CommandContext {
     private final Keyspace keyspace;
     private final NodeServices services;
     private final AccessControl access;
+    private final CommandAudit audit = new CommandAudit(this);
     private final KeyspaceStats stats;
     private final KeyFinder finder;
     private final ChangeListeners listeners;
@@ -111,6 +112,11 @@ public final class CommandContext {
             ValueLimits.apply(settings, values);
         }
         return values;
+    }
+
+    /// {@return what makes the records of the audit log}
+    public CommandAudit audit() {
+        return audit;
     }
 
     /// {@return whether the running command is part of a transaction}

@@ -404,6 +404,9 @@ public final class CommandRunner {
         boolean alone = inTransaction;
         long startNs = timing.starting(command, alone, ctx.unixMs());
         ctx.starting(command);
+        // The command may change or delete the client's user.
+        String auditedUser = command.isAudited() && !again ? CommandAudit.userOf(client) : null;
+        long errorsBefore = reply.errors();
         try {
             if (args.isLong() || heapOverfull || ctx.replicaKeys().isFull()) {
                 requireRoom(client, command, args, listening);
@@ -448,6 +451,9 @@ public final class CommandRunner {
         }
         ctx.listeners().ended(command, args);
         try {
+            if (auditedUser != null) {
+                ctx.audit().ran(client, auditedUser, command, args, reply.errors() != errorsBefore);
+            }
             if (client.tracker() != null) {
                 ctx.listeners().track(command, args);
             }
@@ -505,6 +511,9 @@ public final class CommandRunner {
         }
         if (command != null) {
             command.countRejected();
+            if (refusal == RespError.NO_AUTH) {
+                ctx.audit().unauthenticated(client, command);
+            }
             if (command.isExec()) {
                 TransactionCommands.discard(ctx, client);
                 answer = isRedirect(refusal) ? refusal : RespError.execAborted(refusal);

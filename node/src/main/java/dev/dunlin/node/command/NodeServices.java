@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.node.audit.AuditLog;
 import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.backup.LastBackup;
 import dev.dunlin.node.cluster.ClusterMember;
@@ -84,6 +85,8 @@ public interface NodeServices {
 
     /// {@return what the node records about itself, such as the slow log and latency events}
     Observation observation();
+
+    AuditLog auditLog();
 
     /// Pauses clients, for CLIENT PAUSE. If a pause is running, the later end counts, and a
     /// pause of all commands wins over one of writes.

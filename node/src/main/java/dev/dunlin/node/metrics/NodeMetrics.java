@@ -97,6 +97,7 @@ final class NodeMetrics {
         page.counter("redis_acl_access_denied_key_total", stats.denied().keys(), "Calls refused because the user may not use the key.");
         page.counter("redis_acl_access_denied_channel_total", stats.denied().channels(), "Calls refused because the user may not use the channel.");
         page.counter("dunlin_acl_access_denied_db_total", stats.denied().databases(), "Calls refused because the user may not use the database.");
+        page.counter("dunlin_audit_records_dropped_total", stats.auditRecordsDropped(), "Records of the audit log that were lost because its file was too slow or could not be written.");
         page.counter("redis_net_input_bytes_total", stats.clients().received() + stats.replication().received(),
                 "Bytes from clients and from the primary.");
         page.counter("redis_net_output_bytes_total", stats.clients().sent() + stats.replication().sent(),

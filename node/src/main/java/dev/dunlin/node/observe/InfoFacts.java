@@ -59,6 +59,7 @@ public interface InfoFacts {
     /// @param voters `cluster-voters`
     /// @param writeRefusal the first word of the error that every write gets now, apart from OOM; empty if there is none
     /// @param promotion see [Promotions#fields]
+    /// @param flushes see [Flushes#fields]
     record Membership(
             long leaseWaits,
             long longestLeaseWaitMs,
@@ -67,6 +68,7 @@ public interface InfoFacts {
             Map<String, String> directiveSources,
             String location,
             Map<String, String> promotion,
+            Map<String, String> flushes,
             String voters,
             DataPosition data,
             String writeRefusal,
@@ -276,6 +278,7 @@ public interface InfoFacts {
             long outputOverruns,
             long crossSlotCommands,
             Denied denied,
+            long auditRecordsDropped,
             Loop loop) {}
 
     /// How often access was denied, by what it was denied for.

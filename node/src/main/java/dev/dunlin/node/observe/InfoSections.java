@@ -93,6 +93,7 @@ public final class InfoSections {
             backups(text, membership.backups());
             membership.directiveSources().forEach(text::field);
             membership.promotion().forEach(text::field);
+            membership.flushes().forEach(text::field);
             DurabilityFacts durability = membership.durability();
             if (durability != null) {
                 durability.fields().forEach(text::field);
@@ -300,6 +301,7 @@ public final class InfoSections {
                 .field("acl_access_denied_key", denied.keys())
                 .field("acl_access_denied_channel", denied.channels())
                 .field("acl_access_denied_db", denied.databases())
+                .field("audit_records_dropped", stats.auditRecordsDropped())
                 .field("cross_slot_commands", stats.crossSlotCommands());
     }
 

@@ -29,6 +29,7 @@ public final class Observation {
     private final LoopStats loop = new LoopStats();
     private final SlotCounters slotCounters = new SlotCounters();
     private final Promotions promotions = new Promotions();
+    private final Flushes flushes = new Flushes();
     private @Nullable HotKeySession hotKeys;
     private long peakBytes;
     private long startupBytes = -1;
@@ -102,6 +103,10 @@ public final class Observation {
 
     public Promotions promotions() {
         return promotions;
+    }
+
+    public Flushes flushes() {
+        return flushes;
     }
 
     public SlotCounters slotCounters() {

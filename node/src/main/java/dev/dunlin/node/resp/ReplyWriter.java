@@ -120,6 +120,8 @@ public final class ReplyWriter {
     /// was no room for it.
     private boolean dropping;
 
+    private long errors;
+
     /// For replies that are short, or that are discarded.
     public ReplyWriter(ByteBufAllocator allocator) {
         this(allocator, (_, _) -> {});
@@ -320,7 +322,13 @@ public final class ReplyWriter {
         crlf();
     }
 
+    /// {@return how many errors were written so far, including those that were taken back}
+    public long errors() {
+        return errors;
+    }
+
     public void error(RespError error) {
+        errors++;
         byte[] line = error.line();
         ensure(line.length + 3);
         put('-');

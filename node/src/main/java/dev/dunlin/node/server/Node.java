@@ -264,6 +264,7 @@ public final class Node implements AutoCloseable {
         parts.loop.callAll(
                 () -> partsClosed = true,
                 parts.clients::close,
+                parts.auditLog::addSuppressed,
                 parts.primaryPort::close,
                 parts.configurationSync::close,
                 parts.slotMigrator::close,
@@ -285,6 +286,7 @@ public final class Node implements AutoCloseable {
         }
         parts.server.awaitDisconnected();
         parts.endThreads();
+        parts.auditLog.close();
         parts.keyspace.close();
         if (parts.http != null) {
             parts.http.close();

@@ -47,6 +47,7 @@ final class NodeDuties {
                 .add("clients' memory", parts.clientMemory::tick)
                 .add("expiry", parts.expiryAndReclaim::tick)
                 .add("key sizes", parts.context.keySizes()::tick)
+                .add("the audit log", () -> parts.auditLog.tick(parts.loop.steadyMs()))
                 .add("health", this::reportHealth);
     }
 

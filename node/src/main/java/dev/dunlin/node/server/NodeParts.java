@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.node.audit.AuditLog;
 import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.backup.LastBackup;
 import dev.dunlin.node.client.BusyClients;
@@ -109,6 +110,7 @@ final class NodeParts {
     final CommandTable commands = new CommandTable(Families.all());
     final CommandTable sentinelCommands = new CommandTable(Families.ofSentinelPort());
     final Observation observation;
+    final AuditLog auditLog;
     final Keyspace keyspace;
     final PubSub pubSub;
     final Tracking tracking;
@@ -195,6 +197,8 @@ final class NodeParts {
 
         clustered = settings.get(Directives.CLUSTER_ENABLED);
         observation = new Observation(transport.label(), loop.steadyMs(), random, heap);
+        auditLog = AuditLog.open(settings, wallClock);
+        undo.add(auditLog::close);
         keyspace = newKeyspace();
         undo.add(keyspace::close);
         keyspace.access().time(loop.steadyMs());
@@ -203,6 +207,7 @@ final class NodeParts {
         context = CommandContext.create(keyspace, services);
         clients = new ClientRegistry(this::clientGone, heap);
         clients.onCertified(context.access()::logInCertified);
+        clients.onHandshakeFailed(context.audit()::handshakeFailed);
         new SecretFiles(loop, settings, background).start(context.access().sources());
         storedConfiguration.start(context.access().sources());
         network = new Network(loop, transport, settings, this::isUnprotected, background);

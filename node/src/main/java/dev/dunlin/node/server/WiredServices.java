@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.node.audit.AuditLog;
 import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.backup.LastBackup;
 import dev.dunlin.node.cluster.ClusterMember;
@@ -120,6 +121,11 @@ final class WiredServices implements NodeServices {
     @Override
     public Observation observation() {
         return parts.observation;
+    }
+
+    @Override
+    public AuditLog auditLog() {
+        return parts.auditLog;
     }
 
     @Override

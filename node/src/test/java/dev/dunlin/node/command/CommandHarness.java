@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.node.audit.AuditLog;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.link.ClientLink;
@@ -77,6 +78,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     private final CommandTable table = new CommandTable(Families.all());
     private final KeyspaceStats stats = new KeyspaceStats();
     private final Settings settings = new Settings();
+    private final AuditLog auditLog = AuditLog.off();
     private final Observation observation = new Observation("none", nowMs, new Random(1), heap);
     private final boolean cluster;
     private final List<Client> clients = new ArrayList<>();
@@ -377,6 +379,11 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     @Override
     public Settings settings() {
         return settings;
+    }
+
+    @Override
+    public AuditLog auditLog() {
+        return auditLog;
     }
 
     @Override

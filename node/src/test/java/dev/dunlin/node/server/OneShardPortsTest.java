@@ -45,6 +45,7 @@ class OneShardPortsTest {
                     TestNodes.clustered(
                             dir.resolve("node" + i),
                             "cluster-voters all",
+                            "audit-logfile audit.log",
                             "cluster-node-timeout 10000",
                             "repl-diskless-sync-delay 0",
                             "save",
@@ -129,6 +130,51 @@ class OneShardPortsTest {
             assertThat(forger.hasReplyWithin(60_000)).isTrue();
             assertThat(forger.send("x".repeat(50)).isClosedByPeer()).isTrue();
         }
+    }
+
+    @Test
+    void givenARelayedClient_whenItFlushes_thenOnlyThePrimaryRecordsItWithTheClientsAddress()
+            throws Exception {
+        String address;
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), primaryPorts.get(1))) {
+            socket.setSoTimeout(60_000);
+            address = "127.0.0.1:" + socket.getLocalPort();
+            socket.getOutputStream()
+                    .write("SELECT 3\r\nFLUSHDB async\r\nQUIT\r\n".getBytes(ISO_8859_1));
+            assertThat(new String(socket.getInputStream().readAllBytes(), ISO_8859_1))
+                    .isEqualTo("+OK\r\n".repeat(3));
+        }
+        Await.until(
+                "the replica has run it",
+                () -> !TestNodes.info(nodes.get(1), "cmdstat_flushdb").isEmpty());
+
+        assertThat(TestNodes.info(nodes.getFirst(), "flushes")).isEqualTo("1");
+        assertThat(TestNodes.info(nodes.getFirst(), "flush_1"))
+                .matches(
+                        "time=\\d{13} user=default addr="
+                                + address
+                                + " db=3 command=FLUSHDB ASYNC");
+        assertThat(TestNodes.info(nodes.get(1), "flushes")).isEmpty();
+        nodes.forEach(Node::close);
+        assertThat(AuditLogTest.records(dir.resolve("node0"), "command", "address"))
+                .containsOnlyOnce("flushdb " + address);
+        assertThat(AuditLogTest.records(dir.resolve("node1"), "command"))
+                .contains("cluster|replicate")
+                .doesNotContain("flushdb");
+    }
+
+    @Test
+    void givenASentinelPassword_whenAClientLacksIt_thenTheAuditLogNamesThePort() throws Exception {
+        ask(nodes.getFirst(), "CONFIG", "SET", "sentinel-password", PASSWORD);
+        try (var sentinel = new RawConnection(sentinelPorts.getFirst())) {
+            sentinel.call("AUTH", "wrong");
+            sentinel.call("SENTINEL", "MASTERS");
+        }
+
+        nodes.forEach(Node::close);
+        String local = "127.0.0.1:" + sentinelPorts.getFirst();
+        assertThat(AuditLogTest.records(dir.resolve("node0"), "event", "command", "local"))
+                .contains("login-failed auth " + local, "denied sentinel|masters " + local);
     }
 
     @Test

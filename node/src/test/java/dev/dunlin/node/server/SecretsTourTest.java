@@ -69,6 +69,7 @@ class SecretsTourTest {
                                 15_000,
                                 "--cluster-enabled no",
                                 "--loglevel debug",
+                                "--audit-logfile audit.log",
                                 "--appendonly yes",
                                 "--slowlog-log-slower-than 0",
                                 "--slowlog-max-len 10000",

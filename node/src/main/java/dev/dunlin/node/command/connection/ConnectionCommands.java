@@ -55,11 +55,11 @@ public final class ConnectionCommands {
             throw new CommandException(RespError.SYNTAX);
         }
         if (args.count() == 3) {
-            ctx.access().logIn(args, 1, 2);
+            ctx.access().logIn("auth", args, 1, 2);
         } else if (!ctx.access().hasDefaultPassword(ctx.client())) {
             throw new CommandException(RespError.NO_PASSWORD_SET);
         } else {
-            ctx.access().logIn(args, 0, 1);
+            ctx.access().logIn("auth", args, 0, 1);
         }
         reply.ok();
     }
@@ -92,7 +92,7 @@ public final class ConnectionCommands {
             }
         }
         if (auth > 0) {
-            ctx.access().logIn(args, auth + 1, auth + 2);
+            ctx.access().logIn("hello", args, auth + 1, auth + 2);
         }
         if (ctx.access().mustLogIn(client)) {
             throw new CommandException(RespError.HELLO_NO_AUTH);

@@ -248,6 +248,7 @@ public final class NodeFacts implements InfoFacts {
                 stats.outputOverruns,
                 stats.crossSlotCommands,
                 denied(),
+                services.auditLog().dropped(),
                 observation.loop().facts());
     }
 
@@ -362,6 +363,7 @@ public final class NodeFacts implements InfoFacts {
                         services.storedConfiguration().directiveSources(),
                         settings.get(Directives.CLUSTER_ANNOUNCE_LOCATION),
                         services.observation().promotions().fields(ctx.steadyMs()),
+                        observation.flushes().fields(),
                         settings.get(Directives.CLUSTER_VOTERS),
                         member == null
                                 ? DataPosition.NONE

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.node.acl.Denial;
+import dev.dunlin.node.audit.AuditLog;
+import dev.dunlin.node.audit.AuditRecord;
+import dev.dunlin.node.audit.FailureSource;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.observe.Flushes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/// Turns failed logins, denials and administrative commands into records of the audit log (ADR 56). It also notes flushes for INFO.
+///
+/// Thread: owned by the node's loop.
+public final class CommandAudit {
+    private static final int NAME_BYTES_MAX = 128;
+
+    /// A record shows no further argument after so many bytes.
+    private static final int ARGUMENTS_BYTES_MAX = 512;
+
+    private static final String CUT = "...";
+
+    private final CommandContext ctx;
+
+    CommandAudit(CommandContext ctx) {
+        this.ctx = ctx;
+    }
+
+    /// {@return the user of a client, or of the client whose script it is, with one character for each byte}
+    static String userOf(Client client) {
+        return client.sender().isInternal() ? "(internal)" : client.sender().user();
+    }
+
+    /// Records a call of one of the [AuditedCommands], unless it comes from the primary, a file or a slot migration.
+    ///
+    /// @param user the client's user before the call
+    void ran(Client client, String user, Command command, Args args, boolean failed) {
+        if (client.sender().fromPrimary() || AuditedCommands.isRoutine(command, args)) {
+            return;
+        }
+        if (failed) {
+            addFailure(
+                    "command", client, user, command.name(), line -> line.text("result", "failed"));
+            return;
+        }
+        boolean flush = AuditedCommands.isFlush(command, args);
+        if (flush) {
+            noteFlush(client, user, command, args);
+        }
+        if (log().isOn()) {
+            // A flush that waits has already deleted the data, and only waits for the save.
+            boolean waits = client.blocked() != null && !flush;
+            log().add(
+                            record("command", client, user, command.name())
+                                    .texts("arguments", shownArguments(command, args))
+                                    .text("result", waits ? "started" : "ok"));
+        }
+    }
+
+    private void noteFlush(Client client, String user, Command command, Args args) {
+        List<String> words = new ArrayList<>(List.of(command.name().replace('|', ' ')));
+        words.addAll(shownArguments(command, args));
+        ctx.services()
+                .observation()
+                .flushes()
+                .add(
+                        new Flushes.Flush(
+                                ctx.unixMs(),
+                                shownName(user),
+                                client.sender().link().peerAddress(),
+                                client.database(),
+                                String.join(" ", words).toUpperCase(Locale.ROOT)));
+    }
+
+    /// @param user must not be a name that the client has made up, because that may be a password
+    void loginFailed(Client client, String user, String command, String reason) {
+        addFailure("login-failed", client, user, command, line -> line.text("reason", reason));
+    }
+
+    /// Records a TLS handshake that has failed, for example because the client's certificate is missing or not trusted.
+    public void handshakeFailed(Client client) {
+        loginFailed(client, "", "", "tls-handshake");
+    }
+
+    /// Records a command of a client that has not logged in.
+    void unauthenticated(Client client, Command command) {
+        addFailure(
+                "denied", client, "", command.name(), line -> line.text("reason", "not-logged-in"));
+    }
+
+    void denied(Client client, Command command, Args args, Denial denial) {
+        if (log().isOn()) {
+            addFailure(
+                    "denied",
+                    client,
+                    userOf(client),
+                    command.name(),
+                    line ->
+                            line.text("reason", denial.reason().name().toLowerCase(Locale.ROOT))
+                                    .text(
+                                            "object",
+                                            denial.argument() == 0
+                                                    ? ""
+                                                    : shown(args, denial.argument())));
+        }
+    }
+
+    private void addFailure(
+            String event,
+            Client client,
+            String user,
+            String command,
+            Consumer<AuditRecord> details) {
+        if (!log().isOn()) {
+            return;
+        }
+        String address = client.sender().link().peerAddress();
+        String host = address.substring(0, Math.max(0, address.lastIndexOf(':')));
+        if (log().admit(new FailureSource(event, shownName(user), host, command), ctx.steadyMs())) {
+            AuditRecord record = record(event, client, user, command);
+            details.accept(record);
+            log().add(record);
+        }
+    }
+
+    private static AuditRecord record(String event, Client client, String user, String command) {
+        Client sender = client.sender();
+        return new AuditRecord(event)
+                .text("user", shownName(user))
+                .text("address", sender.link().peerAddress())
+                .text("local", sender.link().localAddress())
+                .number("db", client.database())
+                .text("context", AccessControl.context(client))
+                .text("command", command);
+    }
+
+    private static List<String> shownArguments(Command command, Args args) {
+        List<String> shown = new ArrayList<>();
+        int bytes = 0;
+        var positions = AuditedCommands.shownArguments(command, args).iterator();
+        while (positions.hasNext() && bytes < ARGUMENTS_BYTES_MAX) {
+            shown.add(shown(args, positions.nextInt()));
+            bytes += shown.getLast().length() + 1;
+        }
+        if (positions.hasNext()) {
+            shown.add(CUT);
+        }
+        return shown;
+    }
+
+    /// [Args#text] would throw when the heap is full, although the command has run.
+    private static String shown(Args args, int argument) {
+        byte[] bytes = new byte[Math.min(args.bytes(argument), NAME_BYTES_MAX + 1)];
+        Memory.copyOut(args.address(argument), bytes, 0, bytes.length);
+        return shownName(new String(bytes, ISO_8859_1));
+    }
+
+    /// @param name has one character for each byte
+    private static String shownName(String name) {
+        String cut =
+                name.length() > NAME_BYTES_MAX ? name.substring(0, NAME_BYTES_MAX) + CUT : name;
+        return new String(cut.getBytes(ISO_8859_1), UTF_8);
+    }
+
+    private AuditLog log() {
+        return ctx.services().auditLog();
+    }
+}
