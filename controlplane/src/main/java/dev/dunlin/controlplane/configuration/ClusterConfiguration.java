@@ -116,6 +116,16 @@ public record ClusterConfiguration(
         return differing;
     }
 
+    /// {@return the items that differ between nodes, or from their stored value}
+    ///
+    /// @param previews as for [#differing]
+    public Set<ConfigItem> drifting(Map<HostPort, Map<ConfigItem, String>> previews) {
+        var items = new TreeSet<>(stored.entries().keySet());
+        items.removeIf(item -> differing(item, previews).isEmpty());
+        Drift.find(nodes, primaries).forEach(drift -> items.add(drift.item()));
+        return items;
+    }
+
     /// {@return the items whose names match one of the patterns, in which `*` stands for any text}
     ///
     /// Without patterns these are all users and libraries, and the settings that are stored or differ between nodes.

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /// Something that has happened to the cluster. It never holds a secret.
 ///
 /// @param number its position in the log; 0 before it is logged
-/// @param object the address of a node, or the id of a workflow
+/// @param object the address of a node, the id of a workflow, or `cluster`
 /// @param details the facts in the text, for programs
 public record Event(
         long number,
@@ -25,6 +25,8 @@ public record Event(
         NODE_DOWN,
         NODE_UP,
         NODE_RESTARTED,
+        CLUSTER_DOWN,
+        CLUSTER_UP,
         SLOTS_MOVED,
         WORKFLOW,
         ORDER,

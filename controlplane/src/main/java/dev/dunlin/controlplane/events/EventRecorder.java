@@ -19,6 +19,7 @@ public final class EventRecorder {
     private final LongSupplier unixMs;
     private final SnapshotEvents polls = new SnapshotEvents();
     private final FlushEvents flushes;
+    private final OutageEvents outages;
 
     /// Whether a workflow has started or ended since the last poll.
     private final AtomicBoolean workflowChanged = new AtomicBoolean();
@@ -27,6 +28,7 @@ public final class EventRecorder {
         this.log = log;
         this.unixMs = unixMs;
         this.flushes = new FlushEvents(log);
+        outages = new OutageEvents(log);
     }
 
     /// @param changing whether a workflow was running during the poll
@@ -48,6 +50,12 @@ public final class EventRecorder {
             }
         }
         flushes.next(snapshot).forEach(log::add);
+        outages.next(snapshot, unixMs.getAsLong()).ifPresent(log::add);
+    }
+
+    /// Records a poll that no node has answered.
+    public void unanswered() {
+        outages.unanswered(unixMs.getAsLong()).ifPresent(log::add);
     }
 
     public void workflowChanged(Workflow.Status workflow) {

@@ -54,8 +54,9 @@ public final class ConfigurationService
                     ClusterSnapshot snapshot = changes.snapshot();
                     ClusterConfiguration now = configuration.read(snapshot);
                     var response = Configuration.newBuilder().setVersion(now.stored().version());
+                    Set<ConfigItem> drifting = configuration.drifting(snapshot, now);
                     now.items(kinds(request.getKind()), bytes(request.getPatternsList()))
-                            .forEach(item -> response.addItems(item(now, item)));
+                            .forEach(item -> response.addItems(item(now, item, drifting.contains(item))));
                     snapshot.topology().nodes().stream()
                             .filter(node ->
                                     node.address() == null
@@ -67,10 +68,10 @@ public final class ConfigurationService
                 });
     }
 
-    private static ConfigurationItem item(ClusterConfiguration now, ConfigItem item) {
+    private static ConfigurationItem item(ClusterConfiguration now, ConfigItem item, boolean drifts) {
         var message =
                 ConfigurationItem.newBuilder()
-                        .setName(ItemText.text(item.name()))
+                        .setName(ItemText.text(item.name())).setDrifts(drifts)
                         .setKind(
                                 switch (item.kind()) {
                                     case SETTING -> ItemKind.ITEM_KIND_SETTING;

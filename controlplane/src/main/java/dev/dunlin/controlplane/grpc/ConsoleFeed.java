@@ -87,16 +87,10 @@ final class ConsoleFeed {
         var counters = new HashMap<HostPort, TrafficMeter.Counters>();
         latency.read(round, snapshot.answering(ClusterNode::isPrimary))
                 .forEach((node, durations) ->
-                        counters.put(
-                                node,
-                                new TrafficMeter.Counters(
-                                        snapshot.answered(node)
-                                                .orElseThrow()
-                                                .number("total_commands_processed", 0),
-                                        durations)));
-        TrafficMeter.Traffic traffic = meter.advance(counters, elapsedNs / 1e9);
+                        counters.put(node, TrafficMeter.Counters.of(snapshot.answered(node).orElseThrow().info(), durations)));
+        var counted = meter.advance(counters);
         if (sampledNs.isPresent()) {
-            history.add(unixMs, status, traffic);
+            history.add(new MetricSamples(snapshot, status, counted, elapsedNs / 1e9).at(unixMs));
         }
         sampledNs = OptionalLong.of(nowNs);
     }

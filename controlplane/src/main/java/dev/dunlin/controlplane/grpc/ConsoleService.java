@@ -12,6 +12,8 @@ import dev.dunlin.controlplane.v1.ConsoleSession;
 import dev.dunlin.controlplane.v1.ConsoleUpdate;
 import dev.dunlin.controlplane.v1.GetRecentLoadRequest;
 import dev.dunlin.controlplane.v1.GetSessionRequest;
+import dev.dunlin.controlplane.v1.ListClientsRequest;
+import dev.dunlin.controlplane.v1.ListClientsResponse;
 import dev.dunlin.controlplane.v1.ListSlowCommandsRequest;
 import dev.dunlin.controlplane.v1.ListSlowCommandsResponse;
 import dev.dunlin.controlplane.v1.MetricSample;
@@ -36,6 +38,7 @@ public final class ConsoleService extends ConsoleServiceGrpc.ConsoleServiceImplB
     private final ConsoleFeed feed;
     private final SharedLoad load;
     private final SlowCommands slowCommands;
+    private final NodeClients clients;
     private final IntSupplier port;
 
     /// Subscribes to the polls of `poller`.
@@ -56,6 +59,7 @@ public final class ConsoleService extends ConsoleServiceGrpc.ConsoleServiceImplB
         feed = new ConsoleFeed(changes, runner, poller, upkeep, client, round);
         load = new SharedLoad(changes);
         slowCommands = new SlowCommands(client, round);
+        clients = new NodeClients(client);
         poller.onPoll(feed::onPoll);
     }
 
@@ -107,6 +111,11 @@ public final class ConsoleService extends ConsoleServiceGrpc.ConsoleServiceImplB
         Replies.unary(
                 observer,
                 () -> slowCommands.read(recentSnapshot().answering(_ -> true), withArguments));
+    }
+
+    @Override
+    public void listClients(ListClientsRequest request, StreamObserver<ListClientsResponse> observer) {
+        Replies.unary(observer, () -> clients.read(recentSnapshot().topology(), request.getNodeId()));
     }
 
     private ClusterSnapshot recentSnapshot() throws Refused {

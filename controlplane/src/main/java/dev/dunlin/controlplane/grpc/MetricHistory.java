@@ -21,22 +21,10 @@ final class MetricHistory {
 
     private final Deque<MetricSample> samples = new ArrayDeque<>();
 
-    synchronized void add(long unixMs, ClusterStatus status, TrafficMeter.Traffic traffic) {
-        var sample =
-                MetricSample.newBuilder()
-                        .setTimeMs(unixMs)
-                        .setCommandsPerSecond(Math.rint(traffic.commandsPerSecond()))
-                        .setUsedMemoryBytes(
-                                status.getNodesList().stream()
-                                        .filter(node ->
-                                                node.getRole() == NodeRole.NODE_ROLE_PRIMARY)
-                                        .mapToLong(Node::getUsedMemoryBytes)
-                                        .sum())
-                        .setUnreplicatedBytes(unreplicatedBytes(status));
-        traffic.p99Microseconds().ifPresent(sample::setP99Microseconds);
+    synchronized void add(MetricSample sample) {
         // The clock may have been set back.
-        samples.removeIf(old -> old.getTimeMs() >= unixMs);
-        samples.addLast(sample.build());
+        samples.removeIf(old -> old.getTimeMs() >= sample.getTimeMs());
+        samples.addLast(sample);
         if (samples.size() > SAMPLES_MAX) {
             samples.removeFirst();
         }
@@ -44,20 +32,5 @@ final class MetricHistory {
 
     synchronized List<MetricSample> after(long unixMs) {
         return samples.stream().filter(sample -> sample.getTimeMs() > unixMs).toList();
-    }
-
-    private static long unreplicatedBytes(ClusterStatus status) {
-        var leastLag = new HashMap<String, Long>();
-        for (Node node : status.getNodesList()) {
-            if (node.hasReplicationLagBytes() && node.getReplicationLinkUp()) {
-                leastLag.merge(node.getPrimaryId(), node.getReplicationLagBytes(), Math::min);
-            }
-        }
-        for (InSyncSet shard : status.getDurability().getShardsList()) {
-            if (shard.getMode().equals("lossless")) {
-                leastLag.remove(shard.getPrimaryId());
-            }
-        }
-        return leastLag.values().stream().mapToLong(Long::longValue).sum();
     }
 }

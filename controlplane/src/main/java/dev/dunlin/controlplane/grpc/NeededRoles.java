@@ -17,6 +17,7 @@ final class NeededRoles {
             case "grpc.health.v1.Health/Check", "grpc.health.v1.Health/Watch" -> Role.NONE;
             case V1 + "ConsoleService/GetSession" -> Role.NONE;
             case V1 + "ConsoleService/GetRecentLoad",
+                    V1 + "ConsoleService/ListClients",
                     V1 + "ConsoleService/ListSlowCommands",
                     V1 + "ConsoleService/Watch" ->
                     Role.VIEWER;

@@ -133,7 +133,10 @@ final class ProtoMapper {
                         .addAllSlots(ranges(node.slots()))
                         .setSlotCount(node.slots().count())
                         .setConfigEpoch(node.configEpoch())
+                        .setZone(snapshot.placeOf(node).zone())
+                        .setMachine(snapshot.placeOf(node).host())
                         .setDrained(drained);
+        snapshot.lastShardOf(node).ifPresent(primary -> message.setLastShardPrimaryId(primary.id().value()));
         if (node.hostname() != null) {
             message.setHostname(node.hostname());
         }
@@ -155,7 +158,6 @@ final class ProtoMapper {
                     .setMaxMemoryPolicy(report.get().info().getOrDefault("maxmemory_policy", ""))
                     .setEvictedKeys(report.get().number("evicted_keys", 0))
                     .setDunlinVersion(report.get().info().getOrDefault("dunlin_version", ""))
-                    .setZone(snapshot.placeOf(node).zone())
                     .setVersion(report.get().info().getOrDefault("redis_version", ""));
             if (!node.isPrimary()) {
                 message.setReplicationLinkUp(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import dev.dunlin.base.cluster.BackupStatus;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
@@ -77,9 +78,13 @@ final class OutageRemedies {
                                 .filter(nodes -> nodes.stream().noneMatch(survivors::isReplaced))
                                 .count()
                         : 0;
-        return Remedy.clusterctl(
-                        "recover --accept-data-loss" + " --spare HOST:PORT".repeat((int) spares))
-                .noting(spares == 0 ? note : note + "; HOST:PORT is a blank node");
+        BackupStatus backup = BackupChecks.status(survivors.snapshot());
+boolean hasBackup = backup.madeSeconds() > 0;
+Remedy command = hasBackup ? BackupChecks.recoverFrom(backup) : Remedy.clusterctl("recover --accept-data-loss");
+for (long spare = 0; spare < spares; spare++) {
+command = command.with("--spare", "HOST:PORT");
+}
+return command.noting(note + (hasBackup ? "" : "; with a backup, use --from PLACE instead") + (spares == 0 ? "" : "; HOST:PORT is a blank node"));
     }
 
     private static boolean isLocal(ClusterNode node) {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /// Says for each machine and zone whether the cluster would survive its loss.
 ///
-/// A node that does not answer does not tell its place, so nothing is said while one is down.
+/// Nothing is said while a node is down. Other checks report that.
 public final class PlaceChecks {
     private final ClusterSnapshot snapshot;
     private final Voting voting;

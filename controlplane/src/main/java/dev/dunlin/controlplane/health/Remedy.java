@@ -32,7 +32,12 @@ public record Remedy(List<String> arguments, String note) {
                 "");
     }
 
-    Remedy noting(String text) {
+    /// {@return the same command with further arguments}
+Remedy with(String... more) {
+return new Remedy(Stream.concat(arguments.stream(), Stream.of(more)).toList(), note);
+}
+
+Remedy noting(String text) {
         return new Remedy(arguments, text);
     }
 

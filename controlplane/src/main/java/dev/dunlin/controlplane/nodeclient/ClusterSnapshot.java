@@ -7,6 +7,7 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.OpenSlot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
+import dev.dunlin.controlplane.topology.LastPlace;
 import dev.dunlin.controlplane.topology.Place;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +24,17 @@ import org.jspecify.annotations.Nullable;
 /// @param topology the joined views: what each node says about itself, and what the others say
 ///     about nodes that did not answer
 /// @param reports the answers by node, of the nodes that were asked
-public record ClusterSnapshot(Topology topology, Map<HostPort, Report> reports) {
-    /// Copies the map and keeps it in order.
+/// @param lastPlaces where members were when they last answered
+public record ClusterSnapshot(Topology topology, Map<HostPort, Report> reports, Map<NodeId, LastPlace> lastPlaces) {
+    /// Copies the maps and keeps them in order.
     public ClusterSnapshot {
         reports = new TreeMap<>(reports);
+        lastPlaces = new TreeMap<>(lastPlaces);
+    }
+
+    /// A snapshot without knowledge of earlier ones.
+    public ClusterSnapshot(Topology topology, Map<HostPort, Report> reports) {
+        this(topology, reports, Map.of());
     }
 
     /// One node's answer.
@@ -108,9 +116,20 @@ public record ClusterSnapshot(Topology topology, Map<HostPort, Report> reports) 
         return Place.of(address, answered(address).map(Report.Answered::info).orElse(Map.of()));
     }
 
-    /// {@return where a member runs}
+    /// {@return where a member runs, or where it last answered}
     public Place placeOf(ClusterNode node) {
+        LastPlace last = lastPlaces.get(node.id());
+        if (last != null && answerOf(node).isEmpty()) {
+            return last.place();
+        }
         return node.address() == null ? new Place("", node.id().value()) : placeOf(node.address());
+    }
+
+    /// {@return the present primary of the shard in which a member last answered; empty if it answers or has slots}
+    public Optional<ClusterNode> lastShardOf(ClusterNode node) {
+        return Optional.ofNullable(lastPlaces.get(node.id()))
+                .filter(last -> last.slot() >= 0 && node.slots().isEmpty() && answerOf(node).isEmpty())
+                .flatMap(last -> topology.ownerOf(last.slot()));
     }
 
     /// {@return whether a shard has replicas, and all its nodes are in one zone although the cluster has several}

@@ -89,6 +89,9 @@ public final class ClusterPoller implements AutoCloseable {
             boolean news = last.snapshot() != null || last.unixMs() == 0;
             if (news && !timer.isShutdown()) {
                 LOG.warn("cannot read the cluster's state reason=\"{}\"", e.getMessage());
+                if (e instanceof Refused refused && refused.code() == Refused.Code.UNREACHABLE) {
+                    events.unanswered();
+                }
             }
             last = new Poll(null, List.of(), System.currentTimeMillis());
         }

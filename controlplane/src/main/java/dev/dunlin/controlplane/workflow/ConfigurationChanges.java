@@ -102,14 +102,18 @@ public final class ConfigurationChanges {
             findings.add(ConfigurationChecks.storedUnread(e.text()));
         }
         ClusterConfiguration now = read(snapshot, stored);
-        findings.addAll(
-                ConfigurationChecks.run(
-                        now,
-                        stored.version() == 0
-                                ? Map.of()
-                                : asking.previews(stored, new TreeMap<>())));
+        findings.addAll(ConfigurationChecks.run(now, previews(asking, stored)));
         findings.addAll(ConfigurationChecks.unread(snapshot, now.nodes()));
         return findings;
+    }
+
+    /// {@return the items for which [#findings] reports drift}
+    public Set<ConfigItem> drifting(ClusterSnapshot snapshot, ClusterConfiguration now) {
+        return now.drifting(previews(preconditions(snapshot), now.stored()));
+    }
+
+    private static Map<HostPort, Map<ConfigItem, String>> previews(ConfigurationPreconditions asking, StoredConfiguration stored) {
+        return stored.version() == 0 ? Map.of() : asking.previews(stored, new TreeMap<>());
     }
 
     /// {@return the code of a library}

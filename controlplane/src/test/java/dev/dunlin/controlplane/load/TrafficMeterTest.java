@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.load.TrafficMeter.Counters;
-import dev.dunlin.controlplane.load.TrafficMeter.Traffic;
 import dev.dunlin.controlplane.nodeclient.Reply;
 import java.util.List;
 import java.util.Map;
@@ -18,23 +17,25 @@ class TrafficMeterTest {
 
     private final TrafficMeter meter = new TrafficMeter();
 
-    private Traffic advance(long commands, Map<Long, Long> durations) {
-        return meter.advance(Map.of(NODE, new Counters(commands, durations)), 2);
+    private Map<HostPort, Counters> advance(long commands, Map<Long, Long> durations) {
+        return meter.advance(Map.of(NODE, new Counters(commands, commands / 10, 0, 0, 0, durations)));
     }
 
     @Test
     void givenSlowCommandsEarlier_whenAdvanced_thenOnlyTheIntervalCounts() {
-        assertThat(advance(1000, Map.of(1024L, 1000L)))
-                .isEqualTo(new Traffic(0, OptionalLong.empty()));
-        assertThat(advance(2000, Map.of(2L, 980L, 64L, 15L, 1024L, 1005L)))
-                .isEqualTo(new Traffic(500, OptionalLong.of(64)));
+        assertThat(advance(1000, Map.of(1024L, 1000L))).isEmpty();
+        assertThat(advance(2000, Map.of(2L, 980L, 64L, 15L, 1024L, 1005L)).values())
+                .singleElement()
+                .returns(1000L, Counters::commands)
+                .returns(100L, Counters::errors)
+                .returns(OptionalLong.of(64), Counters::p99Microseconds);
     }
 
     @Test
     void givenARestart_whenAdvanced_thenNoRateIsNegative() {
         var _ = advance(1000, Map.of(2L, 1000L));
 
-        assertThat(advance(10, Map.of(2L, 10L))).isEqualTo(new Traffic(0, OptionalLong.empty()));
+        assertThat(advance(10, Map.of(2L, 10L))).isEmpty();
     }
 
     @Test

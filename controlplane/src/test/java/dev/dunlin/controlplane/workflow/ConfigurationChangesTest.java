@@ -75,6 +75,22 @@ class ConfigurationChangesTest {
     }
 
     @Test
+    void givenAStoredSetting_whenAllNodesGetAnotherValue_thenOnlyThenItDrifts() throws Exception {
+        live(HZ, "10");
+        harness.complete(configuration.setSettings(Map.of("hz", "20")));
+        var snapshot = harness.changes.snapshot();
+        assertThat(configuration.drifting(snapshot, configuration.read(snapshot))).isEmpty();
+
+        live(HZ, "020");
+
+        var now = configuration.read(snapshot);
+        assertThat(configuration.drifting(snapshot, now)).containsExactly(HZ);
+        assertThat(now.drifting(Map.of(cluster.at(7001).address, Map.of(HZ, "020"))))
+                .as("a node that spells the stored value in this way")
+                .isEmpty();
+    }
+
+    @Test
     void givenLiveValues_whenChangesArePlanned_thenTheyShowOldAndNewButNoHash() throws Exception {
         live(HZ, "10");
         cluster.at(7006).configuration.put(HZ, "50");

@@ -34,6 +34,7 @@ public final class KnownNodes {
 
     private final @Nullable Path file;
     private final ClusterReader reader;
+    private final KnownPlaces places;
     private List<HostPort> learned;
     private final LinkedHashSet<HostPort> seeds;
 
@@ -42,6 +43,7 @@ public final class KnownNodes {
             throws IOException {
         this.file = file;
         this.reader = reader;
+        this.places = new KnownPlaces(file == null ? null : file.resolveSibling("places"));
         this.seeds = new LinkedHashSet<>(seeds);
         this.learned = file != null && Files.exists(file) ? load(file) : List.of();
     }
@@ -77,7 +79,7 @@ public final class KnownNodes {
     public ClusterSnapshot snapshot() throws NodeException {
         var snapshot = reader.read(addresses());
         learn(snapshot);
-        return snapshot;
+        return places.learn(snapshot);
     }
 
     /// {@return what asks many nodes at once}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.controlplane.health.Finding;
+import dev.dunlin.controlplane.health.HealthChecks;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.topology.Place;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Three shards with a replica each, on the ports 7001 to 7006.
+class LastPlaceTest {
+    @TempDir Path temp;
+    private final FakeCluster cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+
+    /// Each call starts the control plane again.
+    private ClusterSnapshot snapshot() throws Exception {
+        try (var harness = new Harness(temp, cluster)) {
+            return harness.changes.snapshot();
+        }
+    }
+
+    @Test
+    void givenAReplacedPrimary_whenTheControlPlaneRestarts_thenItKeepsItsZoneMachineAndShard() throws Exception {
+        cluster.nodes.values().forEach(node -> node.location = "z" + node.address.port() % 2 + "/m" + node.address.port());
+        FakeCluster.Node dead = cluster.at(7001);
+        var _ = snapshot();
+        dead.up = false;
+        cluster.failOver(dead);
+        cluster.gossip();
+
+        ClusterSnapshot after = snapshot();
+
+        ClusterNode node = after.topology().node(dead.id).orElseThrow();
+        assertThat(after.placeOf(node)).isEqualTo(new Place("z1", "m7001"));
+        assertThat(after.lastShardOf(node)).isPresent().isEqualTo(after.topology().ownerOf(0));
+        assertThat(HealthChecks.run(after, false))
+                .filteredOn(finding -> finding.check() == Finding.Check.NODE_UNREACHABLE)
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.evidence()).endsWith("; it last ran on machine m7001 in zone z1"));
+    }
+
+    @Test
+    void givenADamagedFile_whenTheControlPlaneStarts_thenItLearnsThePlacesAgain() throws Exception {
+        Files.writeString(temp.resolve("places"), "[{\"id\":");
+
+        assertThat(snapshot().lastPlaces()).hasSize(6);
+    }
+}
