@@ -19,8 +19,16 @@ interface Loaded<T> {
 interface Change {
   title: string;
   role: Role;
-  line: string;
+  /** The arguments of the clusterctl command that does the same. */
+  args: (string | number)[];
   propose: () => Promise<Api.Plan>;
+}
+
+/** One line of a chart. A value is NaN where it is unknown. */
+interface Series {
+  name: string;
+  style: string;
+  points: { ms: number; value: number }[];
 }
 
 interface Shard {

@@ -1,19 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Every page with 1,000 nodes. The files are the real ones; the replies of the API are simulated.
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { list, serve } from './mock.js';
 
-/** Only the fields that the pages read. @template T @typedef {{[K in keyof T]?: Part<T[K]>}} Part */
-
-/** @template T @param {number} length @param {(index: number) => T} make */
-const list = (length, make) => Array.from({ length }, (_, index) => make(index));
 /** @param {number} index */
 const address = (index) => `node-${index}.invalid:6379`;
 /** @param {number} shard */
 const firstSlot = (shard) => Math.floor((shard * 16384) / 500);
 
-/** @param {number} index @returns {Part<Api.Node>} */
+/** @param {number} index @returns {import('./mock.js').Part<Api.Node>} */
 function node(index) {
   const primary = index % 2 === 0;
   const [first, end] = [firstSlot(index / 2), firstSlot(index / 2 + 1)];
@@ -34,7 +29,7 @@ function node(index) {
   };
 }
 
-/** @returns {{[M in keyof Api.Replies]?: Part<Api.Replies[M] | Api.Replies[M][]>}} an array for a stream */
+/** @returns {import('./mock.js').Replies} */
 function replies() {
   const now = Date.now();
   /** @type {Api.Finding[]} */
@@ -44,6 +39,8 @@ function replies() {
     object: address(n),
     evidence: 'shares a host',
     remedy: '',
+    remedyArguments: [],
+    note: '',
   }));
   const progress = { stepsDone: 1, stepsTotal: 1, currentStep: '', slotsDone: 1, slotsTotal: 1, keysDone: '1', stallReason: '' };
   return {
@@ -57,6 +54,7 @@ function replies() {
           commandsPerSecond: 1e6 + n,
           usedMemoryBytes: '450000000000',
           unreplicatedBytes: `${n}`,
+          shards: [],
         })),
       },
     ],
@@ -78,12 +76,13 @@ function replies() {
         clientName: '',
       })),
     },
-    'LoadService/Get': { keys: [], shards: list(500, () => ({ problem: '' })) },
+    'LoadService/Get': { keys: [], slots: [], shards: list(500, () => ({ problem: '' })) },
     'PlanService/Propose': {
       id: '',
       hash: '',
       metric: 'LOAD_METRIC_UNSPECIFIED',
       warnings: [],
+      copies: [],
       steps: list(500, (n) => `step ${n}`),
       slotsToMove: 500,
       keysToMove: '1',
@@ -115,7 +114,7 @@ function replies() {
     },
     'EventService/Watch': list(1000, (n) => ({
       number: `${n}`,
-      timeMs: `${now + n}`,
+      timeMs: `${now - 1000 * (1000 - n)}`,
       kind: 'NODE_JOINED',
       object: address(n),
       text: 'joined',
@@ -124,7 +123,9 @@ function replies() {
     'ConfigurationService/Get': {
       version: '1',
       unanswered: [],
-      items: [{ kind: 'ITEM_KIND_SETTING', name: 'hz', variants: list(1000, (n) => ({ value: `${n}`, addresses: [address(n)] })) }],
+      items: [
+        { kind: 'ITEM_KIND_SETTING', name: 'hz', drifts: true, variants: list(1000, (n) => ({ value: `${n}`, addresses: [address(n)] })) },
+      ],
     },
     'ConfigurationService/List': { versions: [] },
   };
@@ -132,21 +133,7 @@ function replies() {
 
 /** Opens each page afresh, and prints how long its content takes to appear. @param {import('./tab.js').Tab} tab @param {string} filesUrl */
 export async function thousandNodes(tab, filesUrl) {
-  const api = new Map(Object.entries(replies()));
-  const server = createServer(async ({ url = '' }, response) => {
-    const reply = api.get(url.replace('/api/v1/', ''));
-    if (Array.isArray(reply)) {
-      const socket = response.writeHead(200);
-      socket.write(reply.map((result) => `${JSON.stringify({ result })}\n`).join(''));
-    } else if (reply) {
-      response.end(JSON.stringify(reply));
-    } else {
-      const file = await fetch(filesUrl + url);
-      response.writeHead(file.status, { 'content-type': file.headers.get('content-type') ?? '' }).end(await file.text());
-    }
-  }).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
+  const server = await serve(replies(), filesUrl);
   const pages = {
     overview: '1,000 nodes',
     slots: '96/s',
@@ -159,7 +146,7 @@ export async function thousandNodes(tab, filesUrl) {
   };
   try {
     for (const [name, text] of Object.entries(pages)) {
-      await tab.page.goto(`http://127.0.0.1:${port}/?${name}#/${name}`);
+      await tab.page.goto(`${server.url}/?${name}#/${name}`);
       if (name === 'plans') await tab.button('Propose').click();
       await tab.see(text);
       const { ms, elements } = await tab.page.evaluate(() => ({ ms: performance.now(), elements: document.querySelectorAll('*').length }));
@@ -170,7 +157,6 @@ export async function thousandNodes(tab, filesUrl) {
     assert.deepEqual(tab.errors, []);
   } finally {
     await tab.page.close();
-    server.closeAllConnections();
     server.close();
   }
 }

@@ -33,6 +33,11 @@ export async function lookAround(tab, cluster) {
   await tab.go('Topology');
   await tab.see('Zone eu-1c');
   await tab.check('topology');
+  await page.getByRole('link', { name: `127.0.0.1:${cluster.port}` }).click();
+  await page.getByPlaceholder('Address, name, user').fill('checkout');
+  await tab.see(CLIENT_NAME);
+  await tab.see('Metrics of its shard');
+  await tab.check('node');
 
   await tab.go('Traffic');
   for (const text of [HOT_KEY, CLIENT_NAME, SECRET_VALUE]) await tab.see(text);
@@ -130,7 +135,9 @@ export async function loseProcesses(tab, cluster) {
     .waitFor();
   await tab.check('timeline');
   await tab.go('Topology');
-  await tab.see('No answer');
+  await tab.page.getByRole('row').filter({ hasText: 'Former primary' }).getByText('host-0').waitFor();
+  assert.deepEqual(await tab.page.getByRole('columnheader').allInnerTexts(), ['Shard', 'eu-1a', 'eu-1b', 'eu-1c']);
+  assert.equal(await tab.page.locator('tbody tr').count(), 3);
   await tab.check('topology-failed');
   await tab.go('Overview');
   await tab.see('1 node cannot be reached');

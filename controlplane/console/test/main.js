@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util';
 import { chromium } from 'playwright-core';
 import { Cluster } from './cluster.js';
 import { measureCost } from './cost.js';
+import { incident } from './incident.js';
 import { thousandNodes } from './large.js';
 import { changeSetting, lookAround, loseProcesses, rebalance, viewOnly } from './live.js';
 import { Tab } from './tab.js';
@@ -40,6 +41,7 @@ try {
   assert.equal(await cluster.missingKeys(), 0);
   await changeSetting(tab);
   await thousandNodes(await Tab.open(browser), cluster.url);
+  await incident(await Tab.open(browser, values.pictures), cluster.url);
   if (values.cost) await measureCost(tab, cluster);
   await loseProcesses(tab, cluster);
   console.log('the console has passed');

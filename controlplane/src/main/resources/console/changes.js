@@ -1,26 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// The changes that the console offers. Each has its role, its clusterctl line and the call that plans it.
+// The changes that the console offers. Each has its role, its clusterctl arguments and the call that plans it.
 import { call } from './api.js';
-import { clusterctl } from './format.js';
 
 const options = { dryRun: true };
 
 /** @param {string} title @param {(string | number)[]} args @param {object} goal @returns {Change} */
-const proposal = (title, args, goal) => ({
-  title,
-  role: 'operator',
-  line: clusterctl(...args),
-  propose: () => call('PlanService/Propose', goal),
-});
+const proposal = (title, args, goal) => ({ title, role: 'operator', args, propose: () => call('PlanService/Propose', goal) });
 
 /**
- * @param {'ConfigurationService/Change' | 'FailoverService/Execute' | 'MaintenanceService/Drain' | 'MaintenanceService/Uncordon'} method
+ * @param {'ConfigurationService/Change' | 'DurabilityService/Recover' | 'FailoverService/Execute' | 'MaintenanceService/Drain' | 'MaintenanceService/Uncordon'} method
  * @param {string} title @param {string[]} args @param {object} request @returns {Change}
  */
 const dryRun = (method, title, args, request) => ({
   title,
-  role: method === 'ConfigurationService/Change' ? 'admin' : 'operator',
-  line: clusterctl(...args),
+  role: method === 'ConfigurationService/Change' || method === 'DurabilityService/Recover' ? 'admin' : 'operator',
+  args,
   propose: async () => {
     const { plan } = await call(method, { options, ...request });
     if (!plan) throw new Error('The control plane has sent no plan.');
@@ -51,6 +45,15 @@ export const failover = (node) => dryRun('FailoverService/Execute', `Promote ${n
 export const drain = (target) => dryRun('MaintenanceService/Drain', `Drain ${target}`, ['drain', target], { target });
 /** @param {string} target */
 export const uncordon = (target) => dryRun('MaintenanceService/Uncordon', `Uncordon ${target}`, ['uncordon', target], { target });
+export const recover = () => dryRun('DurabilityService/Recover', 'Recover the cluster', ['recover'], {});
+/** @param {string[]} spares */
+export const recoverWithLoss = (spares) =>
+  dryRun(
+    'DurabilityService/Recover',
+    'Recover the cluster without the lost keys',
+    ['recover', '--accept-data-loss', ...spares.flatMap((spare) => ['--spare', spare])],
+    { acceptDataLoss: true, spares },
+  );
 export const syncConfiguration = () =>
   dryRun('ConfigurationService/Change', 'Apply the stored configuration everywhere', ['config', 'sync'], { sync: {} });
 /** @param {string} name @param {string} value */

@@ -1,12 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // Rules that draw conclusions from the status and the load.
-import { rebalance, spreadReplicas } from './changes.js';
-import { count, percent, whole } from './format.js';
+import { failover, rebalance, recover, spreadReplicas } from './changes.js';
+import { clusterctl, count, percent, whole } from './format.js';
 
 export const SLOT_COUNT = 16384;
 /** A shard is hot from this multiple of the mean, unless the cluster is almost idle. */
 const HOT_RATIO = 1.25;
 const HOT_COMMANDS_MIN = 200;
+/** What clients notice of a finding. @type {Record<string, string>} */
+const REFUSALS = {
+  WRITES_REFUSED: 'Writes are being refused.',
+  SHARD_STOPPED: 'A shard accepts no writes.',
+  COMMITS_WAITING: 'Replies are waiting for commits.',
+  CONNECTIONS_REFUSED: 'New connections are being refused.',
+};
 
 /** @param {Api.Node} node */
 export const address = (node) => `${node.host}:${node.port}`;
@@ -15,17 +22,22 @@ export const isOnline = (node) => node.health === 'NODE_HEALTH_ONLINE';
 /** @param {Api.Node} node */
 export const isPrimary = (node) => node.role === 'NODE_ROLE_PRIMARY';
 /** @param {Api.Node} node */
+export const answers = (node) => node.keys !== undefined;
+/** @param {Api.Node} node */
 const hasCopy = (node) => isOnline(node) && node.replicationLinkUp !== false;
 
-/** A replica whose primary is unknown is listed as a shard of its own. @param {Api.ClusterStatus} status */
+/** A failed node stays in the shard in which it last answered. A node without a known shard is a shard of its own. @param {Api.ClusterStatus} status */
 export function shardsOf(status) {
   const inSync = new Map(status.durability?.shards.map((set) => [set.primaryId, set]));
+  const byId = new Map(status.nodes.map((node) => [node.id, node]));
   /** @type {Map<string, Shard>} */
   const shards = new Map();
   for (const node of status.nodes) {
-    const shard = shards.get(node.primaryId);
-    if (shard) shard.nodes.push(node);
-    else shards.set(node.id, { primary: node, nodes: [node], inSync: inSync.get(node.id) });
+    const followed = byId.get(node.primaryId);
+    const primary = (followed?.slotCount ? followed : byId.get(node.lastShardPrimaryId)) ?? followed ?? node;
+    const shard = shards.get(primary.id) ?? { primary, nodes: [], inSync: inSync.get(primary.id) };
+    shard.nodes.push(node);
+    shards.set(primary.id, shard);
   }
   return [...shards.values()];
 }
@@ -52,13 +64,30 @@ function hotShard(status, load) {
     index < 0 ? '' : ` Its hottest slot is ${load.slots[index]}, with ${whole(load.commandsPerSecond[index] ?? 0)} commands per second.`;
   const change = rebalance('ops');
   const evidence = `It serves ${percent(busiest.commandsPerSecond / total)} of all commands; an even share is ${percent(fair)}.${slot}`;
-  return [{ id: 'HOT_SHARD', severity: 'SEVERITY_WARN', object: busiest.primaryAddress, evidence, remedy: change.line, change }];
+  return [
+    {
+      id: 'HOT_SHARD',
+      severity: 'SEVERITY_WARN',
+      object: busiest.primaryAddress,
+      evidence,
+      remedy: clusterctl(...change.args),
+      remedyArguments: [],
+      note: '',
+      change,
+    },
+  ];
 }
 
-/** @param {Finding} finding @returns {Finding} */
+/** Adds the change that a remedy stands for. A recovery first opens without options, so that no click gives up keys. @param {Finding} finding @returns {Finding} */
 function withChange(finding) {
-  if (finding.remedy.startsWith('clusterctl rebalance --spread-replicas')) return { ...finding, change: spreadReplicas() };
-  return /^clusterctl rebalance( --dry-run)?$/.test(finding.remedy) ? { ...finding, change: rebalance('slots') } : finding;
+  const [program, command, ...rest] = finding.remedyArguments;
+  const argument = rest.join(' ');
+  if (program !== 'clusterctl') return finding;
+  if (command === 'recover') return { ...finding, change: recover() };
+  if (command === 'failover' && rest.length === 1) return { ...finding, change: failover(argument) };
+  if (command !== 'rebalance') return finding;
+  if (argument === '--spread-replicas') return { ...finding, change: spreadReplicas() };
+  return ['', '--dry-run'].includes(argument) ? { ...finding, change: rebalance('slots') } : finding;
 }
 
 /** The worst first. @param {Api.ClusterStatus} status @param {Api.RecentLoad | undefined} load */
@@ -73,8 +102,14 @@ export function findingsOf(status, load) {
 export function verdict(status, findings) {
   const down = status.nodes.filter((node) => !isOnline(node)).length;
   const warnings = findings.filter((finding) => finding.severity === 'SEVERITY_WARN').length;
+  const refusal = findings
+    .filter((finding) => finding.severity === 'SEVERITY_ERROR')
+    .map((finding) => REFUSALS[finding.id])
+    .find(Boolean);
+  if (status.slotsOk === 0) return { tone: 'bad', text: 'The cluster is down: no slot is being served.' };
   if (status.slotsOk < SLOT_COUNT)
     return { tone: 'bad', text: `${whole(SLOT_COUNT - status.slotsOk)} of 16,384 slots are not being served.` };
+  if (refusal) return { tone: 'bad', text: refusal };
   if (down > 0)
     return { tone: status.healthy ? 'warn' : 'bad', text: `All slots are served, but ${count(down, 'node')} cannot be reached.` };
   if (!status.healthy) return { tone: 'bad', text: 'All slots are served, but the cluster has errors.' };

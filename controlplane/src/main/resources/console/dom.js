@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds and updates elements. A string always becomes a text node, never markup.
 
-const SVG_TAGS = new Set(['svg', 'path', 'line', 'text']);
+const SVG_TAGS = new Set(['svg', 'path', 'line', 'text', 'g', 'title']);
 const HANDLERS = /** @type {const} */ (['onclick', 'onsubmit', 'oninput', 'onchange', 'onkeydown']);
 
 /** @type {WeakMap<Element, (canvas: HTMLCanvasElement) => void>} */

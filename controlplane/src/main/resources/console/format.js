@@ -4,22 +4,29 @@
 const WHOLE = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
 const SHORT = new Intl.NumberFormat('en', { maximumSignificantDigits: 3 });
 const CLOCK = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
+const ZONE = new Intl.DateTimeFormat('en-GB', { timeZoneName: 'shortOffset' });
 const DATE = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
 
 /** @typedef {number | string} Numeric */
 
 /** @param {Numeric} value */
 export const whole = (value) => WHOLE.format(Number(value));
+/** Small rates keep their fraction. @param {number} value */
+export const rate = (value) => (value < 10 ? SHORT.format(value) : whole(value));
 /** @param {number} share */
-export const percent = (share) => `${SHORT.format(share * 100)}%`;
+export const percent = (share) => (share > 0 && share < 0.001 ? '<0.1%' : `${SHORT.format(share * 100)}%`);
+/** @template T @param {T | undefined} value @param {(value: T) => string} format */
+export const orUnknown = (value, format) => (value === undefined ? 'unknown' : format(value));
+/** The zone of all times that the console shows. @param {number} unixMs */
+export const timeZone = (unixMs) => ZONE.formatToParts(unixMs).find((part) => part.type === 'timeZoneName')?.value ?? '';
 /** @param {Numeric} unixMs */
 export const clock = (unixMs) => CLOCK.format(Number(unixMs));
 /** @param {Numeric} unixMs */
 export const date = (unixMs) => DATE.format(Number(unixMs));
 /** @param {Numeric} number @param {string} noun */
 export const count = (number, noun) => `${whole(number)} ${noun}${Number(number) === 1 ? '' : 's'}`;
-/** @param {string} text */
-export const capital = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+/** A host name at the start stays as it is. @param {string} text */
+export const capital = (text) => text.replace(/^[a-z](?=[a-z]*[,:;]?( |$))/, (first) => first.toUpperCase());
 /** `NODE_DOWN` becomes `Node down`. @param {string} name */
 export const words = (name) => capital(name.toLowerCase().replaceAll('_', ' '));
 
@@ -34,7 +41,8 @@ export function duration(microseconds) {
   const value = Number(microseconds);
   if (value < 1e3) return `${SHORT.format(value)} µs`;
   if (value < 1e6) return `${SHORT.format(value / 1e3)} ms`;
-  return value < 120e6 ? `${SHORT.format(value / 1e6)} s` : `${whole(value / 60e6)} min`;
+  if (value < 120e6) return `${SHORT.format(value / 1e6)} s`;
+  return value < 7200e6 ? `${whole(value / 60e6)} min` : `${whole(value / 3600e6)} h`;
 }
 
 /** @param {Api.SlotRange[]} all */

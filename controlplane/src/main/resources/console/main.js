@@ -2,7 +2,9 @@
 // The frame around the pages: navigation, theme, sign-in and the state of the connection.
 import { setToken, token } from './api.js';
 import { h, render } from './dom.js';
-import { clock } from './format.js';
+import { outageBanner } from './findings.js';
+import { clock, timeZone } from './format.js';
+import { node } from './pages/node.js';
 import { overview } from './pages/overview.js';
 import { plans } from './pages/plans.js';
 import { settings } from './pages/settings.js';
@@ -24,6 +26,8 @@ const PAGES = Object.entries({
   Timeline: timeline,
   Settings: settings,
 });
+/** Links lead to these. They are not in the navigation. */
+const DETAIL_PAGES = Object.entries({ Node: node });
 const root = document.documentElement;
 const app = /** @type {HTMLElement} */ (document.getElementById('app'));
 
@@ -34,7 +38,7 @@ function currentPage() {
   if (page?.hash === location.hash) return page;
   page?.leave.abort();
   const [name, query] = location.hash.slice(2).split('?');
-  const [title, setup] = PAGES.find(([known]) => known.toLowerCase() === name) ?? ['Overview', overview];
+  const [title, setup] = [...PAGES, ...DETAIL_PAGES].find(([known]) => known.toLowerCase() === name) ?? ['Overview', overview];
   const leave = new AbortController();
   document.title = `${title} · Dunlin`;
   return (page = { hash: location.hash, title, leave, view: setup({ signal: leave.signal, query: new URLSearchParams(query) }) });
@@ -70,7 +74,7 @@ function toggleTheme() {
   redraw();
 }
 
-function outage() {
+function lostLink() {
   const age = state.status && ` This page shows the state at ${clock(state.statusMs)}.`;
   if (state.link === 'lost')
     return notice(
@@ -123,9 +127,11 @@ function frame() {
         'header',
         {},
         h('h1', { tabindex: -1 }, shown?.title ?? 'Dunlin'),
-        live ? badge('good', `Live · ${clock(state.statusMs)}`) : badge('warn', 'Not live'),
+        live ? badge('plain', `Live · ${clock(state.statusMs)} ${timeZone(state.statusMs)}`) : badge('warn', 'Not live'),
       ),
-      outage(),
+      lostLink(),
+      // The overview starts with the same verdict.
+      live && shown && shown.title !== 'Overview' && state.status && outageBanner(state.status, shown.title),
       h(
         'div.page',
         { id: `page${shown?.hash}` },

@@ -9,6 +9,9 @@ const CELL = 10;
 export const OWNER_COLOURS = 7;
 export const HEAT_STEPS = 6;
 
+/** Slots without a working owner have stripes, which no owner has. @param {number} slot */
+export const stripeOf = (slot) => (((slot % SIDE) + Math.floor(slot / SIDE)) % 6 < 3 ? 'bad' : 'bad-back');
+
 /**
  * @param {object} map
  * @param {(slot: number) => string} map.colourOf the name of a CSS variable

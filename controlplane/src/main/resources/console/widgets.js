@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Small parts that several pages use.
 import { ApiError } from './api.js';
+import { address } from './cluster.js';
 import { h } from './dom.js';
 import { capital, whole } from './format.js';
 import { openPlan } from './review.js';
@@ -21,6 +22,8 @@ export const commandLine = (line) => h('code.command', {}, line);
 export const empty = (text) => h('p.empty', {}, text);
 /** @param {number} slot */
 export const slotLink = (slot) => h('a', { href: `#/slots?slot=${slot}` }, slot);
+/** @param {Api.Node} node */
+export const nodeLink = (node) => h('a', { href: `#/node?id=${encodeURIComponent(node.id)}` }, address(node));
 /** @param {string} title @param {Child} aside @param {Child[]} content */
 export const card = (title, aside, ...content) => h('section.card', {}, h('header', {}, h('h2', {}, title), aside), content);
 /** @param {[string, Child][]} pairs */
@@ -37,6 +40,16 @@ export const notice = (tone, ...content) => h(`div.notice.${tone}`, { role: tone
 /** @param {string} label @param {string} name @param {Parameters<typeof h>[1]} attributes */
 export const field = (label, name, attributes = {}) =>
   h('label', {}, label, h('input', { name, autocomplete: 'off', maxlength: 500, ...attributes }));
+
+/** A search field that reports each keystroke. @param {string} placeholder @param {(text: string) => void} change */
+export function filterField(placeholder, change) {
+  /** @param {InputEvent} event */
+  const oninput = (event) => {
+    change(/** @type {HTMLInputElement} */ (event.target).value.trim().toLowerCase());
+    redraw();
+  };
+  return field('Filter', 'filter', { type: 'search', placeholder, oninput });
+}
 
 /** A button that is off for a caller without the role. @param {string} label @param {Role} role @param {(() => unknown) | undefined} onclick */
 export function action(label, role, onclick, style = '') {

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Proposes plans, shows their effect, and starts them after approval.
 import { call } from '../api.js';
-import { rebalance, spreadReplicas } from '../changes.js';
+import { rebalance, recover, spreadReplicas } from '../changes.js';
 import { confirmChange } from '../confirm.js';
 import { h } from '../dom.js';
 import { bytes, capital, clusterctl, count, duration, percent, ranges, whole } from '../format.js';
+import { copiesCard, dataLossCard } from '../recovery.js';
 import { review } from '../review.js';
 import { redraw } from '../state.js';
 import { action, bar, card, commandLine, empty, facts, field, loaded, muted, notice, pager, planButton, table } from '../widgets.js';
@@ -16,27 +17,33 @@ const GOALS = [
   [rebalance('memory'), 'Gives each shard the same amount of data.'],
   [rebalance('slots'), 'Gives each shard the same number of slots, also new shards.'],
   [spreadReplicas(), 'Puts the copies of each shard into different zones and onto different hosts.'],
+  [recover(), 'Serves all slots again without the nodes that are gone for good.'],
 ];
 
 /** @param {Change} change @param {Api.Plan} plan */
 function approve(change, plan) {
   // The same id makes a repeated request name the same workflow.
   const requestId = `console-${crypto.getRandomValues(new Uint32Array(3)).join('-')}`;
+  const recovers = plan.kind === 'RECOVER';
   confirmChange({
     title: `${change.title}?`,
     text: `This starts ${count(plan.steps.length, 'step')}. It is refused if slots or roles have changed since the plan was made.`,
     verb: 'Start',
+    warnings: plan.warnings,
+    consent: recovers ? 'The nodes that are down are gone for good. They can never rejoin with their data.' : undefined,
     fields: () => [
       field('Reason (optional)', 'reason'),
       plan.slotsToMove > 0 && field('Slots per second (optional)', 'limit', { type: 'number', min: 1, max: 16384 }),
     ],
     line: (value) => {
-      const options = clusterctl(
-        ...(value('reason') ? ['--reason', value('reason')] : []),
+      const options = [
+        // clusterctl would take such a word for an option or a file.
+        ...(value('reason') ? (/^[-@]/.test(value('reason')) ? [`--reason=${value('reason')}`] : ['--reason', value('reason')]) : []),
         ...(value('limit') ? ['--slots-per-second', value('limit')] : []),
-      );
+      ];
       // Options go before a `--`.
-      return change.line.replace(/ -- |$/, (end) => options.slice('clusterctl'.length) + end);
+      const end = change.args.indexOf('--');
+      return clusterctl(...change.args.toSpliced(end < 0 ? change.args.length : end, 0, ...options));
     },
     run: async (value) => {
       await call('WorkflowService/Start', {
@@ -87,12 +94,12 @@ function beforeAndAfter(plan, paged) {
 
 /** @type {PageSetup} */
 export function plans() {
-  const [shardPages, movePages, stepPages] = [pager(12), pager(8), pager(8)];
+  const [shardPages, movePages, stepPages, copyPages] = [pager(12), pager(8), pager(8), pager(12)];
   const discard = () => {
     review.current = undefined;
     redraw();
   };
-  return () => {
+  return (status) => {
     if (!review.current) {
       return card(
         'Propose a plan',
@@ -101,7 +108,13 @@ export function plans() {
           'ul.rows.goals',
           {},
           GOALS.map(([change, text]) =>
-            h('li', {}, h('div', {}, h('h3', {}, change.title), h('p', {}, text)), commandLine(change.line), planButton('Propose', change)),
+            h(
+              'li',
+              {},
+              h('div', {}, h('h3', {}, change.title), h('p', {}, text)),
+              commandLine(clusterctl(...change.args)),
+              planButton('Propose', change),
+            ),
           ),
         ),
       );
@@ -117,19 +130,25 @@ export function plans() {
           action('Discard', 'viewer', discard),
           !!plan?.steps.length && action('Approve…', change.role, () => approve(change, plan), '.primary'),
         ),
-        commandLine(change.line),
-        loaded(proposed, 'Making the plan. A plan by load measures for five seconds…', (made) => [
-          made.warnings.map((warning) => notice('warn', capital(warning))),
-          made.steps.length === 0 && empty('There is nothing to change.'),
-          made.slotsToMove > 0 &&
-            facts([
-              ['Slots to move', whole(made.slotsToMove)],
-              ['Keys', whole(made.keysToMove)],
-              ['Data', bytes(made.bytesToMove)],
-              ['Estimated time', duration(Math.ceil(made.etaSeconds) * 1e6)],
-            ]),
-        ]),
+        commandLine(clusterctl(...change.args)),
+        loaded(
+          proposed,
+          change.args.includes('--by') ? 'Making the plan. A plan by load measures for five seconds…' : 'Making the plan…',
+          (made) => [
+            made.warnings.map((warning) => notice('warn', capital(warning))),
+            made.steps.length === 0 && empty('There is nothing to change.'),
+            made.slotsToMove > 0 &&
+              facts([
+                ['Slots to move', whole(made.slotsToMove)],
+                ['Keys', whole(made.keysToMove)],
+                ['Data', bytes(made.bytesToMove)],
+                ['Estimated time', duration(Math.ceil(made.etaSeconds) * 1e6)],
+              ]),
+          ],
+        ),
       ),
+      change.args[0] === 'recover' && proposed.error && dataLossCard(status),
+      !!plan?.copies.length && copiesCard(plan, copyPages),
       !!plan?.shards.length && card('Before and after', null, beforeAndAfter(plan, shardPages)),
       !!plan?.moves.length &&
         card(

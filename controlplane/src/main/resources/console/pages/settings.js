@@ -8,9 +8,6 @@ import { openPlan } from '../review.js';
 import { poll } from '../state.js';
 import { action, badge, card, code, empty, field, form, loaded, muted, notice, pager, planButton, table } from '../widgets.js';
 
-/** @param {Api.ConfigurationItem} item */
-const drifts = (item) =>
-  item.variants.length > 1 || (item.stored !== undefined && item.variants.some((variant) => variant.value !== item.stored));
 /** @param {string | undefined} value @param {string} absent */
 const valueText = (value, absent) => (value === undefined ? muted(absent) : code(value || '""'));
 
@@ -29,7 +26,7 @@ const itemRow = (item) => [
         muted(`on ${addresses.length <= 2 ? addresses.join(', ') : count(addresses.length, 'node')}`),
       ),
     ),
-  drifts(item) ? badge('warn', 'Drift') : badge('good', 'Same'),
+  item.drifts ? badge('warn', 'Drift') : item.variants.length === 0 ? badge('plain', 'Unknown') : badge('good', 'No drift'),
 ];
 
 /** @type {PageSetup} */
@@ -40,7 +37,7 @@ export function settings({ signal }) {
 
   /** @param {Api.ConfigurationItem[]} all @param {'SETTING' | 'USER' | 'LIBRARY'} kind @param {string} none */
   function items(all, kind, none) {
-    const ofKind = all.filter((item) => item.kind === `ITEM_KIND_${kind}`).sort((a, b) => Number(drifts(b)) - Number(drifts(a)));
+    const ofKind = all.filter((item) => item.kind === `ITEM_KIND_${kind}`).sort((a, b) => Number(b.drifts) - Number(a.drifts));
     return ofKind.length === 0
       ? empty(none)
       : pagers[kind](ofKind, (shown) => table(['Name', 'Stored', 'On the nodes', '#State'], shown.map(itemRow)));
@@ -48,7 +45,7 @@ export function settings({ signal }) {
 
   return () =>
     loaded(configuration, 'Reading the configuration of all nodes…', ({ version, items: all, unanswered }) => {
-      const drifting = all.filter(drifts);
+      const drifting = all.filter((item) => item.drifts);
       return [
         drifting.length > 0 &&
           notice(

@@ -6,7 +6,7 @@ import { address, isOnline, isPrimary, SLOT_COUNT } from '../cluster.js';
 import { h } from '../dom.js';
 import { bytes, clusterctl, count, toBase64, whole } from '../format.js';
 import { openPlan } from '../review.js';
-import { HEAT_STEPS, OWNER_COLOURS, slotMap } from '../slot-map.js';
+import { HEAT_STEPS, OWNER_COLOURS, slotMap, stripeOf } from '../slot-map.js';
 import { load, poll, redraw, state } from '../state.js';
 import {
   action,
@@ -20,6 +20,7 @@ import {
   field,
   form,
   muted,
+  nodeLink,
   notice,
   pager,
   planButton,
@@ -81,28 +82,33 @@ export function slots({ signal, query }) {
     const peak = ranked[0]?.[1] ?? 0;
     const selected = chosen ?? ranked[0]?.[0] ?? 0;
     const owner = primaries[owners[selected] ?? -1];
+    const working = primaries.map(isOnline);
     /** @param {number} index */
-    const ownerColour = (index) => (primaries[index] && isOnline(primaries[index]) ? `owner${index % OWNER_COLOURS}` : 'heat0');
+    const ownerColour = (index) => (working[index] ? `owner${index % OWNER_COLOURS}` : 'unserved');
     /** @param {number} slot */
-    const colourOf = (slot) =>
-      mode === 'owner'
+    const colourOf = (slot) => {
+      if (!working[owners[slot] ?? -1]) return stripeOf(slot);
+      return mode === 'owner'
         ? ownerColour(owners[slot] ?? -1)
         : `heat${Math.ceil(HEAT_STEPS * Math.sqrt((values.get(slot) ?? 0) / (peak || 1)))}`;
+    };
+    const measured = recent.value && owner && isOnline(owner);
+    const targets = primaries.filter((node) => node !== owner && isOnline(node));
     const problem = recent.value?.shards.find((shard) => shard.problem)?.problem;
     const legend = h(
       'p.legend',
       {},
-      mode === 'owner'
-        ? [swatch('heat0'), 'No working owner']
-        : [
-            '0',
-            h(
-              'span',
-              {},
-              Array.from({ length: HEAT_STEPS + 1 }, (_, step) => swatch(`heat${step}`)),
-            ),
-            format(peak),
-          ],
+      mode !== 'owner' && [
+        '0',
+        h(
+          'span',
+          {},
+          Array.from({ length: HEAT_STEPS + 1 }, (_, step) => swatch(`heat${step}`)),
+        ),
+        format(peak),
+      ],
+      swatch('unserved'),
+      'No working owner',
       swatch('moving'),
       `${count(moving.size, 'slot')} to be migrated`,
       muted('128 slots in each row'),
@@ -138,9 +144,9 @@ export function slots({ signal, query }) {
             'div',
             { 'aria-live': chosen === undefined ? 'off' : 'polite' },
             facts([
-              ['Owner', owner ? address(owner) : 'None'],
-              ['Load', recent.value ? `${whole(commands.get(selected) ?? 0)}/s` : '–'],
-              ['Memory', recent.value ? bytes(memory.get(selected) ?? 0) : '–'],
+              ['Owner', owner ? nodeLink(owner) : 'None'],
+              ['Load', measured ? `${whole(commands.get(selected) ?? 0)}/s` : 'unknown'],
+              ['Memory', measured ? bytes(memory.get(selected) ?? 0) : 'unknown'],
             ]),
           ),
           form(
@@ -152,7 +158,7 @@ export function slots({ signal, query }) {
               h(
                 'select',
                 { name: 'target', required: true },
-                primaries.filter((node) => node !== owner).map((node) => h('option', {}, address(node))),
+                targets.map((node) => h('option', {}, address(node))),
               ),
             ),
             action('Move…', 'operator', undefined),
@@ -183,7 +189,7 @@ export function slots({ signal, query }) {
             table(
               ['Primary', '#Slots'],
               shown.map((node, index) => [
-                [swatch(ownerColour(index)), ' ', address(node), ' ', !isOnline(node) && badge('bad', 'Down')],
+                [swatch(ownerColour(index)), ' ', nodeLink(node), ' ', !isOnline(node) && badge('bad', 'Down')],
                 whole(node.slotCount),
               ]),
             ),

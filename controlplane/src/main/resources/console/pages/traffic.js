@@ -2,16 +2,32 @@
 // Hot keys, slow commands and big keys of the whole cluster.
 import { call, stream } from '../api.js';
 import { confirmChange } from '../confirm.js';
-import { bytes, count, date, duration, percent, printable, whole } from '../format.js';
+import { bytes, count, date, duration, orUnknown, percent, printable, whole } from '../format.js';
 import { h } from '../dom.js';
 import { load, may, poll, redraw } from '../state.js';
-import { action, bar, card, code, commandLine, empty, failure, loaded, muted, notice, pager, slotLink, table } from '../widgets.js';
+import {
+  action,
+  bar,
+  card,
+  choice,
+  code,
+  commandLine,
+  empty,
+  failure,
+  filterField,
+  loaded,
+  muted,
+  notice,
+  pager,
+  slotLink,
+  table,
+} from '../widgets.js';
 
 function hotKeys() {
   /** @type {Loaded<Api.Replies['LoadService/Get']>} */
   let result = {};
   // Tracking keys costs the nodes CPU time, so it is not repeated unasked.
-  const measure = () => load((result = {}), () => call('LoadService/Get', { keysMax: 5, windowMs: 1000 }));
+  const measure = () => load((result = {}), () => call('LoadService/Get', { keysMax: 5, slotsMax: 1000, windowMs: 1000 }));
   void measure();
   return () =>
     card(
@@ -22,7 +38,7 @@ function hotKeys() {
         commandLine('clusterctl top --once'),
         action('Measure again', 'viewer', () => [measure(), redraw()]),
       ),
-      loaded(result, 'Measuring for one second…', ({ keys, shards }) => [
+      loaded(result, 'Measuring for one second…', ({ keys, shards, slots }) => [
         shards
           .filter((shard) => shard.problem)
           .slice(0, 3)
@@ -30,11 +46,12 @@ function hotKeys() {
         keys.length === 0
           ? empty('No key was used during the measurement.')
           : table(
-              ['Key', 'Slot', 'Primary', '#CPU', '#Network'],
+              ['Key', 'Slot', 'Primary', '#Commands in its slot', '#CPU', '#Network'],
               keys.map((key) => [
                 code(printable(key.key)),
                 slotLink(key.slot),
                 key.primaryAddress,
+                orUnknown(slots.find(({ slot }) => slot === key.slot)?.usage, (usage) => `${whole(usage.commands)}/s`),
                 key.cpu === undefined ? '–' : percent(key.cpu),
                 key.bytes === undefined ? '–' : `${bytes(key.bytes)}/s`,
               ]),
@@ -43,23 +60,48 @@ function hotKeys() {
     );
 }
 
+/** @param {Api.SlowCommand} slow */
+const commandText = (slow) => [slow.command, ...slow.arguments.map(printable)].join(' ');
+
 /** @param {AbortSignal} signal */
 function slowCommands(signal) {
   const result = poll(signal, 15_000, () => call('ConsoleService/ListSlowCommands'));
   const paged = pager(8);
+  let filter = '';
+  /** @type {'durationMicroseconds' | 'timeMs'} */
+  let order = 'durationMicroseconds';
+  /** @param {Api.SlowCommand[]} commands */
+  const matching = (commands) =>
+    commands
+      .filter((slow) => [commandText(slow), slow.address, slow.clientName, slow.clientAddress].join(' ').toLowerCase().includes(filter))
+      .sort((a, b) => Number(b[order]) - Number(a[order]));
   return () =>
     card(
       'Slow commands',
-      muted(may('admin') ? 'From the slow logs of all nodes' : 'Only an admin sees arguments'),
+      h(
+        'div.actions',
+        {},
+        !may('admin') && muted('Only an admin sees arguments'),
+        filterField('Command, node or client', (text) => (filter = text)),
+        choice(
+          'Order',
+          [
+            ['durationMicroseconds', 'Slowest'],
+            ['timeMs', 'Newest'],
+          ],
+          order,
+          (value) => (order = value),
+        ),
+      ),
       loaded(result, 'Reading the slow logs…', ({ commands, problems }) => [
         problems.map((problem) => notice('warn', problem)),
-        commands.length === 0
-          ? empty('The slow logs are empty.')
-          : paged(commands, (shown) =>
+        matching(commands).length === 0
+          ? empty(commands.length === 0 ? 'The slow logs are empty.' : 'No command matches.')
+          : paged(matching(commands), (shown) =>
               table(
                 ['Command', 'Node', 'Client', 'When', '#Duration'],
                 shown.map((slow) => [
-                  code([slow.command, ...slow.arguments.map(printable)].join(' ')),
+                  code(commandText(slow)),
                   slow.address,
                   slow.clientName || slow.clientAddress,
                   date(slow.timeMs),

@@ -5,6 +5,7 @@ import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.nemesis.Clusterctl;
 import dev.dunlin.chaos.nemesis.Fault;
+import dev.dunlin.chaos.nemesis.NotHealedException;
 import dev.dunlin.chaos.run.Claim;
 import dev.dunlin.chaos.run.Evidence;
 import dev.dunlin.chaos.run.Experiment;
@@ -18,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import dev.dunlin.chaos.nemesis.NotHealedException;
 
 /// Plays one drill: the disaster, the operator's work, and the return of the lost nodes.
 ///

@@ -5,6 +5,7 @@ import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.NodeProbe;
 import dev.dunlin.chaos.history.Event;
+import dev.dunlin.chaos.nemesis.NotHealedException;
 import dev.dunlin.chaos.run.FinalReader;
 import dev.dunlin.chaos.run.RunContext;
 import dev.dunlin.chaos.traffic.Answer;
@@ -12,7 +13,6 @@ import dev.dunlin.chaos.traffic.Request;
 import dev.dunlin.chaos.workload.Workloads;
 import java.time.Duration;
 import java.util.List;
-import dev.dunlin.chaos.nemesis.NotHealedException;
 
 /// Keeps one key in each slot, which has one value before the disaster and another after the recovery.
 ///

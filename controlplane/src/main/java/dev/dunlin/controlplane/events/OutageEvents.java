@@ -22,7 +22,12 @@ final class OutageEvents {
     /// Continues an outage that the log has no end for.
     OutageEvents(EventLog log) {
         down =
-                log.latest(event -> event.kind() == Event.Kind.CLUSTER_DOWN || event.kind() == Event.Kind.CLUSTER_UP, 1)
+                log
+                        .latest(
+                                event ->
+                                        event.kind() == Event.Kind.CLUSTER_DOWN
+                                                || event.kind() == Event.Kind.CLUSTER_UP,
+                                1)
                         .stream()
                         .filter(event -> event.kind() == Event.Kind.CLUSTER_DOWN)
                         .findFirst()
@@ -37,14 +42,20 @@ final class OutageEvents {
             down = null;
             return up;
         }
-        boolean hasLostNodes = !now.topology().assigned().isEmpty() && !new Survivors(now).silent().isEmpty();
+        boolean hasLostNodes =
+                !now.topology().assigned().isEmpty() && !new Survivors(now).silent().isEmpty();
         return hasServed || hasLostNodes
-                ? start(unixMs, "does not serve " + unserved.count() + " of " + Slot.COUNT + " slots", Map.of("slots", unserved.toString()))
+                ? start(
+                        unixMs,
+                        "does not serve " + unserved.count() + " of " + Slot.COUNT + " slots",
+                        Map.of("slots", unserved.toString()))
                 : Optional.empty();
     }
 
     Optional<Event> unanswered(long unixMs) {
-        return hasServed ? start(unixMs, "has no node that answers the control plane", Map.of()) : Optional.empty();
+        return hasServed
+                ? start(unixMs, "has no node that answers the control plane", Map.of())
+                : Optional.empty();
     }
 
     private Optional<Event> start(long unixMs, String text, Map<String, String> details) {

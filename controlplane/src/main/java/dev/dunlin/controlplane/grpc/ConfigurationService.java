@@ -56,7 +56,8 @@ public final class ConfigurationService
                     var response = Configuration.newBuilder().setVersion(now.stored().version());
                     Set<ConfigItem> drifting = configuration.drifting(snapshot, now);
                     now.items(kinds(request.getKind()), bytes(request.getPatternsList()))
-                            .forEach(item -> response.addItems(item(now, item, drifting.contains(item))));
+                            .forEach(item ->
+                                    response.addItems(item(now, item, drifting.contains(item))));
                     snapshot.topology().nodes().stream()
                             .filter(node ->
                                     node.address() == null
@@ -68,10 +69,12 @@ public final class ConfigurationService
                 });
     }
 
-    private static ConfigurationItem item(ClusterConfiguration now, ConfigItem item, boolean drifts) {
+    private static ConfigurationItem item(
+            ClusterConfiguration now, ConfigItem item, boolean drifts) {
         var message =
                 ConfigurationItem.newBuilder()
-                        .setName(ItemText.text(item.name())).setDrifts(drifts)
+                        .setName(ItemText.text(item.name()))
+                        .setDrifts(drifts)
                         .setKind(
                                 switch (item.kind()) {
                                     case SETTING -> ItemKind.ITEM_KIND_SETTING;

@@ -87,7 +87,10 @@ final class ConsoleFeed {
         var counters = new HashMap<HostPort, TrafficMeter.Counters>();
         latency.read(round, snapshot.answering(ClusterNode::isPrimary))
                 .forEach((node, durations) ->
-                        counters.put(node, TrafficMeter.Counters.of(snapshot.answered(node).orElseThrow().info(), durations)));
+                        counters.put(
+                                node,
+                                TrafficMeter.Counters.of(
+                                        snapshot.answered(node).orElseThrow().info(), durations)));
         var counted = meter.advance(counters);
         if (sampledNs.isPresent()) {
             history.add(new MetricSamples(snapshot, status, counted, elapsedNs / 1e9).at(unixMs));

@@ -114,8 +114,10 @@ public final class ConsoleService extends ConsoleServiceGrpc.ConsoleServiceImplB
     }
 
     @Override
-    public void listClients(ListClientsRequest request, StreamObserver<ListClientsResponse> observer) {
-        Replies.unary(observer, () -> clients.read(recentSnapshot().topology(), request.getNodeId()));
+    public void listClients(
+            ListClientsRequest request, StreamObserver<ListClientsResponse> observer) {
+        Replies.unary(
+                observer, () -> clients.read(recentSnapshot().topology(), request.getNodeId()));
     }
 
     private ClusterSnapshot recentSnapshot() throws Refused {

@@ -1,15 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
-import dev.dunlin.controlplane.load.TrafficMeter;
-import dev.dunlin.controlplane.v1.ClusterStatus;
-import dev.dunlin.controlplane.v1.InSyncSet;
 import dev.dunlin.controlplane.v1.MetricSample;
-import dev.dunlin.controlplane.v1.Node;
-import dev.dunlin.controlplane.v1.NodeRole;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 
 /// The latest samples of the cluster's metrics, in memory.

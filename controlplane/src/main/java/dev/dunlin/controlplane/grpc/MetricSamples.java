@@ -20,13 +20,18 @@ import java.util.Map;
 /// Pure.
 ///
 /// @param counted what each primary has counted in the last `seconds`
-record MetricSamples(ClusterSnapshot snapshot, ClusterStatus status, Map<HostPort, Counters> counted, double seconds) {
+record MetricSamples(
+        ClusterSnapshot snapshot,
+        ClusterStatus status,
+        Map<HostPort, Counters> counted,
+        double seconds) {
     /// A chart can tell no more lines apart, and the history stays small.
     private static final int SHARDS_MAX = 14;
 
     MetricSample at(long unixMs) {
         List<ClusterNode> primaries = snapshot.topology().primaries();
-        List<ClusterNode> owners = primaries.stream().filter(node -> !node.slots().isEmpty()).toList();
+        List<ClusterNode> owners =
+                primaries.stream().filter(node -> !node.slots().isEmpty()).toList();
         List<ClusterNode> known = owners.stream().filter(this::isCounted).toList();
         var sample =
                 sum(primaries.stream().filter(node -> snapshot.answerOf(node).isPresent()).toList())
@@ -49,7 +54,10 @@ record MetricSamples(ClusterSnapshot snapshot, ClusterStatus status, Map<HostPor
     }
 
     private MetricSample.Builder sum(List<ClusterNode> primaries) {
-        Counters sum = primaries.stream().map(node -> counted.getOrDefault(node.address(), Counters.NONE)).reduce(Counters.NONE, Counters::plus);
+        Counters sum =
+                primaries.stream()
+                        .map(node -> counted.getOrDefault(node.address(), Counters.NONE))
+                        .reduce(Counters.NONE, Counters::plus);
         Map<String, Long> lags = leastLagBytes();
         var sample =
                 MetricSample.newBuilder()
@@ -58,7 +66,10 @@ record MetricSamples(ClusterSnapshot snapshot, ClusterStatus status, Map<HostPor
                         .setEvictionsPerSecond(rate(sum.evictions()))
                         .setUsedMemoryBytes(total(primaries, "used_memory"))
                         .setClients(total(primaries, "connected_clients"))
-                        .setUnreplicatedBytes(primaries.stream().mapToLong(node -> lags.getOrDefault(node.id().value(), 0L)).sum());
+                        .setUnreplicatedBytes(
+                                primaries.stream()
+                                        .mapToLong(node -> lags.getOrDefault(node.id().value(), 0L))
+                                        .sum());
         sum.p99Microseconds().ifPresent(sample::setP99Microseconds);
         if (sum.hits() + sum.misses() > 0) {
             sample.setHitRate(Math.rint(1e4 * sum.hits() / (sum.hits() + sum.misses())) / 1e4);

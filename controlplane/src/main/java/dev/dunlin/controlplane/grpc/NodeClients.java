@@ -28,22 +28,35 @@ record NodeClients(NodeClient client) {
                         .filter(node -> node.id().value().equals(nodeId))
                         .findFirst()
                         .map(ClusterNode::address)
-                        .orElseThrow(() -> new Refused(Refused.Code.NOT_FOUND, "no member with an address has this id", "clusterctl status"));
+                        .orElseThrow(() ->
+                                new Refused(
+                                        Refused.Code.NOT_FOUND,
+                                        "no member with an address has this id",
+                                        "clusterctl status"));
         try {
             return parse(client.ask(address, "CLIENT", "LIST").string());
         } catch (NodeException e) {
             throw new Refused(
                     e.isTransient() ? Refused.Code.UNREACHABLE : Refused.Code.PRECONDITION,
-                    "cannot list the clients of " + e.text() + (e.isTransient() ? "" : "; the control plane's user needs +client|list"),
+                    "cannot list the clients of "
+                            + e.text()
+                            + (e.isTransient()
+                                    ? ""
+                                    : "; the control plane's user needs +client|list"),
                     "clusterctl check");
         }
     }
 
     static ListClientsResponse parse(String reply) {
-        List<Client> all = reply.lines().filter(line -> !line.isBlank()).map(NodeClients::client).toList();
+        List<Client> all =
+                reply.lines().filter(line -> !line.isBlank()).map(NodeClients::client).toList();
         return ListClientsResponse.newBuilder()
                 .setCount(all.size())
-                .addAllClients(all.stream().sorted(Comparator.comparingLong(Client::getMemoryBytes).reversed()).limit(CLIENTS_MAX).toList())
+                .addAllClients(
+                        all.stream()
+                                .sorted(Comparator.comparingLong(Client::getMemoryBytes).reversed())
+                                .limit(CLIENTS_MAX)
+                                .toList())
                 .build();
     }
 
@@ -52,14 +65,19 @@ record NodeClients(NodeClient client) {
         for (String field : line.split(" ", -1)) {
             String[] pair = field.split("=", 2);
             if (pair.length == 2) {
-                fields.put(pair[0], pair[1].substring(0, Math.min(pair[1].length(), TEXT_CHARS_MAX)));
+                fields.put(
+                        pair[0], pair[1].substring(0, Math.min(pair[1].length(), TEXT_CHARS_MAX)));
             }
         }
         return Client.newBuilder()
                 .setAddress(fields.getOrDefault("addr", ""))
                 .setName(fields.getOrDefault("name", ""))
                 .setUser(fields.getOrDefault("user", ""))
-                .setLibrary((fields.getOrDefault("lib-name", "") + " " + fields.getOrDefault("lib-ver", "")).strip())
+                .setLibrary(
+                        (fields.getOrDefault("lib-name", "")
+                                        + " "
+                                        + fields.getOrDefault("lib-ver", ""))
+                                .strip())
                 .setCommand(fields.getOrDefault("cmd", ""))
                 .setFlags(fields.getOrDefault("flags", ""))
                 .setAgeSeconds(Info.number(fields, "age", 0))

@@ -134,9 +134,9 @@ final class ProtoMapper {
                         .setSlotCount(node.slots().count())
                         .setConfigEpoch(node.configEpoch())
                         .setZone(snapshot.placeOf(node).zone())
-                        .setMachine(snapshot.placeOf(node).host())
                         .setDrained(drained);
-        snapshot.lastShardOf(node).ifPresent(primary -> message.setLastShardPrimaryId(primary.id().value()));
+        snapshot.lastShardOf(node)
+                .ifPresent(primary -> message.setLastShardPrimaryId(primary.id().value()));
         if (node.hostname() != null) {
             message.setHostname(node.hostname());
         }
@@ -150,6 +150,7 @@ final class ProtoMapper {
             return message.build();
         }
         message.setHost(address.host()).setPort(address.port());
+        message.setMachine(snapshot.placeOf(node).host());
         var report = snapshot.answerOf(node);
         if (report.isPresent()) {
             message.setKeys(Info.keys(report.get().info()))

@@ -261,7 +261,9 @@ public final class HealthChecks {
                 || topology.nodes().stream().map(snapshot::placeOf).allMatch(place::equals)) {
             return "";
         }
-        return "; it last ran on machine " + place.host() + (place.zone().isEmpty() ? "" : " in zone " + place.zone());
+        return "; it last ran on machine "
+                + place.host()
+                + (place.zone().isEmpty() ? "" : " in zone " + place.zone());
     }
 
     /// {@return why clients cannot reach this member, or null if they can}

@@ -38,12 +38,12 @@ final class OutageRemedies {
         if (node.slots().isEmpty()) {
             return recoverOr(
                     Remedy.clusterctl("remove-node", node.name())
-                            .noting("start it again; only if it is gone for good"));
+                            .noting("start it again; remove it only if it is gone for good"));
         }
         return recoverOr(
                 survivors.isDown(node)
                         ? recover.noting(
-                                "start it again, or wait until a replica takes over; only if it is gone for good and none does")
+                                "start it again, or wait until a replica takes over; recover only if it is gone for good and none does")
                         : Remedy.WATCH.noting("the other nodes do not report it as down yet"));
     }
 
@@ -61,7 +61,7 @@ final class OutageRemedies {
             return Remedy.clusterctl("recover")
                     .noting("each stopped shard goes on with its newest copy");
         }
-        String note = "start the nodes that are down; only if they are gone for good";
+        String note = "start the nodes that are down; recover only if they are gone for good";
         List<Survivors.Shard> gone =
                 survivors.shards().stream()
                         .filter(shard -> shard.need() == Survivors.Need.DATA)
@@ -79,12 +79,18 @@ final class OutageRemedies {
                                 .count()
                         : 0;
         BackupStatus backup = BackupChecks.status(survivors.snapshot());
-boolean hasBackup = backup.madeSeconds() > 0;
-Remedy command = hasBackup ? BackupChecks.recoverFrom(backup) : Remedy.clusterctl("recover --accept-data-loss");
-for (long spare = 0; spare < spares; spare++) {
-command = command.with("--spare", "HOST:PORT");
-}
-return command.noting(note + (hasBackup ? "" : "; with a backup, use --from PLACE instead") + (spares == 0 ? "" : "; HOST:PORT is a blank node"));
+        boolean hasBackup = backup.madeSeconds() > 0;
+        Remedy command =
+                hasBackup
+                        ? BackupChecks.recoverFrom(backup)
+                        : Remedy.clusterctl("recover --accept-data-loss");
+        for (long spare = 0; spare < spares; spare++) {
+            command = command.with("--spare", "HOST:PORT");
+        }
+        return command.noting(
+                note
+                        + (hasBackup ? "" : "; with a backup, use --from PLACE instead")
+                        + (spares == 0 ? "" : "; HOST:PORT is a blank node"));
     }
 
     private static boolean isLocal(ClusterNode node) {

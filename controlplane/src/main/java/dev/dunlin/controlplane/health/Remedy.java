@@ -33,11 +33,11 @@ public record Remedy(List<String> arguments, String note) {
     }
 
     /// {@return the same command with further arguments}
-Remedy with(String... more) {
-return new Remedy(Stream.concat(arguments.stream(), Stream.of(more)).toList(), note);
-}
+    Remedy with(String... more) {
+        return new Remedy(Stream.concat(arguments.stream(), Stream.of(more)).toList(), note);
+    }
 
-Remedy noting(String text) {
+    Remedy noting(String text) {
         return new Remedy(arguments, text);
     }
 

@@ -17,7 +17,13 @@ public final class TrafficMeter {
     /// What nodes have counted.
     ///
     /// @param durations how many commands took up to so many microseconds, and more than the bound before
-    public record Counters(long commands, long errors, long evictions, long hits, long misses, Map<Long, Long> durations) {
+    public record Counters(
+            long commands,
+            long errors,
+            long evictions,
+            long hits,
+            long misses,
+            Map<Long, Long> durations) {
         public static final Counters NONE = new Counters(0, 0, 0, 0, 0, Map.of());
 
         /// {@return what a node has counted since it started}
@@ -34,13 +40,22 @@ public final class TrafficMeter {
         public Counters plus(Counters other) {
             var sum = new TreeMap<>(durations);
             other.durations.forEach((bound, count) -> sum.merge(bound, count, Long::sum));
-            return new Counters(commands + other.commands, errors + other.errors, evictions + other.evictions, hits + other.hits, misses + other.misses, sum);
+            return new Counters(
+                    commands + other.commands,
+                    errors + other.errors,
+                    evictions + other.evictions,
+                    hits + other.hits,
+                    misses + other.misses,
+                    sum);
         }
 
         private Counters since(Counters before) {
             var added = new TreeMap<Long, Long>();
             if (!before.durations.isEmpty()) {
-                durations.forEach((bound, count) -> added.put(bound, Math.max(0, count - before.durations.getOrDefault(bound, 0L))));
+                durations.forEach((bound, count) ->
+                        added.put(
+                                bound,
+                                Math.max(0, count - before.durations.getOrDefault(bound, 0L))));
             }
             return new Counters(
                     commands - before.commands,

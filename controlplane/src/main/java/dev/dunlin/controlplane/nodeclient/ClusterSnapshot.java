@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///     about nodes that did not answer
 /// @param reports the answers by node, of the nodes that were asked
 /// @param lastPlaces where members were when they last answered
-public record ClusterSnapshot(Topology topology, Map<HostPort, Report> reports, Map<NodeId, LastPlace> lastPlaces) {
+public record ClusterSnapshot(
+        Topology topology, Map<HostPort, Report> reports, Map<NodeId, LastPlace> lastPlaces) {
     /// Copies the maps and keeps them in order.
     public ClusterSnapshot {
         reports = new TreeMap<>(reports);
@@ -128,7 +129,8 @@ public record ClusterSnapshot(Topology topology, Map<HostPort, Report> reports, 
     /// {@return the present primary of the shard in which a member last answered; empty if it answers or has slots}
     public Optional<ClusterNode> lastShardOf(ClusterNode node) {
         return Optional.ofNullable(lastPlaces.get(node.id()))
-                .filter(last -> last.slot() >= 0 && node.slots().isEmpty() && answerOf(node).isEmpty())
+                .filter(last ->
+                        last.slot() >= 0 && node.slots().isEmpty() && answerOf(node).isEmpty())
                 .flatMap(last -> topology.ownerOf(last.slot()));
     }
 

@@ -112,7 +112,8 @@ public final class ConfigurationChanges {
         return now.drifting(previews(preconditions(snapshot), now.stored()));
     }
 
-    private static Map<HostPort, Map<ConfigItem, String>> previews(ConfigurationPreconditions asking, StoredConfiguration stored) {
+    private static Map<HostPort, Map<ConfigItem, String>> previews(
+            ConfigurationPreconditions asking, StoredConfiguration stored) {
         return stored.version() == 0 ? Map.of() : asking.previews(stored, new TreeMap<>());
     }
 

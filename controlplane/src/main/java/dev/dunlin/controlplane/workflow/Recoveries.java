@@ -40,7 +40,7 @@ public record Recoveries(Changes changes) {
 
     /// Plans to go on without exactly these members, whose data is known to be gone.
     public Plan without(Set<NodeId> gone) throws Refused {
-        Plan plan = plan(true, List.of());
+        Plan plan = plan(Recover.Missing.EMPTY, List.of());
         if (plan.stepsOf(Step.DeclareLost.class).stream()
                 .flatMap(step -> step.nodes().stream())
                 .anyMatch(node -> !gone.contains(node.id()))) {

@@ -67,7 +67,8 @@ class EventsTest {
             if (!info.isEmpty()) {
                 reports.put(
                         Objects.requireNonNull(node.address()),
-                        new ClusterSnapshot.Report.Answered(List.of(node), info, Map.of("cluster_state", "ok")));
+                        new ClusterSnapshot.Report.Answered(
+                                List.of(node), info, Map.of("cluster_state", "ok")));
             }
         });
         return new ClusterSnapshot(new Topology(List.copyOf(nodes.keySet())), reports);
@@ -191,8 +192,15 @@ class EventsTest {
     }
 
     @Test
-    void givenAnOutage_whenTheControlPlaneRestartsDuringIt_thenItsStartAndEndAreLoggedOnce() throws Exception {
-        ClusterSnapshot down = snapshot(Map.of(node(A, null, SlotSet.ALL), Map.of(), node(B, A, SlotSet.EMPTY), Map.of("run_id", "1")));
+    void givenAnOutage_whenTheControlPlaneRestartsDuringIt_thenItsStartAndEndAreLoggedOnce()
+            throws Exception {
+        ClusterSnapshot down =
+                snapshot(
+                        Map.of(
+                                node(A, null, SlotSet.ALL),
+                                Map.of(),
+                                node(B, A, SlotSet.EMPTY),
+                                Map.of("run_id", "1")));
         var recorder = new EventRecorder(new EventLog(temp), () -> 10_000);
         List.of(healthy(), down, down).forEach(snapshot -> recorder.polled(snapshot, false));
         var log = new EventLog(temp);
@@ -200,20 +208,27 @@ class EventsTest {
         List.of(down, healthy(), healthy()).forEach(snapshot -> restarted.polled(snapshot, false));
 
         assertThat(texts(log))
-                .containsExactly("a:1 does not answer", "cluster does not serve 16384 of 16384 slots", "a:1 answers again", "cluster serves all slots again, after about 42 s");
+                .containsExactly(
+                        "a:1 does not answer",
+                        "cluster does not serve 16384 of 16384 slots",
+                        "a:1 answers again",
+                        "cluster serves all slots again, after about 42 s");
     }
 
     @Test
-    void givenANewCluster_whenNoNodeAnswers_thenThatIsAnOutageOnlyAfterItHasServed() throws Exception {
+    void givenANewCluster_whenNoNodeAnswers_thenThatIsAnOutageOnlyAfterItHasServed()
+            throws Exception {
         var log = new EventLog(temp);
         var recorder = new EventRecorder(log, () -> 1);
         recorder.unanswered();
-        recorder.polled(snapshot(Map.of(node(A, null, SlotSet.EMPTY), Map.of("run_id", "1"))), true);
+        recorder.polled(
+                snapshot(Map.of(node(A, null, SlotSet.EMPTY), Map.of("run_id", "1"))), true);
         assertThat(texts(log)).isEmpty();
 
         recorder.polled(snapshot(Map.of(node(A, null, SlotSet.ALL), Map.of("run_id", "1"))), true);
         recorder.unanswered();
-        assertThat(texts(log)).containsExactly("cluster has no node that answers the control plane");
+        assertThat(texts(log))
+                .containsExactly("cluster has no node that answers the control plane");
     }
 
     @Test

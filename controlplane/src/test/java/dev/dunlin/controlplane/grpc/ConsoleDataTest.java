@@ -2,7 +2,6 @@
 package dev.dunlin.controlplane.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
@@ -22,24 +21,50 @@ import org.junit.jupiter.api.Test;
 
 class ConsoleDataTest {
     private static ClusterNode primary(String name, int first, int last) {
-        return new ClusterNode(new NodeId(name.repeat(40)), new HostPort(name, 1), null, 2, NodeFlags.of(NodeFlags.MYSELF | NodeFlags.PRIMARY), null, 1, true, SlotSet.of(new SlotRange(first, last)), List.of());
+        return new ClusterNode(
+                new NodeId(name.repeat(40)),
+                new HostPort(name, 1),
+                null,
+                2,
+                NodeFlags.of(NodeFlags.MYSELF | NodeFlags.PRIMARY),
+                null,
+                1,
+                true,
+                SlotSet.of(new SlotRange(first, last)),
+                List.of());
     }
 
     @Test
     void givenASilentPrimary_whenSampled_thenItsShardIsUnknownAndTheOtherHasItsRates() {
         ClusterNode answering = primary("b", 100, 16383);
         var address = new HostPort("b", 1);
-        var answer = new ClusterSnapshot.Report.Answered(List.of(answering), Map.of("used_memory", "900", "connected_clients", "7"), Map.of());
-        var snapshot = new ClusterSnapshot(new Topology(List.of(primary("a", 0, 99), answering)), Map.of(address, answer));
+        var answer =
+                new ClusterSnapshot.Report.Answered(
+                        List.of(answering),
+                        Map.of("used_memory", "900", "connected_clients", "7"),
+                        Map.of());
+        var snapshot =
+                new ClusterSnapshot(
+                        new Topology(List.of(primary("a", 0, 99), answering)),
+                        Map.of(address, answer));
         var counted = Map.of(address, new Counters(400, 1, 8, 30, 10, Map.of()));
 
-        MetricSample sample = new MetricSamples(snapshot, ClusterStatus.getDefaultInstance(), counted, 4).at(5);
+        MetricSample sample =
+                new MetricSamples(snapshot, ClusterStatus.getDefaultInstance(), counted, 4).at(5);
 
         assertThat(sample.getUnknownShards()).isEqualTo(1);
         assertThat(sample.getShardsCount()).isEqualTo(1);
         assertThat(sample.getShards(0).getFirstSlot()).isEqualTo(100);
         assertThat(sample.getShards(0).getMetrics())
-                .isEqualTo(MetricSample.newBuilder().setCommandsPerSecond(100).setErrorsPerSecond(0.3).setEvictionsPerSecond(2).setHitRate(0.75).setUsedMemoryBytes(900).setClients(7).build());
+                .isEqualTo(
+                        MetricSample.newBuilder()
+                                .setCommandsPerSecond(100)
+                                .setErrorsPerSecond(0.3)
+                                .setEvictionsPerSecond(2)
+                                .setHitRate(0.75)
+                                .setUsedMemoryBytes(900)
+                                .setClients(7)
+                                .build());
     }
 
     @Test
@@ -53,6 +78,17 @@ class ConsoleDataTest {
         assertThat(listed.getCount()).isEqualTo(601);
         assertThat(listed.getClientsCount()).isEqualTo(500);
         assertThat(listed.getClients(0))
-                .isEqualTo(Client.newBuilder().setAddress("b:2").setName("x=y").setAgeSeconds(9).setIdleSeconds(3).setFlags("b").setMemoryBytes(99).setCommand("blpop").setUser("app").setLibrary("jedis 5").build());
+                .isEqualTo(
+                        Client.newBuilder()
+                                .setAddress("b:2")
+                                .setName("x=y")
+                                .setAgeSeconds(9)
+                                .setIdleSeconds(3)
+                                .setFlags("b")
+                                .setMemoryBytes(99)
+                                .setCommand("blpop")
+                                .setUser("app")
+                                .setLibrary("jedis 5")
+                                .build());
     }
 }

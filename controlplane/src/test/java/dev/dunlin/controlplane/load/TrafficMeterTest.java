@@ -18,7 +18,8 @@ class TrafficMeterTest {
     private final TrafficMeter meter = new TrafficMeter();
 
     private Map<HostPort, Counters> advance(long commands, Map<Long, Long> durations) {
-        return meter.advance(Map.of(NODE, new Counters(commands, commands / 10, 0, 0, 0, durations)));
+        return meter.advance(
+                Map.of(NODE, new Counters(commands, commands / 10, 0, 0, 0, durations)));
     }
 
     @Test

@@ -327,7 +327,8 @@ class ConfigurationChangesTest {
         assertThat(findings)
                 .extracting(Finding::object)
                 .containsExactly("setting hz", "user app", "function library billing");
-        assertThat(findings.toString()).contains("clusterctl config sync").doesNotContain(HASH);
+        assertThat(findings.getFirst().remedy().line()).isEqualTo("clusterctl config sync");
+        assertThat(findings.toString()).doesNotContain(HASH);
         harness.complete(configuration.sync());
         assertThat(configuration.findings(harness.changes.snapshot())).isEmpty();
     }

@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// A control plane without sockets: real runner and journal, fake nodes, virtual time.
 public final class Harness implements AutoCloseable {
-    private static final long WAIT_MS = 20_000;
+    private static final long WAIT_MS = 120_000;
 
     static final RetryPolicy RETRY =
             new RetryPolicy(

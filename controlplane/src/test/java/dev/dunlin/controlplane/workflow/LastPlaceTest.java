@@ -26,8 +26,12 @@ class LastPlaceTest {
     }
 
     @Test
-    void givenAReplacedPrimary_whenTheControlPlaneRestarts_thenItKeepsItsZoneMachineAndShard() throws Exception {
-        cluster.nodes.values().forEach(node -> node.location = "z" + node.address.port() % 2 + "/m" + node.address.port());
+    void givenAReplacedPrimary_whenTheControlPlaneRestarts_thenItKeepsItsZoneMachineAndShard()
+            throws Exception {
+        cluster.nodes
+                .values()
+                .forEach(node ->
+                        node.location = "z" + node.address.port() % 2 + "/m" + node.address.port());
         FakeCluster.Node dead = cluster.at(7001);
         var _ = snapshot();
         dead.up = false;
@@ -42,7 +46,9 @@ class LastPlaceTest {
         assertThat(HealthChecks.run(after, false))
                 .filteredOn(finding -> finding.check() == Finding.Check.NODE_UNREACHABLE)
                 .singleElement()
-                .satisfies(finding -> assertThat(finding.evidence()).endsWith("; it last ran on machine m7001 in zone z1"));
+                .satisfies(finding ->
+                        assertThat(finding.evidence())
+                                .endsWith("; it last ran on machine m7001 in zone z1"));
     }
 
     @Test

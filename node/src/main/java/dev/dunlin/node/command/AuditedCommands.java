@@ -66,7 +66,8 @@ final class AuditedCommands {
         return switch (name) {
             case "config|set" -> IntStream.iterate(first, i -> i < args.count(), i -> i + 2);
             case "acl|setuser", "cluster|syncslots", "debug" -> IntStream.of(first);
-            case "function|restore", "storedconfig|apply" -> IntStream.range(first + 1, args.count());
+            case "function|restore", "storedconfig|apply" ->
+                    IntStream.range(first + 1, args.count());
             default ->
                     WITHOUT_VALUES.contains(name)
                                     || FLUSHES.contains(name)

@@ -57,6 +57,7 @@ public final class Readiness {
             case NOT_COVERED -> "the cluster state is fail: slots are not served";
             case MINORITY -> "the cluster state is fail: most primaries are out of reach";
             case REJOINING -> "the cluster state is fail: the node has just come back";
+            case LOST -> "the cluster was recovered without this node";
         };
     }
 }

@@ -4,6 +4,8 @@ package dev.dunlin.node.command;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.node.audit.AuditLog;
+import dev.dunlin.node.backup.HeldSlots;
+import dev.dunlin.node.backup.LastBackup;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.link.ClientLink;
@@ -182,6 +184,16 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     @Override
     public SlotMigrations slotMigrations() {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public HeldSlots heldSlots() {
+        throw new UnsupportedOperationException("a harness has no files");
+    }
+
+    @Override
+    public LastBackup lastBackup() {
+        throw new UnsupportedOperationException("a harness has no files");
     }
 
     @Override

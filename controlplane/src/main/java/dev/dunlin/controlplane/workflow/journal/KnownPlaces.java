@@ -42,7 +42,10 @@ final class KnownPlaces {
                 }
             }
         } catch (IOException | RuntimeException e) {
-            LOG.warn("cannot read the nodes' last places file={} reason=\"{}\"", file, e.getMessage());
+            LOG.warn(
+                    "cannot read the nodes' last places file={} reason=\"{}\"",
+                    file,
+                    e.getMessage());
         }
     }
 
@@ -52,7 +55,9 @@ final class KnownPlaces {
         for (ClusterNode node : snapshot.topology().nodes()) {
             LastPlace last = places.get(node.id());
             if (snapshot.answerOf(node).isPresent()) {
-                next.put(node.id(), new LastPlace(snapshot.placeOf(node), slot(snapshot, node, last)));
+                next.put(
+                        node.id(),
+                        new LastPlace(snapshot.placeOf(node), slot(snapshot, node, last)));
             } else if (last != null) {
                 next.put(node.id(), last);
             }
@@ -67,7 +72,11 @@ final class KnownPlaces {
 
     /// Migrations take slots from the ends of a range. With a slot from the middle, they rarely change the file.
     private static int slot(ClusterSnapshot snapshot, ClusterNode node, @Nullable LastPlace last) {
-        SlotSet slots = Optional.ofNullable(node.primary()).flatMap(snapshot.topology()::node).orElse(node).slots();
+        SlotSet slots =
+                Optional.ofNullable(node.primary())
+                        .flatMap(snapshot.topology()::node)
+                        .orElse(node)
+                        .slots();
         if (slots.isEmpty()) {
             return -1;
         }
@@ -82,11 +91,17 @@ final class KnownPlaces {
         if (file == null) {
             return;
         }
-        var entries = places.entrySet().stream().map(entry -> new Entry(entry.getKey(), entry.getValue())).toList();
+        var entries =
+                places.entrySet().stream()
+                        .map(entry -> new Entry(entry.getKey(), entry.getValue()))
+                        .toList();
         try {
             AtomicFile.replace(file, JournalCodec.write(entries).getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            LOG.warn("cannot save the nodes' last places file={} reason=\"{}\"", file, e.getMessage());
+            LOG.warn(
+                    "cannot save the nodes' last places file={} reason=\"{}\"",
+                    file,
+                    e.getMessage());
         }
     }
 }

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// Follows the control plane's events, for the timeline, the charts and the page of a node.
+import { stream } from './api.js';
+import { h } from './dom.js';
+import { date, words } from './format.js';
+import { poll, redraw, whileVisible } from './state.js';
+import { badge, facts, muted } from './widgets.js';
+
+const EVENTS_MAX = 1000;
+/** @type {Record<string, Tone>} */
+const TONES = { FAILOVER: 'warn', NODE_DOWN: 'bad', NODE_UP: 'good', NODE_RESTARTED: 'warn',  FLUSH: 'warn', CLUSTER_DOWN: 'bad', CLUSTER_UP: 'good' };
+
+/** @param {Api.Event} event */
+export const toneOf = (event) => TONES[event.kind] ?? 'plain';
+
+/** Keeps the latest events until `signal` is aborted. @param {AbortSignal} signal */
+export function followEvents(signal) {
+  /** @type {Api.Event[]} */
+  const events = [];
+  const watch = poll(signal, 2000, async () => {
+    const visible = whileVisible(signal);
+    await stream('EventService/Watch', { limit: EVENTS_MAX, after: events.at(-1)?.number }, visible, (event) => {
+      watch.error = undefined;
+      if (events.push(event) > EVENTS_MAX) events.shift();
+      redraw();
+    }).catch((error) => {
+      if (!visible.aborted) throw error;
+    });
+  });
+  return { watch, newestFirst: () => events.toReversed().sort((a, b) => Number(b.timeMs) - Number(a.timeMs)) };
+}
+
+/** @param {Api.Event} event */
+export function eventRow(event) {
+  const { number, timeMs, kind, object, text, details } = event;
+  const pairs = Object.entries(details);
+  return h(
+    'li',
+    { id: `event-${number}` },
+    muted(date(timeMs)),
+    h('div', {}, badge(toneOf(event), words(kind))),
+    h(
+      'div',
+      {},
+      h('p', {}, h('strong', {}, object), ' ', text),
+      kind === 'FAILOVER' && h('details', {}, h('summary', {}, 'Details'), facts(pairs.map(([name, value]) => [words(name), value]))),
+    ),
+  );
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+// The parts of a recovery plan: what each node has, and the choice to give up keys.
+import { recoverWithLoss } from './changes.js';
+import { answers, owningShards } from './cluster.js';
+import { h } from './dom.js';
+import { ranges, whole } from './format.js';
+import { openPlan } from './review.js';
+import { action, badge, card, field, form, table } from './widgets.js';
+
+/** @param {Api.ShardCopy} copy */
+function copyRow({ slots, node, answers: answered, keys, epoch, offset, inSync, chosen }) {
+  if (!answered) return [slots, node, 'unknown', 'unknown', 'unknown', badge('bad', 'Down')];
+  const history = { '-1': 'unknown', '-2': 'no data' }[epoch] ?? epoch;
+  const outcome = [inSync && badge('plain', 'In sync'), ' ', chosen ? badge('good', 'Leads the shard') : badge('plain', 'Follows')];
+  return [slots, node, whole(keys), history, whole(offset), outcome];
+}
+
+/** @param {Api.Plan} plan @param {ReturnType<typeof import('./widgets.js').pager>} paged */
+export const copiesCard = (plan, paged) =>
+  card(
+    'Copies',
+    null,
+    paged(plan.copies, (shown) => table(['Slots', 'Node', '#Keys', '#Epoch', '#Offset', '#State'], shown.map(copyRow))),
+  );
+
+/** Nothing unless a shard has no node that answers. @param {Api.ClusterStatus} status */
+export function dataLossCard(status) {
+  const lost = owningShards(status).filter((shard) => !shard.nodes.some(answers));
+  return (
+    lost.length > 0 &&
+    card(
+      'Recover without these keys',
+      null,
+      h(
+        'p',
+        {},
+        `No node that answers has the slots ${ranges(lost.flatMap((shard) => shard.primary.slots))}. Start one of their nodes if you can.`,
+      ),
+      h(
+        'p',
+        {},
+        'Otherwise these slots can start empty, and the other shards keep their data. In lossless mode, each such shard needs a blank node.',
+      ),
+      form(
+        (value) =>
+          openPlan(
+            recoverWithLoss(
+              value('spares')
+                .split(/[\s,]+/)
+                .filter(Boolean),
+            ),
+          ),
+        field('Blank nodes (optional)', 'spares', { placeholder: '10.0.0.9:6379' }),
+        action('Plan without these keys…', 'admin', undefined),
+      ),
+    )
+  );
+}
