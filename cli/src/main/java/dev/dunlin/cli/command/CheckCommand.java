@@ -57,7 +57,7 @@ final class CheckCommand implements Callable<Integer> {
             paramLabel = "SEVERITY",
             defaultValue = "degraded",
             description =
-                    "warn, degraded (a node or replica is missing, memory is nearly full, or worse) or error. Default:"
+                    "warn, degraded (a node or replica is missing, or worse) or error. Default:"
                             + " ${DEFAULT-VALUE}.")
     FailOn failOn = FailOn.DEGRADED;
 

@@ -11,8 +11,8 @@ import java.util.Set;
 /// How a cluster is, in one word.
 public enum Health {
     HEALTHY,
-    /// It serves everything, but a node or a replica is missing, slots wait to be settled, or
-    /// memory is nearly full: the next failure would hurt.
+    /// It serves everything, but a node or a replica is missing, or slots wait to be settled: the
+    /// next failure would hurt.
     DEGRADED,
     UNHEALTHY;
 
@@ -24,7 +24,6 @@ public enum Health {
                     "SHARD_WITHOUT_REPLICA",
                     "OPEN_SLOT",
                     "KEEPERS_LOST",
-                    "MEMORY_NEAR_LIMIT",
                     "IN_SYNC_SET_INCOMPLETE",
                     "MIXED_DURABILITY");
 

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.RespClient;
 import dev.dunlin.testkit.SystemTest;
 import dev.dunlin.testkit.Words;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,7 +108,7 @@ class RecoverTest {
                 .filteredOn(JsonNode::asBoolean)
                 .hasSize(3);
         assertThat(keys()).isEqualTo(KEYS);
-        cluster.cli().run("up", "--timeout", "10");
+        cluster.up();
         for (String node : lost) {
             Await.until(
                     node + " knows of its loss",
@@ -161,6 +163,51 @@ class RecoverTest {
                         "redis://" + cluster.primaries().getFirst());
         assertThat(values.lines().filter("new"::equals).count()).isEqualTo(KEYS - gone);
         assertThat(cluster.status().path("slotsOk").asInt()).isEqualTo(16_384);
+    }
+
+    @Test
+    void
+            givenAWholeLosslessShardIsGone_whenRecoveredWithoutTheControlPlane_thenASpareGetsItsBackup()
+                    throws IOException {
+        start("--durability lossless");
+        String place = temp.resolve("backups").toString();
+        cluster.ok("backup", place);
+        List<String> primaries = cluster.primaries();
+        kill(List.of(primaries.getLast(), cluster.replicaOf(primaries.getLast())));
+        int port = Ports.free();
+        Process spare =
+                new ProcessBuilder(
+                                Programs.words(
+                                        temp.resolve("dunlin-node"),
+                                        Words.of(
+                                                "--cluster-enabled yes --cluster-node-timeout 2000 --port "
+                                                        + port)))
+                        .directory(Files.createDirectory(temp.resolve("spare")).toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(temp.resolve("spare.log").toFile())
+                        .start();
+        try {
+            String address = "127.0.0.1:" + port;
+            List<String> recover =
+                    List.of(
+                            "recover",
+                            "--from",
+                            place,
+                            "--spare",
+                            address,
+                            "--seed",
+                            primaries.getFirst());
+            Await.until(
+                    "the spare answers, and all nodes have noticed",
+                    () -> cluster.cli().run(Programs.words(recover, "--dry-run")).status() == 0);
+
+            cluster.ok(Programs.words(recover, "--yes"));
+
+            assertThat(keys()).isEqualTo(KEYS);
+            assertThat(ask(address, "SET", "foo", "1")).isEqualTo("OK");
+        } finally {
+            spare.destroyForcibly().onExit().join();
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.ClusterNodesParser;
@@ -11,6 +12,9 @@ import dev.dunlin.controlplane.health.Finding.Check;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
 import dev.dunlin.controlplane.nodeclient.NodeException;
+import dev.dunlin.controlplane.workflow.plan.Plan;
+import dev.dunlin.controlplane.workflow.plan.Recover;
+import dev.dunlin.controlplane.workflow.plan.Refused;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +30,7 @@ class OutageAdviceTest {
     /// Why each node that is down does not answer.
     private final Map<Integer, String> down = new HashMap<>();
 
+    private boolean noticed = true;
     private boolean lossless;
     private List<Integer> keepers = List.of(1, 2, 3);
 
@@ -48,7 +53,7 @@ class OutageAdviceTest {
         String flags =
                 (node == self ? "myself," : "")
                         + (node <= 3 ? "master" : "slave")
-                        + (down.containsKey(node) ? ",fail" : "");
+                        + (down.containsKey(node) && noticed ? ",fail" : "");
         String rest =
                 node <= 3
                         ? "- 0 0 " + node + " connected " + SLOTS.get(node - 1)
@@ -74,6 +79,10 @@ class OutageAdviceTest {
     }
 
     private List<Finding> check() {
+        return HealthChecks.run(snapshot(), false);
+    }
+
+    private ClusterSnapshot snapshot() {
         var reports = new HashMap<HostPort, Report>();
         for (int node = 1; node <= 6; node++) {
             HostPort address = Objects.requireNonNull(HostPort.parse("192.0.2." + node + ":6379"));
@@ -87,7 +96,13 @@ class OutageAdviceTest {
                                     new NodeException(
                                             address, NodeException.Reason.UNREACHABLE, reason)));
         }
-        return HealthChecks.run(new ClusterSnapshot(new Topology(view(0)), reports), false);
+        return new ClusterSnapshot(new Topology(view(0)), reports);
+    }
+
+    private Refused refusal(Recover.Missing missing) {
+        var request = new Recover.Request(missing, List.of(), null);
+        return catchThrowableOfType(
+                Refused.class, () -> Recover.plan(snapshot(), Plan.Kind.RECOVER, request));
     }
 
     private void assertAdvice(Check cause, String command) {
@@ -116,6 +131,17 @@ class OutageAdviceTest {
         assertAdvice(
                 Check.SHARD_LOST,
                 "clusterctl recover --accept-data-loss --spare HOST:PORT --spare HOST:PORT");
+        assertThat(refusal(Recover.Missing.EMPTY).nextCommand())
+                .isEqualTo(check().getFirst().remedy().line());
+    }
+
+    @Test
+    void givenALossThatNoNodeHasNoticed_whenRecovered_thenItDoesNotSayThatAllIsWell() {
+        noticed = false;
+        lose(1, 2, 3);
+
+        assertThat(refusal(Recover.Missing.REFUSE))
+                .hasMessageContaining("no node reports it as down");
     }
 
     @Test

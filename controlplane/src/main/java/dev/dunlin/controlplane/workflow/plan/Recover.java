@@ -57,10 +57,10 @@ public final class Recover {
     public static Plan plan(ClusterSnapshot snapshot, Plan.Kind kind, Request request)
             throws Refused {
         var recover = new Recover(snapshot, request);
+        recover.requireFinalState();
         List<Survivors.Shard> shards = recover.survivors.shards();
         if (recover.survivors.lacksMajority()
                 || shards.stream().anyMatch(shard -> shard.need() != Survivors.Need.NOTHING)) {
-            recover.requireFinalState();
             recover.plan(shards);
         } else {
             recover.finishLoad(shards);
@@ -194,6 +194,10 @@ public final class Recover {
                 .toList();
     }
 
+    private static int withoutCopy(List<Survivors.Shard> shards) {
+        return (int) shards.stream().filter(shard -> shard.need() == Survivors.Need.DATA).count();
+    }
+
     private void startEmpty(Survivors.Shard shard, List<Survivors.Shard> all) throws Refused {
         SlotSet slots = shard.primary().slots();
         if (request.missing() == Missing.REFUSE) {
@@ -227,7 +231,7 @@ public final class Recover {
                     "the lossless shard of the slots " + slots + " needs a blank node to start on",
                     "clusterctl recover "
                             + (fromBackup ? "--from PLACE" : "--accept-data-loss")
-                            + " --spare HOST:PORT");
+                            + " --spare HOST:PORT".repeat(withoutCopy(all)));
         }
         if (spare == null) {
             if (fromBackup) {
