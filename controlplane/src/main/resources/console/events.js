@@ -8,7 +8,15 @@ import { badge, facts, muted } from './widgets.js';
 
 const EVENTS_MAX = 1000;
 /** @type {Record<string, Tone>} */
-const TONES = { FAILOVER: 'warn', NODE_DOWN: 'bad', NODE_UP: 'good', NODE_RESTARTED: 'warn',  FLUSH: 'warn', CLUSTER_DOWN: 'bad', CLUSTER_UP: 'good' };
+const TONES = {
+  FAILOVER: 'warn',
+  NODE_DOWN: 'bad',
+  NODE_UP: 'good',
+  NODE_RESTARTED: 'warn',
+  FLUSH: 'warn',
+  CLUSTER_DOWN: 'bad',
+  CLUSTER_UP: 'good',
+};
 
 /** @param {Api.Event} event */
 export const toneOf = (event) => TONES[event.kind] ?? 'plain';

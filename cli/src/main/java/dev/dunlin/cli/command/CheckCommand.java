@@ -71,10 +71,9 @@ final class CheckCommand implements Callable<Integer> {
     public Integer call() {
         try (Connection connection = session.connect(common)) {
             var result = connection.call(c -> c.checks().run(RunCheckRequest.getDefaultInstance()));
-            var text = new StringBuilder();
-            result.getFindingsList()
-                    .forEach(finding ->
-                            text.append(StatusView.finding(session.terminal(), finding)));
+            var text =
+                    new StringBuilder(
+                            StatusView.findings(session.terminal(), result.getFindingsList()));
             text.append(text.isEmpty() ? "" : "\n").append(places(result.getPlacesList()));
             if (result.hasDurability()) {
                 var nodes =

@@ -89,7 +89,10 @@ final class RecoverCommand implements Callable<Integer> {
         }
         try (Connection connection = session.connect(common)) {
             var flow = new ChangeFlow(session, connection, common.output, change);
-            flow.run(plan(connection, flow), commandWithYes());
+            if (flow.run(plan(connection, flow), commandWithYes()) == ChangeFlow.Outcome.DONE) {
+                session.note(
+                        "next: clusterctl check, which names the replicas that are missing now");
+            }
             return ExitCode.OK.status();
         }
     }

@@ -66,6 +66,7 @@ class RecoverTest {
         Await.until(
                 "all nodes have noticed",
                 () -> cluster.cli().run(Programs.words(remedy, "--dry-run")).status() == 0);
+
         JsonNode plan =
                 TestCluster.json(
                         cluster.ok(Programs.words(remedy, "--dry-run", "-o", "json")).out());
@@ -108,6 +109,9 @@ class RecoverTest {
                 .filteredOn(JsonNode::asBoolean)
                 .hasSize(3);
         assertThat(keys()).isEqualTo(KEYS);
+        assertThat(firstFinding().path("id").asText()).isEqualTo("SHARD_WITHOUT_REPLICA");
+        assertThat(firstFinding().path("severity").asText()).isEqualTo("warn");
+
         cluster.up();
         for (String node : lost) {
             Await.until(

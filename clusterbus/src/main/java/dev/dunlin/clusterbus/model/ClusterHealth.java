@@ -5,10 +5,18 @@ package dev.dunlin.clusterbus.model;
 ///
 /// @param slotsOk slots bound to a node that is neither suspected nor failed
 /// @param size primaries with at least one slot
+/// @param lostNodes how many nodes were ever declared lost
 public record ClusterHealth(
-        Reason reason, int slotsAssigned, int slotsOk, int slotsPfail, int slotsFail, int size) {
+        Reason reason,
+        int slotsAssigned,
+        int slotsOk,
+        int slotsPfail,
+        int slotsFail,
+        int size,
+        int lostNodes) {
     /// The state before a node has evaluated it for the first time.
-    public static final ClusterHealth STARTING = new ClusterHealth(Reason.STARTING, 0, 0, 0, 0, 0);
+    public static final ClusterHealth STARTING =
+            new ClusterHealth(Reason.STARTING, 0, 0, 0, 0, 0, 0);
 
     /// Why the state is what it is.
     public enum Reason {

@@ -5,6 +5,7 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.health.PlaceChecks;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.v1.CheckServiceGrpc;
 import dev.dunlin.controlplane.v1.PlaceLoss;
 import dev.dunlin.controlplane.v1.RunCheckRequest;
@@ -36,9 +37,13 @@ public final class CheckService extends CheckServiceGrpc.CheckServiceImplBase {
                     DurabilityMapper.of(snapshot).ifPresent(response::setDurability);
                     HealthChecks.run(snapshot, !runner.running().isEmpty())
                             .forEach(finding -> response.addFindings(ProtoMapper.finding(finding)));
-                    new ConfigurationChanges(changes)
-                            .findings(snapshot)
-                            .forEach(finding -> response.addFindings(ProtoMapper.finding(finding)));
+                    // A stopped shard holds back the replies that show its configuration.
+                    if (!new Survivors(snapshot).needsRecovery()) {
+                        new ConfigurationChanges(changes)
+                                .findings(snapshot)
+                                .forEach(finding ->
+                                        response.addFindings(ProtoMapper.finding(finding)));
+                    }
                     PlaceChecks.notes(snapshot)
                             .forEach(finding -> response.addFindings(ProtoMapper.finding(finding)));
                     for (PlaceChecks.Loss loss : PlaceChecks.losses(snapshot)) {

@@ -62,6 +62,6 @@ final class DisasterChecks {
     }
 
     private static String names(List<ClusterNode> nodes) {
-        return nodes.stream().map(ClusterNode::name).collect(Collectors.joining(", "));
+        return nodes.stream().map(ClusterNode::name).sorted().collect(Collectors.joining(", "));
     }
 }

@@ -104,7 +104,7 @@ public final class HealthChecks {
                     down.size() == 1
                             ? "it reports cluster_state:fail and serves no clients"
                             : "they report cluster_state:fail and serve no clients",
-                    missing.isEmpty() ? Remedy.WATCH : fix());
+                    missing.isEmpty() ? remedies.recoverOr(Remedy.WATCH) : fix());
         }
     }
 
@@ -297,11 +297,7 @@ public final class HealthChecks {
             if (replicas.stream().noneMatch(this::isUp)) {
                 add(
                         Check.SHARD_WITHOUT_REPLICA,
-                        // Some clusters have no replicas at all, on purpose.
-                        topology.nodes().stream().allMatch(ClusterNode::isPrimary)
-                                        && down().isEmpty()
-                                ? Severity.INFO
-                                : Severity.WARN,
+                        wantsNoReplicas() ? Severity.INFO : Severity.WARN,
                         "shard of " + primary.name(),
                         "no replica can take over if its primary fails",
                         replicas.stream()
@@ -315,6 +311,16 @@ public final class HealthChecks {
                 replicaLink(replica);
             }
         }
+    }
+
+    /// Some clusters have no replicas at all, on purpose. Others have lost them.
+    private boolean wantsNoReplicas() {
+        return topology.nodes().stream().allMatch(ClusterNode::isPrimary)
+                && down().isEmpty()
+                && topology.nodes().stream()
+                        .flatMap(node -> snapshot.answerOf(node).stream())
+                        .noneMatch(
+                                answer -> answer.clusterInfo().containsKey("cluster_lost_nodes"));
     }
 
     private boolean isUp(ClusterNode node) {
@@ -342,7 +348,7 @@ public final class HealthChecks {
                     Severity.WARN,
                     "node " + replica.name(),
                     "it is not connected to its primary",
-                    Remedy.WATCH);
+                    remedies.recoverOr(Remedy.WATCH));
         }
     }
 

@@ -7,6 +7,7 @@ import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardCopy;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -41,7 +42,10 @@ public record Survivors(ClusterSnapshot snapshot) {
 
     /// {@return the members that do not answer}
     public List<ClusterNode> silent() {
-        return snapshot.topology().nodes().stream().filter(node -> !answers(node)).toList();
+        return snapshot.topology().nodes().stream()
+                .filter(node -> !answers(node))
+                .sorted(Comparator.comparing(ClusterNode::name))
+                .toList();
     }
 
     /// {@return whether the other nodes cannot reach a silent member either}

@@ -104,6 +104,8 @@ public final class ClusterReplies {
         line(text, "cluster_my_epoch", view.me().configEpoch());
         if (health.reason() == ClusterHealth.Reason.LOST) {
             line(text, "cluster_declared_lost", 1);
+        } else if (health.lostNodes() > 0) {
+            line(text, "cluster_lost_nodes", health.lostNodes());
         }
         MessageCounts counts = view.messages();
         long sent = 0;

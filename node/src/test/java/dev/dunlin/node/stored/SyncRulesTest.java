@@ -63,7 +63,7 @@ class SyncRulesTest {
 
     private State observe(NodeView... others) {
         NodeView me = unheard(0, NodeFlags.MYSELF);
-        var view = ClusterViews.of(NOW_MS, new ClusterHealth(health, 0, 0, 0, 0, 0), me, others);
+        var view = ClusterViews.of(NOW_MS, new ClusterHealth(health, 0, 0, 0, 0, 0, 0), me, others);
         return rules.observe(view, OWN, frozenUntilMs, NODE_TIMEOUT_MS);
     }
 

@@ -76,7 +76,7 @@ public final class StatusView {
         }
         if (status.getFindingsCount() > 0) {
             text.append('\n');
-            status.getFindingsList().forEach(finding -> text.append(finding(terminal, finding)));
+            text.append(findings(terminal, status.getFindingsList()));
         }
         return text.toString();
     }
@@ -156,7 +156,30 @@ public final class StatusView {
         return node.hasReplicationLagBytes() ? Words.bytes(node.getReplicationLagBytes()) : "?";
     }
 
-    public static String finding(Terminal terminal, Finding finding) {
+    /// Findings that follow each other and have the same advice show it once, after the last of them.
+    public static String findings(Terminal terminal, List<Finding> findings) {
+        var text = new StringBuilder();
+        for (int index = 0; index < findings.size(); index++) {
+            Finding finding = findings.get(index);
+            text.append(problem(terminal, finding));
+            if (index + 1 == findings.size()
+                    || !advice(findings.get(index + 1)).equals(advice(finding))) {
+                text.append(advice(finding));
+            }
+        }
+        return text.toString();
+    }
+
+    private static String advice(Finding finding) {
+        return (finding.getNote().isEmpty()
+                        ? ""
+                        : "       " + Words.printable(finding.getNote()) + "\n")
+                + (finding.getRemedy().isEmpty()
+                        ? ""
+                        : "       next: " + finding.getRemedy() + "\n");
+    }
+
+    private static String problem(Terminal terminal, Finding finding) {
         String severity =
                 switch (finding.getSeverity()) {
                     case SEVERITY_ERROR -> terminal.style(Terminal.Style.BAD, "ERROR");
@@ -168,10 +191,6 @@ public final class StatusView {
                 + finding.getId()
                 + "  "
                 + Words.printable(finding.getObject() + ": " + finding.getEvidence())
-                + (finding.getNote().isEmpty()
-                        ? ""
-                        : "\n       " + Words.printable(finding.getNote()))
-                + (finding.getRemedy().isEmpty() ? "" : "\n       next: " + finding.getRemedy())
                 + "\n";
     }
 }

@@ -3,6 +3,7 @@ package dev.dunlin.cli.command.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.cli.Cli;
 import dev.dunlin.cli.Golden;
 import dev.dunlin.cli.Terminal;
 import dev.dunlin.cli.output.Document;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// The output for people and for programs, compared with golden files.
@@ -265,5 +267,21 @@ class ViewTest {
                         "[2/4] move 100 slots from a:1 to b:2",
                         "      41/100 slots, 400 keys, ETA 18s",
                         "      41/100 slots, 400 keys, ETA 18s");
+    }
+
+    @Test
+    void givenFindingsWithOneRemedy_whenShown_thenTheRemedyStandsOnce() {
+        Finding down = status().getFindings(0);
+        List<Finding> findings =
+                List.of(
+                        down,
+                        down.toBuilder().setObject("node b").build(),
+                        down.toBuilder().setRemedy("other").build());
+
+        assertThat(
+                        StatusView.findings(Cli.unattended(new ByteArrayOutputStream()), findings)
+                                .lines())
+                .map(line -> line.strip().replaceAll("  .*", ""))
+                .containsExactly("WARN", "WARN", "next: clusterctl up", "WARN", "next: other");
     }
 }

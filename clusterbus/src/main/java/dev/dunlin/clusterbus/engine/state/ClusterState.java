@@ -84,7 +84,8 @@ public final class ClusterState {
                         counted.slotsOk(),
                         counted.slotsPfail(),
                         counted.slotsFail(),
-                        counted.size()));
+                        counted.size(),
+                        core.lost.size()));
     }
 
     /// A node that can connect to us, but not we to it, is never suspected. Clients must not wait
@@ -121,7 +122,8 @@ public final class ClusterState {
                 size++;
             }
         }
-        return new ClusterHealth(Reason.OK, assigned, assigned - pfail - fail, pfail, fail, size);
+        return new ClusterHealth(
+                Reason.OK, assigned, assigned - pfail - fail, pfail, fail, size, 0);
     }
 
     /// {@return whether a primary that has not failed is still unusable for clients}

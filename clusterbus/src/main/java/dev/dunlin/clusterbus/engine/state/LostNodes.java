@@ -23,6 +23,10 @@ public final class LostNodes {
         return !ids.isEmpty() && ids.contains(id);
     }
 
+    public int size() {
+        return ids.size();
+    }
+
     public boolean isEmpty() {
         return ids.isEmpty();
     }
