@@ -98,7 +98,7 @@ public final class ConsoleReport {
                                 overall,
                                 results.size(),
                                 results.size() == 1 ? "run" : "runs",
-                                deciding.isEmpty() ? "" : Report.modeOf(deciding.getLast()),
+                                Report.commonMode(deciding),
                                 page));
     }
 

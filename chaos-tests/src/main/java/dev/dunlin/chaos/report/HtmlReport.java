@@ -105,11 +105,7 @@ final class HtmlReport {
                                 .append(first.plan().settings().nodeTimeoutMs())
                                 .append(" ms, ")
                                 .append(Html.escape(first.plan().target())));
-        results.stream()
-                .filter(RunResult::decides)
-                .map(Report::modeOf)
-                .distinct()
-                .forEach(out::append);
+        out.append(Report.commonMode(results.stream().filter(RunResult::decides).toList()));
         out.append("</p></div>\n<div class=\"overall\"><span class=\"pill big ").append(shown);
         out.append("\">").append(shown).append("</span></div></header>\n");
     }

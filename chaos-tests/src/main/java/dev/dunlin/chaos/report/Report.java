@@ -74,6 +74,12 @@ public final class Report {
         return mode.isStrict() ? ", durability " + mode.word() : "";
     }
 
+    /// {@return the same for several runs; no words if their modes differ}
+    static String commonMode(List<RunResult> results) {
+        List<String> modes = results.stream().map(Report::modeOf).distinct().toList();
+        return modes.size() == 1 ? modes.getFirst() : "";
+    }
+
     /// {@return the plan of the next run, with a directory of its own for its files}
     public synchronized RunPlan nextPlan(
             Experiment experiment,
