@@ -120,6 +120,11 @@ class RecoverTest {
             assertThat(ask(node, "GET", "key1")).startsWith("-CLUSTERDOWN");
         }
         assertThat(keys()).isEqualTo(KEYS);
+
+        String primary = cluster.primaries().getLast();
+        assertThat(ask(lost.getFirst(), "CLUSTER", "RESET", "HARD")).isEqualTo("OK");
+        cluster.ok("add-node", "--replica", "--primary", primary, lost.getFirst());
+        assertThat(ask(lost.getFirst(), "DBSIZE")).isEqualTo(ask(primary, "DBSIZE"));
     }
 
     @Test

@@ -248,7 +248,7 @@ public final class HealthChecks {
                         node.flags().isFailed()
                                 ? "the other nodes agreed that it is down, though it answers us"
                                 : "another node suspects it",
-                        Remedy.WATCH);
+                        remedies.recoverOr(Remedy.WATCH));
             }
         }
     }

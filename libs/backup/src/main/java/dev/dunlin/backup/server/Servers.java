@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -184,13 +185,16 @@ public final class Servers implements Closeable {
             return null;
         }
         return ask(
-                address,
-                link -> {
-                    ServerInfo info = link.info();
-                    SlotSet own = ownSlots(address, myself(link));
-                    SlotSet whole = own.minus(SlotHold.of(info.fields()).slots());
-                    return whole.isEmpty() && !own.isEmpty() ? null : shard(address, info, whole);
-                });
+                        address,
+                        link -> {
+                            ServerInfo info = link.info();
+                            SlotSet own = ownSlots(address, myself(link));
+                            SlotSet whole = own.minus(SlotHold.of(info.fields()).slots());
+                            return whole.isEmpty() && !own.isEmpty()
+                                    ? Optional.<Shard>empty()
+                                    : Optional.of(shard(address, info, whole));
+                        })
+                .orElse(null);
     }
 
     /// {@return the addresses of all nodes that the seed can reach; none for a single server}
