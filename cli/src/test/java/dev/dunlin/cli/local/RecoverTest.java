@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Nodes of a local cluster are killed, and the operator does only what `check` advises.
+@SuppressWarnings("NullAway.Init")
 @SystemTest
 class RecoverTest {
     private static final int KEYS = 300;

@@ -18,7 +18,6 @@ import dev.dunlin.testkit.Seeds;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -179,15 +178,14 @@ class DisasterTest {
         cluster.nodes().stream()
                 .filter(SimNode::serves)
                 .forEach(node -> shards.put(node.shard(), node.slots()));
-        Map<Boolean, List<SimNode>> byLoss =
-                cluster.nodes().stream()
-                        .collect(
-                                Collectors.partitioningBy(node -> (subset >> node.index & 1) == 1));
-        List<SimNode> lost = byLoss.get(true);
+        List<SimNode> lost =
+                cluster.nodes().stream().filter(node -> (subset >> node.index & 1) == 1).toList();
         lost.forEach(cluster::powerOff);
         if (othersCrash) {
-            byLoss.get(false).forEach(cluster::kill);
-            byLoss.get(false).forEach(cluster::restart);
+            List<SimNode> others =
+                    cluster.nodes().stream().filter(node -> !lost.contains(node)).toList();
+            others.forEach(cluster::kill);
+            others.forEach(cluster::restart);
         }
         cluster.runFor(5_000);
 

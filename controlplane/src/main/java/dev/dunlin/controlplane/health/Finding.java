@@ -14,7 +14,7 @@ public record Finding(
     static final Comparator<Finding> ORDER =
             Comparator.comparing(Finding::severity)
                     .reversed()
-                    .thenComparing(finding -> finding.check.rank());
+                    .thenComparingInt(finding -> finding.check.rank());
 
     /// How bad it is.
     public enum Severity {

@@ -40,7 +40,7 @@ class VotersTest {
         var places = new ArrayList<List<HostPort>>();
         for (String shard : shards) {
             var nodes = new ArrayList<HostPort>();
-            for (char machine : shard.toCharArray()) {
+            for (String machine : shard.split("", shard.length())) {
                 FakeCluster.Node node = cluster.addNode(7000 + 10 * places.size() + nodes.size());
                 node.location = "/" + machine;
                 node.ownVoters = voters;

@@ -91,9 +91,11 @@ public record BackupRecovery(
                                 + time.truncatedTo(ChronoUnit.SECONDS)
                                 + " ("
                                 + Words.duration(
-                                        Math.max(
-                                                0,
-                                                Duration.between(time, Instant.now()).toSeconds()))
+                                        (double)
+                                                Math.max(
+                                                        0,
+                                                        Duration.between(time, Instant.now())
+                                                                .toSeconds()))
                                 + " ago) are lost")
                 .orElse("all writes since the backup are lost; its name does not tell its time");
     }
