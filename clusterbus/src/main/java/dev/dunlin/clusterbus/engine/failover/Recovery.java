@@ -299,7 +299,9 @@ public final class Recovery {
         declared = false;
         core.steppingDown = false;
         core.topologyChanged();
-        if (core.myself().isPrimary()) {
+        // A reset has begun a history already. A second one would report the keys again before they
+        // are deleted.
+        if (core.myself().isPrimary() && !core.keysAreBeingDeleted) {
             core.outbox.host(new Effect.BeginHistory(core.newStamp()));
         }
     }
