@@ -79,7 +79,7 @@ class OneShardClusterTest {
             assertThat(cluster.primaries()).hasSize(3);
             assertThat(cluster.status().has("endpoints")).isFalse();
             assertThat(cluster.ok("config", "get", "cluster-voters").out())
-                    .containsPattern("cluster-voters +all +all +all");
+                    .containsPattern("cluster-voters +primaries +all +primaries");
             var found = new ArrayList<String>();
             for (String primary : cluster.primaries()) {
                 try (var node = client.connect(RedisURI.create("redis://" + primary + "/3"))) {

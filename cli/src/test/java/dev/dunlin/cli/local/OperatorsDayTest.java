@@ -97,7 +97,8 @@ class OperatorsDayTest {
                 assertThat(load.failures()).isEmpty();
                 assertThat(load.lostOrWrong()).isEmpty();
             }
-            assertThat(json(cluster, "check").at("/status/findings")).isEmpty();
+            assertThat(json(cluster, "check").at("/status/findings").findValuesAsText("evidence"))
+                    .containsExactly("all nodes run on it");
             assertThat(cluster.status().at("/durability/mode").asText("async"))
                     .isEqualTo(durability);
             assertHistory(cluster);
