@@ -37,6 +37,8 @@ status:
     object: node 127.0.0.1:7004
     evidence: Connection refused
     remedy: clusterctl up
+    remedyArguments: []
+    note: ""
   running:
   - apiVersion: clusterctl.dunlin.dev/v1
     kind: Workflow
