@@ -18,6 +18,11 @@ class DunlinClusterTest extends LocalClusterContract {
         return true;
     }
 
+    @Override
+    boolean replicasVote() {
+        return true;
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void givenAWrite_whenItsPrimaryIsKilledAndUpRuns_thenTheValueIsThere(boolean late)

@@ -47,6 +47,9 @@ abstract class LocalClusterContract {
     /// {@return whether a node that learns of a slot's new owner no longer counts the slot as being moved}
     abstract boolean nodesCloseSlotsTheyLost();
 
+    /// {@return whether replicas vote in a new cluster}
+    abstract boolean replicasVote();
+
     @BeforeAll
     void start(@TempDir Path shared) throws IOException {
         temp = shared;
@@ -305,8 +308,10 @@ abstract class LocalClusterContract {
         assertThat(TestCluster.json(dry.out()).get("kind").asText()).isEqualTo("Plan");
         assertThat(no.status()).isEqualTo(ExitCode.NEEDS_APPROVAL.status());
         assertThat(no.err()).contains("Carry this out? [y/N]");
+        assertThat(removal.out().contains("Warning: only 2 primaries remain"))
+                .as(removal.out())
+                .isEqualTo(!replicasVote());
         assertThat(removal.out())
-                .contains("Warning: only 2 primaries remain")
                 .containsPattern("Warning: then the process node-.* is stopped, and .* deleted");
         assertThat(topology()).isEqualTo(before);
 

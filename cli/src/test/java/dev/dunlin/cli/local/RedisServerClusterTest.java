@@ -20,6 +20,11 @@ class RedisServerClusterTest extends LocalClusterContract {
         return false;
     }
 
+    @Override
+    boolean replicasVote() {
+        return false;
+    }
+
     // These are about starting and stopping processes. The usual run has them with Dunlin.
 
     @Test
