@@ -96,6 +96,24 @@ class DisasterTest {
                 });
     }
 
+    /// All four survivors must suspect the primary, so the slowest replica decides.
+    @Test
+    void givenAllNodesVote_whenAMachineIsLost_thenAReplicaServesSoonAfterTheNodeTimeout() {
+        Seeds.forEachSeed(
+                Repetition.of(10, 200),
+                seed -> {
+                    SimCluster cluster = start(seed, 3, VoterSet.ALL, false, true);
+                    EngineConfig config = cluster.node(0).config;
+                    cluster.runFor(seed % 10 * config.nodeTimeoutMs() / 10);
+                    long lostMs = cluster.nowMs();
+
+                    powerOff(cluster, 0);
+                    cluster.runUntil(() -> cluster.node(3).serves(), 60, SECONDS);
+
+                    assertThat(cluster.nowMs() - lostMs).isLessThan(config.nodeTimeoutMs() * 5 / 4);
+                });
+    }
+
     @Test
     void givenOnlyPrimariesVote_whenTheMachineWithTwoOfThemIsLost_thenNoSlotIsServed() {
         SimCluster cluster = start(1, 3, VoterSet.PRIMARIES, false, true);
@@ -133,8 +151,12 @@ class DisasterTest {
     }
 
     private static void losePlace(SimCluster cluster, int place) {
-        cluster.nodes().stream().filter(node -> placeOf(node) == place).forEach(cluster::powerOff);
+        powerOff(cluster, place);
         cluster.runFor(3_000);
+    }
+
+    private static void powerOff(SimCluster cluster, int place) {
+        cluster.nodes().stream().filter(node -> placeOf(node) == place).forEach(cluster::powerOff);
     }
 
     @ParameterizedTest

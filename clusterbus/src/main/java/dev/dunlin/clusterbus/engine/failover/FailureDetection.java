@@ -169,12 +169,12 @@ public final class FailureDetection {
     }
 
     /// {@return whether to ping `node` more often than others. A primary pings the voters, for its
-    /// lease, and its own replicas too while it has none; a replica pings its primary, to notice
-    /// early when that dies}
+    /// lease, and its own replicas too while it has none. A replica pings its primary, and as a voter
+    /// all primaries, to notice early when one dies}
     private boolean deservesHeartbeat(Node node) {
         Node myself = core.myself();
         if (myself.isReplica()) {
-            return node == myself.primary;
+            return node == myself.primary || (node.leadsSlots() && core.voters.contains(myself));
         }
         return core.voters.contains(node)
                 || (node.primary == myself && (core.recovering || !lease.held()));
