@@ -16,10 +16,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Where the cluster's nodes are, kept across restarts: a file with one address a line, replaced as
@@ -37,6 +40,9 @@ public final class KnownNodes {
     private final KnownPlaces places;
     private List<HostPort> learned;
     private final LinkedHashSet<HostPort> seeds;
+
+    /// The nodes that gave no answer for the last snapshot. If their machines are gone, asking them takes seconds each.
+    private Set<HostPort> silent = Set.of();
 
     /// Reads `file` when it exists; null keeps everything in memory only.
     public KnownNodes(@Nullable Path file, Collection<HostPort> seeds, ClusterReader reader)
@@ -62,7 +68,7 @@ public final class KnownNodes {
     public synchronized List<HostPort> addresses() {
         var all = new LinkedHashSet<>(learned);
         all.addAll(seeds);
-        return List.copyOf(all);
+        return all.stream().sorted(Comparator.comparing(silent::contains)).toList();
     }
 
     /// Adds nodes that are about to join the cluster.
@@ -101,6 +107,10 @@ public final class KnownNodes {
                 addresses.add(node.address());
             }
         }
+        silent =
+                addresses.stream()
+                        .filter(address -> snapshot.silence(address).isPresent())
+                        .collect(Collectors.toSet());
         if (addresses.size() > 1) {
             remember(addresses.stream().sorted().toList());
         }
