@@ -136,6 +136,8 @@ final class MachineSteps {
                 });
         if (shardGone) {
             startBlank(trial, ofLostShards.getFirst(), machines);
+            // In lossless mode, the advice has a placeholder for it.
+            command.removeAll(List.of("--spare", "HOST:PORT"));
             command.addAll(List.of("--spare", trial.address(ofLostShards.getFirst())));
         }
         command.add("--yes");
