@@ -4,6 +4,8 @@ package dev.dunlin.benchmarks;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import dev.dunlin.benchmarks.application.ApplicationBenchmark;
+import dev.dunlin.benchmarks.application.ApplicationOptions;
 import dev.dunlin.benchmarks.load.Command;
 import dev.dunlin.benchmarks.load.Workload;
 import dev.dunlin.benchmarks.os.Machine;
@@ -29,6 +31,7 @@ import dev.dunlin.benchmarks.run.PersistenceResult;
 import dev.dunlin.benchmarks.run.PersistenceTests;
 import dev.dunlin.benchmarks.run.RelayBenchmark;
 import dev.dunlin.benchmarks.run.Report;
+import dev.dunlin.benchmarks.run.ResultFile;
 import dev.dunlin.benchmarks.run.RunResult;
 import dev.dunlin.benchmarks.run.StallBenchmark;
 import dev.dunlin.benchmarks.run.StallResult;
@@ -52,6 +55,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -84,6 +88,8 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  bench --quick                                     a first look, some two minutes",
             "  bench --deployed --beside redis-8.8,valkey-9.1    as in a container, with a replica; 20 minutes",
+            "  bench --application --beside redis-8.8,valkey-9.1  a new cluster under an application's traffic; 50 minutes",
+            "  bench --application --setup promotion --mix jobs  latency after a planned failover",
             "  bench --test set,get --pipeline 1,16,64           three cells each, full rounds",
             "  bench --test set --clients 200 --value-bytes 1024",
             "  bench --test memory,stall                         bytes per key; longest stall while loading",
@@ -258,6 +264,8 @@ public final class SideBySide implements Callable<Integer> {
                     "Measure as the Helm chart deploys: cluster mode, appendfsync everysec, maxmemory, a replica, epoll. Without --test: SET and GET from 64 bytes to 1 MB, latency at a fixed rate, and a cache with eviction. Needs 20 GB of disk.")
     private boolean deployed;
 
+    @Mixin private ApplicationOptions application = new ApplicationOptions();
+
     @Option(
             names = "--tls",
             description =
@@ -325,13 +333,19 @@ public final class SideBySide implements Callable<Integer> {
             specs = serverSpecs();
             effort = effort();
             cells = cells(effort);
+            application.check(deployed || tls || namesTests());
         } catch (IllegalArgumentException e) {
             throw new ParameterException(requireNonNull(spec).commandLine(), e.getMessage());
         }
-        pinning.pinThisProcess();
-        RunResult result = measure(pinning, specs, effort, cells);
         Path file = resultFile();
-        result.writeTo(file);
+        if (application.isWanted()) {
+            Duration interval = quick ? effort.measured() : ApplicationBenchmark.INTERVAL;
+            new ApplicationBenchmark(application, pinning, interval, new Report(out))
+                    .run(specs, effort.rounds(), arguments, file);
+        } else {
+            pinning.pinThisProcess();
+            ResultFile.write(file, measure(pinning, specs, effort, cells));
+        }
         out.println();
         out.println("written to " + file);
         return 0;

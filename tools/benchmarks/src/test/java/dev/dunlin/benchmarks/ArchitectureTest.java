@@ -3,11 +3,13 @@ package dev.dunlin.benchmarks;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.dunlin.base.cluster.Slot;
 import org.junit.jupiter.api.Test;
 
 /// Which packages may depend on which. Think hard before changing a rule here.
@@ -31,7 +33,8 @@ class ArchitectureTest {
                                         "dev.dunlin.node..",
                                         "dev.dunlin.clusterbus..",
                                         "dev.dunlin.formats..")
-                                .and(not(resideInAnyPackage("dev.dunlin.formats.resp"))))
+                                .and(not(resideInAnyPackage("dev.dunlin.formats.resp")))
+                                .and(not(type(Slot.class))))
                 .because("every server is measured the same way, ours too")
                 .check(classes);
     }
@@ -40,10 +43,10 @@ class ArchitectureTest {
     void givenTheLayers_whenTheyDepend_thenOnlyDownwards() {
         noClasses()
                 .that()
-                .resideInAnyPackage("..os..", "..load..")
+                .resideInAnyPackage("..os..", "..load..", "..traffic..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("..run..", "..server..")
+                .resideInAnyPackage("..run..", "..server..", "..application..")
                 .because("the generator sends what it is told and does not know why")
                 .check(classes);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.benchmarks;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -49,7 +50,27 @@ class SideBySideTest {
         assertThat(run("--server", "redis").output).contains("a server is NAME=COMMAND");
         assertThat(run("--server", "a=x", "--server", "a=y").output)
                 .contains("two servers have the same name");
+        assertThat(run("--mix", "web").output).contains("need --application");
+        assertThat(run("--application", "--tls").output).contains("see --setup");
         assertThat(run("--pin", "7").output).contains("pinning is auto, none");
+    }
+
+    @Test
+    void
+            givenAFailoverUnderAnApplicationsTraffic_whenMeasured_thenEveryRequestCountsInItsWindowAndIsDrawn()
+                    throws IOException {
+        Run run =
+                measure(
+                        "--application --setup promotion --rate 400 --server {} --server {} --keep kept",
+                        redis("one"),
+                        redis("two"));
+
+        assertThat(run.output).contains("30 to 40", "ratio to the best other");
+        assertThat(kept("kept").at("/trials/1/windows").findValuesAsText("requests"))
+                .containsExactly("600", "200", "200");
+        assertThat(results.resolve("kept/kept-promotion.svg"))
+                .content(UTF_8)
+                .contains("<polyline", ">two<");
     }
 
     @Test

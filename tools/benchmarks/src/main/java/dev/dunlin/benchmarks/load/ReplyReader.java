@@ -8,10 +8,13 @@ import java.lang.foreign.MemorySegment;
 
 /// Counts one connection's replies and rejects any that the command cannot have.
 ///
-/// Replies may come in pieces of any size. The reader understands RESP2: lines (`+`, `:`), bulks (`$`) and arrays
-/// (`*`) of any depth. It checks the type of each reply, the length of a value if it is known, and the end of every
+/// Replies may come in pieces of any size. The reader understands lines (`+:_,#`), bulks (`$`) and arrays
+/// (`*~%`) of any depth. It checks the type of each reply, the length of a value if it is known, and the end of every
 /// bulk, but neither the text of lines nor the content of arrays. An error is always wrong, even in an array.
-final class ReplyReader {
+public final class ReplyReader {
+    /// The first bytes of all replies but errors.
+    private static final String TYPES = "+:_,#$*~%";
+
     /// Bulks may be of any length, and nil.
     static final long ANY_LENGTH = -1;
 
@@ -28,6 +31,7 @@ final class ReplyReader {
     private final long expectedBulkBytes;
     private State state = State.TYPE;
     private boolean array;
+    private boolean map;
     private boolean nil;
     private long length;
     private long left;
@@ -42,10 +46,15 @@ final class ReplyReader {
         this.expectedBulkBytes = bulkBytes;
     }
 
+    /// {@return a reader that rejects only errors}
+    public static ReplyReader ofAnyType() {
+        return new ReplyReader(TYPES, ANY_LENGTH);
+    }
+
     /// {@return how many replies ended within the first `bytes` bytes of `input`}
     ///
     /// @throws WrongReply at an error reply, or one of another type or length than expected
-    int read(MemorySegment input, int bytes) throws WrongReply {
+    public int read(MemorySegment input, int bytes) throws WrongReply {
         int ended = 0;
         int at = 0;
         while (at < bytes) {
@@ -64,7 +73,7 @@ final class ReplyReader {
                 case LENGTH -> {
                     at = readLength(input, at, bytes);
                     if (state == State.TYPE) {
-                        ended += valueEnded(array && !nil ? length : 0);
+                        ended += valueEnded(array && !nil ? (map ? 2 : 1) * length : 0);
                     }
                 }
                 case BULK -> {
@@ -85,8 +94,7 @@ final class ReplyReader {
 
     private void begin(MemorySegment input, int at, int bytes) throws WrongReply {
         byte type = input.get(JAVA_BYTE, at);
-        boolean right = open == 0 ? expectedTypes.indexOf(type) >= 0 : "+:$*".indexOf(type) >= 0;
-        if (!right) {
+        if ((open == 0 ? expectedTypes : TYPES).indexOf(type) < 0) {
             throw unexpected(input, at, bytes);
         }
         if (open == 0) {
@@ -94,7 +102,8 @@ final class ReplyReader {
         }
         length = 0;
         nil = false;
-        array = type == '*';
+        map = type == '%';
+        array = type == '*' || type == '~' || map;
         state = array || type == '$' ? State.LENGTH : State.LINE;
     }
 

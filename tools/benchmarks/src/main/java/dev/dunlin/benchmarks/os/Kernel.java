@@ -64,6 +64,15 @@ final class Kernel {
                     "epoll_wait",
                     FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT));
 
+    /// Only glibc 2.35 and later has it, so it is looked up at its first use.
+    private static final class Precise {
+        static final MethodHandle EPOLL_WAIT =
+                function(
+                        "epoll_pwait2",
+                        FunctionDescriptor.of(
+                                JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, ADDRESS, ADDRESS));
+    }
+
     private Kernel() {}
 
     private static FunctionDescriptor transfer() {
@@ -154,6 +163,18 @@ final class Kernel {
     static int epollWait(MemorySegment errno, int epoll, MemorySegment events, int max, int ms) {
         try {
             return (int) EPOLL_WAIT.invokeExact(errno, epoll, events, max, ms);
+        } catch (Throwable t) {
+            throw impossible(t);
+        }
+    }
+
+    /// @param timeout a `struct timespec`
+    static int epollWait(
+            MemorySegment errno, int epoll, MemorySegment events, int max, MemorySegment timeout) {
+        try {
+            return (int)
+                    Precise.EPOLL_WAIT.invokeExact(
+                            errno, epoll, events, max, timeout, MemorySegment.NULL);
         } catch (Throwable t) {
             throw impossible(t);
         }

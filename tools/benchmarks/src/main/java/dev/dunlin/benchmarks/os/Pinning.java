@@ -54,11 +54,20 @@ public record Pinning(Optional<Cores> cores) {
 
     /// Moves all threads of this process, and those it starts later, to the generator's core.
     public void pinThisProcess() throws IOException, InterruptedException {
-        if (cores.isEmpty()) {
-            return;
+        if (cores.isPresent()) {
+            moveThisProcess(Integer.toString(cores.get().generator()));
         }
+    }
+
+    /// Lets this process, and those it starts later, share both cores.
+    public void shareBothCores() throws IOException, InterruptedException {
+        if (cores.isPresent()) {
+            moveThisProcess(cores.get().server() + "," + cores.get().generator());
+        }
+    }
+
+    private static void moveThisProcess(String core) throws IOException, InterruptedException {
         String pid = Long.toString(ProcessHandle.current().pid());
-        String core = Integer.toString(cores.get().generator());
         Process taskset =
                 new ProcessBuilder("taskset", "-a", "-c", "-p", core, pid)
                         .redirectErrorStream(true)

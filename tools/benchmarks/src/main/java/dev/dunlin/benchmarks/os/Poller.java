@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
-/// TCP connections to one port of 127.0.0.1, and the epoll instance that watches them.
+/// TCP connections to 127.0.0.1, and the epoll instance that watches them.
 ///
 /// Thread: one; the memory is confined to the thread that made the poller. Every method that fails
 /// throws [IOException] with the call's name and `errno`; after that, only [#close] may be called.
@@ -40,6 +40,7 @@ public final class Poller implements AutoCloseable {
     private final MemorySegment errno = arena.allocate(Kernel.errnoLayout());
     private final MemorySegment events = arena.allocate((long) EVENT_BYTES * EVENTS_MAX, 8);
     private final MemorySegment oneEvent = arena.allocate(EVENT_BYTES, 8);
+    private final MemorySegment timespec = arena.allocate(16, 8);
     private final int epoll;
     private final @Nullable Supplier<SSLEngine> tls;
     private final Map<Integer, TlsStream> streams = new HashMap<>();
@@ -99,7 +100,16 @@ public final class Poller implements AutoCloseable {
     ///
     /// @return how many connections have events, see [#token]
     public int await(int timeoutMs) throws IOException {
-        int ready = Kernel.epollWait(errno, epoll, events, EVENTS_MAX, timeoutMs);
+        return checked(Kernel.epollWait(errno, epoll, events, EVENTS_MAX, timeoutMs));
+    }
+
+    /// Same as [#await], for less than a second.
+    public int awaitNanos(long timeoutNanos) throws IOException {
+        timespec.set(ValueLayout.JAVA_LONG, 8, timeoutNanos);
+        return checked(Kernel.epollWait(errno, epoll, events, EVENTS_MAX, timespec));
+    }
+
+    private int checked(int ready) throws IOException {
         if (ready < 0) {
             if (Kernel.errno(errno) == Kernel.EINTR) {
                 return 0;

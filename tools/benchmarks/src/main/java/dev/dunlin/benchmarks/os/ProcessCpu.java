@@ -15,6 +15,11 @@ import java.util.stream.Stream;
 ///
 /// @param nanosByThread time on a core so far, by thread id
 public record ProcessCpu(Map<Long, Long> nanosByThread) {
+    // Fields of /proc/PID/stat, counted from the one after the name.
+    private static final int USER_TICKS = 11;
+    private static final int CHILDREN_USER_TICKS = 13;
+    private static final int CHILDREN_SYSTEM_TICKS = 14;
+
     /// {@return the current times; empty when the process is gone}
     public static ProcessCpu of(long pid) throws IOException {
         return of(pid, "");
@@ -37,11 +42,42 @@ public record ProcessCpu(Map<Long, Long> nanosByThread) {
                 nanos.put(
                         Long.parseLong(thread.getFileName().toString()),
                         Long.parseLong(line.substring(0, line.indexOf(' '))));
-            } catch (NoSuchFileException _) {
-                // The thread has just ended. Its last CPU time is missing, which is little.
+            } catch (IOException e) {
+                // If the thread has just ended, its last CPU time is missing, which is little.
+                if (Files.exists(thread)) {
+                    throw e;
+                }
             }
         }
         return new ProcessCpu(Map.copyOf(nanos));
+    }
+
+    /// {@return the CPU time of a process, its ended threads and its ended children, to 10 ms; 0 when it is gone}
+    public static long totalNanos(long pid) throws IOException {
+        return statNanos(pid, USER_TICKS);
+    }
+
+    /// {@return the same for only the ended children of this process}
+    public static long endedChildrenNanos() throws IOException {
+        return statNanos(ProcessHandle.current().pid(), CHILDREN_USER_TICKS);
+    }
+
+    private static long statNanos(long pid, int firstField) throws IOException {
+        String stat;
+        try {
+            stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
+        } catch (IOException e) {
+            if (ProcessHandle.of(pid).isPresent()) {
+                throw e;
+            }
+            return 0;
+        }
+        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+        long ticks = 0;
+        for (int i = firstField; i <= CHILDREN_SYSTEM_TICKS; i++) {
+            ticks += Long.parseLong(fields[i]);
+        }
+        return ticks * (1_000_000_000 / Cores.TICKS_PER_SECOND);
     }
 
     /// {@return the CPU time used between `earlier` and now, without threads that ended in between}

@@ -79,11 +79,9 @@ public final class DeployedBenchmark {
         directives.put("maxmemory", MAXMEMORY);
         // A replica that lags within a round must not be dropped, or its primary would get faster.
         directives.put("client-output-buffer-limit", "replica 4gb 0 0");
-        try (var server = ServerProcess.start(spec, pinning)) {
-            if (server.control().knows("client|durability")) {
-                // The default seccomp profiles of containers forbid io_uring.
-                directives.put("io-transport", "epoll");
-            }
+        if (ServerProcess.isDunlin(spec)) {
+            // The default seccomp profiles of containers forbid io_uring.
+            directives.put("io-transport", "epoll");
         }
         return directives;
     }

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /// The middle of a few figures.
-final class Median {
+public final class Median {
     private Median() {}
 
     /// {@return the median of one figure of `samples`, or NaN when there are none}
-    static <T> double of(List<T> samples, ToDoubleFunction<T> figure) {
+    public static <T> double of(List<T> samples, ToDoubleFunction<T> figure) {
         double[] sorted = samples.stream().mapToDouble(figure).sorted().toArray();
         int middle = sorted.length / 2;
         if (sorted.length == 0) {

@@ -250,13 +250,13 @@ public final class Report {
 
     /// Prints the first line of a table, after an empty one.
     @SuppressWarnings("AnnotateFormatMethod") // Its annotation is not on the class path.
-    void title(String pattern, Object... values) {
+    public void title(String pattern, Object... values) {
         note("");
         line(pattern, values);
     }
 
     @SuppressWarnings("AnnotateFormatMethod") // Its annotation is not on the class path.
-    void line(String pattern, Object... values) {
+    public void line(String pattern, Object... values) {
         note(format(ROOT, pattern, values));
     }
 }

@@ -1,11 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.benchmarks.run;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -38,15 +33,4 @@ public record RunResult(
         List<ChurnResult> churn,
         List<ColdStartResult> starts,
         List<FailoverResult> failovers,
-        PersistenceResult persistence) {
-    /// Writes the run as JSON; directories are made as needed.
-    public void writeTo(Path file) throws IOException {
-        var parent = file.toAbsolutePath().getParent();
-        if (parent != null) {
-            Files.createDirectories(parent);
-        }
-        new ObjectMapper()
-                .enable(SerializationFeature.INDENT_OUTPUT)
-                .writeValue(file.toFile(), this);
-    }
-}
+        PersistenceResult persistence) {}

@@ -11,18 +11,16 @@ import java.nio.file.Path;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
-/// A certificate for one server, made with `openssl` in its directory.
+/// A certificate for servers, made with `openssl`.
 final class SelfSigned {
     private static final String CERTIFICATE = "tls.crt";
     private static final String KEY = "tls.key";
 
-    private SelfSigned() {}
+    private final Path directory;
 
-    /// Makes the certificate, and has a running server open a TLS port with it.
-    ///
-    /// @return engines for clients that trust it; they use BoringSSL, so that the generator keeps up with the server
-    static Supplier<SSLEngine> serve(ControlClient server, Path directory, int port)
-            throws IOException {
+    /// Makes the certificate and its key in `directory`.
+    SelfSigned(Path directory) throws IOException {
+        this.directory = directory;
         String command =
                 "openssl req -x509 -nodes -subj /CN=bench -newkey ec -pkeyopt ec_paramgen_curve:P-256 -keyout "
                         + KEY
@@ -37,17 +35,25 @@ final class SelfSigned {
         if (openssl.onExit().join().exitValue() != 0) {
             throw new IOException("openssl has made no certificate: " + output);
         }
+    }
+
+    /// Has a running server open a TLS port.
+    void serve(ControlClient server, int port) throws IOException {
         server.ask(
                 "CONFIG",
                 "SET",
                 "tls-cert-file",
-                CERTIFICATE,
+                directory.resolve(CERTIFICATE).toString(),
                 "tls-key-file",
-                KEY,
+                directory.resolve(KEY).toString(),
                 "tls-auth-clients",
                 "no",
                 "tls-port",
                 Integer.toString(port));
+    }
+
+    /// {@return engines for clients that trust the certificate} They use BoringSSL, so that the generator keeps up with the server.
+    Supplier<SSLEngine> clientEngines() throws IOException {
         SslContext context =
                 SslContextBuilder.forClient()
                         .trustManager(directory.resolve(CERTIFICATE).toFile())

@@ -118,8 +118,11 @@ public final class ServerProcess implements AutoCloseable {
             Path directory,
             boolean keepsDirectory)
             throws IOException, InterruptedException {
-        boolean member = Files.exists(directory.resolve("nodes.conf"));
-        int port = freePort();
+        boolean member = !keepsDirectory && Files.exists(directory.resolve("nodes.conf"));
+        int port =
+                directives.containsKey("port")
+                        ? Integer.parseInt(directives.get("port"))
+                        : freePort();
         Map<String, String> all = new LinkedHashMap<>();
         all.put("port", Integer.toString(port));
         all.put("bind", "127.0.0.1");
@@ -136,6 +139,13 @@ public final class ServerProcess implements AutoCloseable {
                         .redirectOutput(directory.resolve("output").toFile())
                         .start();
         return new ServerProcess(spec, directory, keepsDirectory, process, port, member);
+    }
+
+    /// {@return whether this is a Dunlin server} It is started for the question.
+    public static boolean isDunlin(ServerSpec spec) throws IOException, InterruptedException {
+        try (var server = start(spec, Pinning.none())) {
+            return server.control.knows("client|durability");
+        }
     }
 
     /// {@return time from the start of the process until it served, and so had loaded its files}
@@ -156,7 +166,9 @@ public final class ServerProcess implements AutoCloseable {
     /// Opens a TLS port, which [#connect] uses from now on.
     public void useTls() throws IOException {
         loadPort = freePort();
-        tls = SelfSigned.serve(control, directory, loadPort);
+        var certificate = new SelfSigned(directory);
+        certificate.serve(control, loadPort);
+        tls = certificate.clientEngines();
     }
 
     /// Lets [#connect] use another port that leads to this server.

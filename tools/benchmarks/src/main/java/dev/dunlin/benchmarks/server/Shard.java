@@ -5,28 +5,19 @@ import dev.dunlin.benchmarks.os.Pinning;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 
 /// A primary with all keys, and one or two more nodes. By default these are a replica and a node without slots, because lossless mode needs three keepers.
 ///
 /// The primary runs on the servers' core. The others share the core of the load generator.
 public final class Shard implements AutoCloseable {
-    private static final Duration WAIT_MAX = Duration.ofMinutes(1);
-    private static final Duration RETRY = Duration.ofMillis(100);
-
     private final List<ServerProcess> nodes = new ArrayList<>();
     private final List<String> busPorts = new ArrayList<>();
     private final List<Integer> primaryPorts = new ArrayList<>();
     private final List<Integer> sentinelPorts = new ArrayList<>();
-
-    private interface Condition {
-        boolean holds() throws IOException;
-    }
 
     /// Starts the nodes and waits until the replica is in sync. Close the shard even if this fails.
     public void form(ServerSpec spec, Pinning pinning, Map<String, String> directives)
@@ -80,7 +71,7 @@ public final class Shard implements AutoCloseable {
         for (int i = 0; i < 2; i++) {
             nodes.add(ServerProcess.start(spec, Pinning.none()));
             nodes.getLast().control().ask("REPLICAOF", "127.0.0.1", port);
-            awaitInSync(nodes.getLast());
+            NodeWaits.awaitInSync(nodes.getLast());
         }
         for (int i = 0; i < 3; i++) {
             Path file = files.resolve("sentinel-" + i + ".conf");
@@ -115,28 +106,21 @@ public final class Shard implements AutoCloseable {
         }
         String id = primary.ask("CLUSTER", "MYID");
         for (ServerProcess replica : nodes.subList(1, 1 + replicas)) {
-            await(
+            NodeWaits.await(
+                    primary(),
                     "the replica follows",
                     () -> replica.control().ask("CLUSTER", "REPLICATE", id).equals("OK"));
-            awaitInSync(replica);
+            NodeWaits.awaitInSync(replica);
         }
-        await("the shard serves", () -> primary.ask("EXISTS", "key").equals("0"));
-    }
-
-    private void awaitInSync(ServerProcess replica) throws IOException {
-        await(
-                "the replica is in sync",
-                () ->
-                        replica.control().info("replication", "master_link_status").equals("up")
-                                && replica.control()
-                                        .info("persistence", "aof_rewrite_in_progress")
-                                        .equals("0"));
+        NodeWaits.await(
+                primary(), "the shard serves", () -> primary.ask("EXISTS", "key").equals("0"));
     }
 
     private void awaitSentinels() throws IOException {
         for (int port : sentinelPorts) {
             try (var sentinel = new ControlClient(port)) {
-                await(
+                NodeWaits.await(
+                        primary(),
                         "the Sentinels know all nodes",
                         () ->
                                 sentinel.info("sentinel", "master0")
@@ -157,35 +141,12 @@ public final class Shard implements AutoCloseable {
 
     /// Switches lossless mode on, and waits until the replica is in the in-sync set.
     public void makeLossless() throws IOException {
-        ControlClient primary = primary().control();
-        await(
-                "the shard is lossless",
-                () ->
-                        primary.ask("CLUSTER", "DURABILITY", "LOSSLESS", "MIN-COPIES", "2")
-                                        .equals("OK")
-                                && primary.info("cluster", "durability_mode").equals("lossless")
-                                && primary.info("cluster", "durability_state").equals("ok"));
+        NodeWaits.makeLossless(primary());
     }
 
     /// {@return the node that gets the load}
     public ServerProcess primary() {
         return nodes.getFirst();
-    }
-
-    private void await(String what, Condition condition) throws IOException {
-        long deadline = System.nanoTime() + WAIT_MAX.toNanos();
-        String last = "";
-        while (System.nanoTime() - deadline < 0) {
-            try {
-                if (condition.holds()) {
-                    return;
-                }
-            } catch (IOException notYet) {
-                last = ": " + notYet.getMessage();
-            }
-            LockSupport.parkNanos(RETRY.toNanos());
-        }
-        throw new IOException(primary().name() + ": timed out waiting until " + what + last);
     }
 
     @Override

@@ -70,6 +70,14 @@ class ReplyReaderTest {
     }
 
     @Test
+    void givenResp3InPieces_whenRead_thenEachReplyCountsOnce() throws WrongReply {
+        String four = "%2\r\n+a\r\n,1.5\r\n$1\r\nb\r\n~1\r\n#t\r\n_\r\n%0\r\n:1\r\n";
+        byte[] bytes = four.repeat(20).getBytes(US_ASCII);
+
+        assertThat(readInPieces(ReplyReader.ofAnyType(), bytes, new Random(1))).isEqualTo(80);
+    }
+
+    @Test
     void givenAnErrorInAnArray_whenRead_thenItIsRefused() {
         assertThatThrownBy(() ->
                         read(
