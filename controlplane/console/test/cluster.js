@@ -82,7 +82,7 @@ export class Cluster {
     /** @type {((line: string) => void)[]} */
     const waiting = [];
     this.links.set(port, { socket, waiting });
-    createInterface(socket)
+    createInterface({ input: socket, crlfDelay: Infinity })
       .on('line', (line) => waiting.shift()?.(line))
       .on('error', (error) => console.log(`node ${port}: ${error.message}`));
     void this.send(port, 'AUTH', this.password);
