@@ -9,7 +9,7 @@ import java.util.Map;
 public record BackupStatus(long madeSeconds, long failedSeconds, String place) {
     public static final BackupStatus NONE = new BackupStatus(0, 0, "");
 
-    /// The options of REPLCONF that carry it. Whoever may make a backup may use that command.
+    /// The options of REPLCONF that carry it. A user who may make a backup may use that command.
     public static final String MADE_OPTION = "dunlin-backup-made";
 
     public static final String FAILED_OPTION = "dunlin-backup-failed";
