@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The clock for durations and deadlines: Unix time at start plus the time that has passed since,
@@ -29,15 +30,21 @@ public final class SteadyClock {
     private final long startUnixMs;
     private final Path uptime;
     private final long uptimeAheadMs;
+    private final LongSupplier wallClock;
     private volatile long suspendedMs;
+
+    /// How far the wall clock was ahead of the elapsed time when the uptime was last read.
+    private long wallAheadMs;
 
     /// Starts at the wall clock's time.
     public SteadyClock() {
-        this(System.currentTimeMillis(), UPTIME);
+        this(System::currentTimeMillis, UPTIME);
     }
 
-    SteadyClock(long startUnixMs, Path uptime) {
-        this.startUnixMs = startUnixMs;
+    SteadyClock(LongSupplier wallClock, Path uptime) {
+        this.wallClock = wallClock;
+        this.startUnixMs = wallClock.getAsLong();
+        this.wallAheadMs = startUnixMs;
         this.uptime = uptime;
         Long up = uptimeMs();
         this.uptimeAheadMs = up == null ? 0 : up - elapsedMs();
@@ -58,8 +65,14 @@ public final class SteadyClock {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
     }
 
-    /// Checks whether the machine was suspended since the last call. Costs one small file read.
+    /// Checks whether the machine was suspended since the last call. A suspension also moves the wall clock, so the uptime is
+    /// read only when that has jumped.
     void observeSuspension() {
+        long wallAheadNowMs = wallClock.getAsLong() - elapsedMs();
+        if (Math.abs(wallAheadNowMs - wallAheadMs) < SUSPENSION_MS_MIN / 2) {
+            return;
+        }
+        wallAheadMs = wallAheadNowMs;
         Long up = uptimeMs();
         if (up != null) {
             long ahead = up - elapsedMs() - uptimeAheadMs;

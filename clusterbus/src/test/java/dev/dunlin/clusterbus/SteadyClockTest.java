@@ -18,12 +18,15 @@ class SteadyClockTest {
 
     @TempDir Path directory;
 
+    private long wallMs = START_MS;
+
     @Test
     void givenMachineThatWasSuspended_whenObserved_thenTheTimeCounts() throws IOException {
         uptime("5000.00 1.00");
-        var clock = new SteadyClock(START_MS, directory.resolve("uptime"));
+        var clock = new SteadyClock(() -> wallMs, directory.resolve("uptime"));
 
         uptime("8600.00 1.00");
+        wallMs += 3_600_000;
         assertThat(clock.nowMs()).isBetween(START_MS, START_MS + SLACK_MS);
         clock.observeSuspension();
 
@@ -34,11 +37,12 @@ class SteadyClockTest {
     @Test
     void givenUptimeThatGoesBackOrMakesNoSense_whenObserved_thenTimeGoesOn() throws IOException {
         uptime("5000.00 1.00");
-        var clock = new SteadyClock(START_MS, directory.resolve("uptime"));
+        var clock = new SteadyClock(() -> wallMs, directory.resolve("uptime"));
 
         for (String text : new String[] {"1.00 1.00", "nonsense", "x y", ""}) {
             long before = clock.nowMs();
             uptime(text);
+            wallMs += 3_600_000;
             clock.observeSuspension();
             assertThat(clock.nowMs()).isBetween(before, before + SLACK_MS);
         }
@@ -46,7 +50,7 @@ class SteadyClockTest {
 
     @Test
     void givenNoUptime_whenAsked_thenTheClockWorksWithout() {
-        var clock = new SteadyClock(START_MS, directory.resolve("missing"));
+        var clock = new SteadyClock(() -> wallMs, directory.resolve("missing"));
 
         clock.observeSuspension();
 
