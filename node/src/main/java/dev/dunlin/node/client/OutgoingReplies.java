@@ -5,6 +5,7 @@ import dev.dunlin.base.Invariant;
 import dev.dunlin.node.config.BufferLimits;
 import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.durability.ReplyBarrier.Decision;
+import dev.dunlin.node.loop.DirectSend;
 import dev.dunlin.node.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -12,6 +13,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// The replies of one client, from the command to the moment when the socket has taken them.
 ///
@@ -28,6 +30,9 @@ final class OutgoingReplies {
     /// Not yet given to the socket.
     private final List<ByteBuf> queued = new ArrayList<>();
 
+    /// Kept, because creating a lambda is slow until the optimising compiler has compiled the caller.
+    private final Consumer<ByteBuf> enqueue = queued::add;
+
     /// What each queued reply depends on; see [ReplyBarrier#dependence].
     private long[] dependences = new long[4];
 
@@ -38,7 +43,7 @@ final class OutgoingReplies {
 
     OutgoingReplies(ClientSocket socket) {
         this.channel = socket.channel();
-        this.direct = new DirectSend(socket);
+        this.direct = new DirectSend(channel, socket.tls() != null);
     }
 
     /// Takes the replies that `reply` holds.
@@ -46,7 +51,7 @@ final class OutgoingReplies {
     /// @param dependence what they depend on; see [ReplyBarrier#dependence]
     void add(ReplyWriter reply, long dependence) {
         int before = queued.size();
-        reply.finish(queued::add);
+        reply.finish(enqueue);
         if (queued.size() > dependences.length) {
             dependences = Arrays.copyOf(dependences, 2 * queued.size());
         }

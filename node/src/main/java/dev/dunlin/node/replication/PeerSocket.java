@@ -3,10 +3,12 @@ package dev.dunlin.node.replication;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.node.loop.DirectSend;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -21,6 +23,7 @@ final class PeerSocket {
     private static final Logger LOG = LoggerFactory.getLogger(PeerSocket.class);
 
     private final Channel channel;
+    private @Nullable DirectSend direct;
 
     PeerSocket(Channel channel) {
         this.channel = channel;
@@ -40,9 +43,19 @@ final class PeerSocket {
         return channel.isWritable();
     }
 
-    /// Queues `bytes`, and takes ownership of them.
-    void write(ByteBuf bytes) {
+    /// Sends `bytes` at once if that is possible, and queues them otherwise. Takes ownership of them.
+    ///
+    /// @return whether [#flush] must follow
+    boolean write(ByteBuf bytes) {
+        if (direct == null) {
+            direct = new DirectSend(channel, channel.pipeline().get(SslHandler.class) != null);
+        }
+        if (direct.trySend(bytes)) {
+            bytes.release();
+            return false;
+        }
         channel.write(bytes).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        return true;
     }
 
     void flush() {

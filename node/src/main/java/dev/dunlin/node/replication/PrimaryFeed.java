@@ -301,6 +301,7 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
             return;
         }
         boolean written = false;
+        boolean queued = false;
         long sendable = sendableOffset();
         logAwaitsCommit = sendable != Long.MAX_VALUE;
         while (socket.writable() && from.offset() < sendable) {
@@ -309,11 +310,13 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
                 break;
             }
             stats.bytesSent += slice.readableBytes();
-            socket.write(slice);
+            queued |= socket.write(slice);
             written = true;
         }
         if (written) {
             progress.onTook(host.steadyMs());
+        }
+        if (queued) {
             socket.flush();
         }
     }

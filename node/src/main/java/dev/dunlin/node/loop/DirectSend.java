@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.node.client;
+package dev.dunlin.node.loop;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -9,19 +9,19 @@ import io.netty.channel.unix.Socket;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Sends a reply with one system call, without Netty's pipeline and its queue.
+/// Sends bytes with one system call, without Netty's pipeline and its queue.
 ///
 /// This is possible for a connection without TLS under epoll. With io_uring, one system call serves all connections of a turn.
 ///
 /// Thread: owned by the node's loop.
-final class DirectSend {
+public final class DirectSend {
     private final Channel channel;
     private final @Nullable Socket socket;
 
-    DirectSend(ClientSocket client) {
-        channel = client.channel();
+    public DirectSend(Channel channel, boolean usesTls) {
+        this.channel = channel;
         socket =
-                client.tls() == null
+                !usesTls
                                 && channel instanceof AbstractEpollStreamChannel epoll
                                 && epoll.fd() instanceof Socket open
                         ? open
@@ -37,7 +37,7 @@ final class DirectSend {
         return pending == null || pending.totalPendingWriteBytes() > 0 ? null : socket;
     }
 
-    boolean isPossible() {
+    public boolean isPossible() {
         return ready() != null;
     }
 
@@ -45,7 +45,7 @@ final class DirectSend {
     ///
     /// @param pieces address of an array of `struct iovec`
     /// @return how many bytes were sent
-    long trySend(long pieces, int count) {
+    public long trySend(long pieces, int count) {
         Socket open = ready();
         try {
             return open == null ? 0 : open.writevAddresses(pieces, count);
@@ -56,20 +56,20 @@ final class DirectSend {
 
     /// Sends what the socket takes at once.
     ///
-    /// @return whether all of `reply` was sent; otherwise the caller passes the rest to the channel
-    boolean trySend(ByteBuf reply) {
+    /// @return whether all of `bytes` was sent; otherwise the caller passes the rest to the channel
+    public boolean trySend(ByteBuf bytes) {
         Socket open = ready();
         if (open == null) {
             return false;
         }
         try {
-            reply.skipBytes(
+            bytes.skipBytes(
                     open.sendAddress(
-                            reply.memoryAddress(), reply.readerIndex(), reply.writerIndex()));
+                            bytes.memoryAddress(), bytes.readerIndex(), bytes.writerIndex()));
         } catch (IOException broken) {
             // The channel's own write fails too, and closes the connection.
             return false;
         }
-        return !reply.isReadable();
+        return !bytes.isReadable();
     }
 }
