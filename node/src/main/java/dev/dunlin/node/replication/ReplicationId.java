@@ -6,6 +6,7 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// Identifies one history of writes: 40 hexadecimal characters.
 ///
@@ -65,5 +66,16 @@ public record ReplicationId(String hex) {
     @Override
     public String toString() {
         return hex;
+    }
+
+    /// Written by hand because each write compares two ids, and the method that a record generates is slow until it is compiled.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ReplicationId id && hex.equals(id.hex);
+    }
+
+    @Override
+    public int hashCode() {
+        return hex.hashCode();
     }
 }

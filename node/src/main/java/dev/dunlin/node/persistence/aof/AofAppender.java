@@ -5,6 +5,7 @@ import dev.dunlin.base.Invariant;
 import dev.dunlin.formats.aof.AofChecksum;
 import dev.dunlin.formats.aof.FileSum;
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,6 +33,8 @@ final class AofAppender implements AutoCloseable {
     /// Most bytes written in one call, so that none of them takes long.
     private static final long WRITE_BYTES_MAX = 8L << 20;
 
+    private static final int COPY_BYTES_MAX = 8 << 10;
+
     /// So many unsynced bytes go to the disk without waiting for the sync.
     private static final long WRITE_BACK_BYTES = 8L << 20;
 
@@ -56,6 +59,13 @@ final class AofAppender implements AutoCloseable {
     private final ArrayDeque<AofBatch> unsynced = new ArrayDeque<>();
 
     private final ArrayDeque<AofBatch> unwritten = new ArrayDeque<>();
+
+    /// A copy of the only unwritten batch, if that is small. One buffer is written with much less work than several.
+    private final ByteBuffer[] copy = {ByteBuffer.allocateDirect(COPY_BYTES_MAX)};
+
+    private final long copyAddress = MemorySegment.ofBuffer(copy[0]).address();
+    private boolean firstIsCopied;
+
     private long writtenBytes;
     private boolean keeps;
     private boolean suspect;
@@ -80,7 +90,12 @@ final class AofAppender implements AutoCloseable {
     }
 
     void add(AofBatch batch) {
-        batch.seal(checksum);
+        firstIsCopied = unwritten.isEmpty() && batch.bytes() > 0 && batch.bytes() <= COPY_BYTES_MAX;
+        if (firstIsCopied) {
+            batch.sealInto(copy[0], copyAddress, checksum);
+        } else {
+            batch.seal(checksum);
+        }
         unwritten.add(batch);
     }
 
@@ -147,32 +162,48 @@ final class AofAppender implements AutoCloseable {
     ///
     /// @throws IOException when writing failed; the remaining batches wait for the next call
     void write() throws IOException {
+        if (firstIsCopied) {
+            // A retry begins with the batch itself, because a failed write has used up a part of
+            // the copy.
+            firstIsCopied = false;
+            writeFully(copy, unwritten.getFirst().bytes());
+            onFirstWritten();
+        }
         while (!unwritten.isEmpty()) {
-            List<ByteBuffer> buffers = new ArrayList<>();
-            List<AofBatch> group = new ArrayList<>();
-            long bytes = 0;
-            for (AofBatch batch : unwritten) {
-                if (!group.isEmpty()
-                        && (buffers.size() + batch.parts().size() > BUFFERS_MAX
-                                || bytes + batch.bytes() > WRITE_BYTES_MAX)) {
-                    break;
-                }
-                batch.parts().forEach(part -> buffers.add(part.nioBuffer()));
-                group.add(batch);
-                bytes += batch.bytes();
+            writeGroup();
+        }
+    }
+
+    /// Writes as many batches as fit into one call.
+    private void writeGroup() throws IOException {
+        List<ByteBuffer> buffers = new ArrayList<>();
+        int batches = 0;
+        long bytes = 0;
+        for (AofBatch batch : unwritten) {
+            if (batches > 0
+                    && (buffers.size() + batch.parts().size() >= BUFFERS_MAX
+                            || bytes + batch.bytes() > WRITE_BYTES_MAX)) {
+                break;
             }
-            writeFully(buffers.toArray(ByteBuffer[]::new), bytes);
-            writtenPosition += bytes;
-            writtenBytes += bytes;
-            writtenOffset = group.getLast().endOffset();
-            for (AofBatch batch : group) {
-                unwritten.remove();
-                if (keeps) {
-                    unsynced.add(batch);
-                } else {
-                    batch.release();
-                }
-            }
+            batch.addBuffers(buffers);
+            batches++;
+            bytes += batch.bytes();
+        }
+        writeFully(buffers.toArray(ByteBuffer[]::new), bytes);
+        for (int i = 0; i < batches; i++) {
+            onFirstWritten();
+        }
+    }
+
+    private void onFirstWritten() {
+        AofBatch batch = unwritten.remove();
+        writtenPosition += batch.bytes();
+        writtenBytes += batch.bytes();
+        writtenOffset = batch.endOffset();
+        if (keeps) {
+            unsynced.add(batch);
+        } else {
+            batch.release();
         }
     }
 
@@ -242,6 +273,7 @@ final class AofAppender implements AutoCloseable {
             suspect = true;
             return;
         }
+        firstIsCopied = false;
         writtenPosition = syncedPosition;
         writtenOffset = syncedOffset;
         writtenBytes -= kept;

@@ -4,9 +4,11 @@ package dev.dunlin.node.persistence.aof;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.formats.aof.AofChecksum;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -45,5 +47,39 @@ class AofAppenderTest {
             assertThat(Arrays.equals(written, at, at + MIB, data, mib * MIB, (mib + 1) * MIB))
                     .isTrue();
         }
+    }
+
+    @Test
+    void givenSmallBatches_whenWrittenOneByOneOrTogether_thenTheFilesAreEqual(@TempDir Path dir)
+            throws Exception {
+        assertThat(written(dir.resolve("single"), 1))
+                .isEqualTo(written(dir.resolve("together"), 1000));
+    }
+
+    /// Batches have parts on the heap and outside of it. Some are empty, and some are too large to be copied.
+    private static byte[] written(Path file, int batchesPerWrite) throws Exception {
+        var random = new SplittableRandom(2);
+        try (var appender =
+                new AofAppender(new SystemDisk().open(file, true), new AofChecksum(), 0)) {
+            for (int batch = 1; batch <= 1000; batch++) {
+                List<ByteBuf> parts = new ArrayList<>();
+                for (int i = random.nextInt(4); i > 0; i--) {
+                    var data = new byte[2 + random.nextInt(4000)];
+                    random.nextBytes(data);
+                    ByteBuf part =
+                            random.nextBoolean()
+                                    ? Unpooled.directBuffer(data.length)
+                                    : Unpooled.buffer();
+                    parts.add(part.writeBytes(data).skipBytes(1));
+                }
+                appender.add(AofBatch.of(parts, batch));
+                if (batch % batchesPerWrite == 0) {
+                    appender.write();
+                }
+            }
+            assertThat(appender.writtenOffset()).isEqualTo(1000);
+            assertThat(appender.fileBytes()).isEqualTo(Files.size(file));
+        }
+        return Files.readAllBytes(file);
     }
 }
