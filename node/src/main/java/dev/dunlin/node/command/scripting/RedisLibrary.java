@@ -25,6 +25,10 @@ import org.slf4j.LoggerFactory;
 /// The table `redis`, and the rules for global variables: scripts can neither create nor change any, so that one script cannot influence
 /// another.
 final class RedisLibrary {
+    /// Each EVAL needs one, and looking up the algorithm is slow.
+    private static final ThreadLocal<MessageDigest> SHA1 =
+            ThreadLocal.withInitial(RedisLibrary::newSha1);
+
     private static final Logger LOG = LoggerFactory.getLogger("script");
     static final LuaString ERR = LuaString.of("err");
 
@@ -197,8 +201,12 @@ final class RedisLibrary {
 
     /// {@return the SHA-1 in hexadecimal}
     static String sha1(byte[] bytes) {
+        return HexFormat.of().formatHex(SHA1.get().digest(bytes));
+    }
+
+    private static MessageDigest newSha1() {
         try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(bytes));
+            return MessageDigest.getInstance("SHA-1");
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JVM has SHA-1", e);
         }
