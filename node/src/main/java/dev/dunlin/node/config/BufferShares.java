@@ -30,6 +30,9 @@ public record BufferShares(long directBytes) {
         long pages = Math.clamp(directBytes / 128, 256 << 10, 4 << 20) / PAGE_BYTES;
         int order = Long.numberOfTrailingZeros(Long.highestOneBit(pages));
         System.getProperties().putIfAbsent("io.netty.allocator.maxOrder", Integer.toString(order));
+        // The bus and replication use the same pool as clients. A second allocator would be more
+        // code to compile.
+        System.getProperties().putIfAbsent("io.netty.allocator.type", "pooled");
     }
 
     /// {@return what requests and replies of all clients may take}

@@ -85,7 +85,7 @@ public enum Transport {
     /// @throws IllegalArgumentException when the wanted transport does not exist or does not work here
     public static Transport choose(String wanted) {
         return switch (wanted) {
-            case "auto" -> IoUring.isAvailable() ? IO_URING : Epoll.isAvailable() ? EPOLL : NIO;
+            case "auto" -> IoUring.isAvailable() ? IO_URING : withoutIoUring();
             case "io_uring" ->
                     require(IO_URING, IoUring.isAvailable(), IoUring.unavailabilityCause());
             case "epoll" -> require(EPOLL, Epoll.isAvailable(), Epoll.unavailabilityCause());
@@ -96,6 +96,11 @@ public enum Transport {
                                     + wanted
                                     + "': use auto, io_uring, epoll or nio");
         };
+    }
+
+    /// {@return the best transport that a container usually allows}
+    public static Transport withoutIoUring() {
+        return Epoll.isAvailable() ? EPOLL : NIO;
     }
 
     private static Transport require(
@@ -130,22 +135,35 @@ public enum Transport {
     /// @param seconds 0 for never
     public void keepAlive(Channel channel, int seconds) {
         if (seconds > 0) {
-            BusTransport.KeepAlive options =
-                    switch (this) {
-                        case IO_URING ->
-                                new BusTransport.KeepAlive(
-                                        IoUringChannelOption.TCP_KEEPIDLE,
-                                        IoUringChannelOption.TCP_KEEPINTVL,
-                                        IoUringChannelOption.TCP_KEEPCNT);
-                        case EPOLL ->
-                                new BusTransport.KeepAlive(
-                                        EpollChannelOption.TCP_KEEPIDLE,
-                                        EpollChannelOption.TCP_KEEPINTVL,
-                                        EpollChannelOption.TCP_KEEPCNT);
-                        case NIO -> BusTransport.nio().keepAlive();
-                    };
-            options.set(channel, seconds);
+            keepAliveOptions().set(channel, seconds);
         }
+    }
+
+    private BusTransport.KeepAlive keepAliveOptions() {
+        return switch (this) {
+            case IO_URING ->
+                    new BusTransport.KeepAlive(
+                            IoUringChannelOption.TCP_KEEPIDLE,
+                            IoUringChannelOption.TCP_KEEPINTVL,
+                            IoUringChannelOption.TCP_KEEPCNT);
+            case EPOLL ->
+                    new BusTransport.KeepAlive(
+                            EpollChannelOption.TCP_KEEPIDLE,
+                            EpollChannelOption.TCP_KEEPINTVL,
+                            EpollChannelOption.TCP_KEEPCNT);
+            case NIO -> BusTransport.nio().keepAlive();
+        };
+    }
+
+    /// {@return the transport of the cluster bus} It has few sockets, so io_uring would gain nothing. With epoll it shares the node's compiled code.
+    public BusTransport forBus() {
+        return this == NIO || !Epoll.isAvailable()
+                ? BusTransport.nio()
+                : new BusTransport(
+                        EpollIoHandler.newFactory(),
+                        EpollServerSocketChannel::new,
+                        EpollSocketChannel::new,
+                        EPOLL.keepAliveOptions());
     }
 
     Class<? extends ServerChannel> unixServerChannel() {

@@ -5,7 +5,6 @@ import dev.dunlin.clusterbus.BusConfig;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.store.NodesConfException;
-import dev.dunlin.clusterbus.transport.BusTransport;
 import dev.dunlin.node.cluster.AnnouncedIp;
 import dev.dunlin.node.cluster.BusSettings;
 import dev.dunlin.node.cluster.ClusterMember;
@@ -13,6 +12,7 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.loop.Transport;
 import dev.dunlin.node.lossless.Incarnation;
 import dev.dunlin.node.network.Network;
 import dev.dunlin.node.replication.SnapshotCut;
@@ -35,6 +35,7 @@ final class ClusterMembership implements AutoCloseable {
     private final NodeLoop loop;
     private final Settings settings;
     private final Network network;
+    private final Transport transport;
     private final NodeGuards guards;
     private final ClusterOrders orders;
     private final Incarnation incarnation;
@@ -55,6 +56,7 @@ final class ClusterMembership implements AutoCloseable {
             NodeLoop loop,
             Settings settings,
             Network network,
+            Transport transport,
             NodeGuards guards,
             ClusterOrders orders,
             Incarnation incarnation,
@@ -63,6 +65,7 @@ final class ClusterMembership implements AutoCloseable {
         this.loop = loop;
         this.settings = settings;
         this.network = network;
+        this.transport = transport;
         this.guards = guards;
         this.orders = orders;
         this.incarnation = incarnation;
@@ -105,7 +108,7 @@ final class ClusterMembership implements AutoCloseable {
                 ClusterMember.join(
                         config,
                         () -> settings.get(NetworkDirectives.TLS_REPLICATION),
-                        BusTransport.nio(),
+                        transport.forBus(),
                         orders,
                         status,
                         dataIncarnation,

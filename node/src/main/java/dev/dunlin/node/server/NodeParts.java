@@ -274,6 +274,7 @@ final class NodeParts {
                         loop,
                         settings,
                         network,
+                        transport,
                         guards,
                         clusterOrders,
                         incarnation,
