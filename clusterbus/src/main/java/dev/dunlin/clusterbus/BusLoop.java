@@ -259,9 +259,9 @@ final class BusLoop {
                     link.send(message, frames::frame);
                 }
             }
-            case Effect.PublishView(ClusterView newView) -> {
+            case Effect.PublishView(ClusterView newView, boolean onlyTimes) -> {
                 view = newView;
-                host.viewChanged(newView);
+                host.viewChanged(newView, onlyTimes);
             }
             case Effect.ReplicateFrom(var primary, var address, boolean fullSync) ->
                     host.replicateFrom(primary, address, fullSync);

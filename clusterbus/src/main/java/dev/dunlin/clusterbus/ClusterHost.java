@@ -37,7 +37,9 @@ public interface ClusterHost {
     long millisSinceLastTurn();
 
     /// [ClusterBus#view] has changed.
-    void viewChanged(ClusterView view);
+    ///
+    /// @param onlyTimes whether only times, offsets and counters are new
+    void viewChanged(ClusterView view, boolean onlyTimes);
 
     /// Become a replica of `primary`, whatever the node was before.
     ///

@@ -11,7 +11,6 @@ import dev.dunlin.node.config.ProcessDirectives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.heap.HeapTrim;
-import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.process.Daemon;
 import dev.dunlin.node.process.OomScore;
 import dev.dunlin.node.process.PidFile;
@@ -101,18 +100,30 @@ final class NodeProcess {
                                     "the node on port {} had to stop, so the process exits", port);
                             ended.complete(1);
                         });
-        node.offer(() -> follow(node, member, true));
+        node.addDuty("the process's settings", new Follower(node, member));
         return node;
     }
 
     /// Connects a node to the process-wide state. On the node's loop.
-    private void follow(Node node, SharedSettings.Member member, boolean wasPrimary) {
-        member.catchUp();
-        boolean primary = !node.services().replication().isReplica();
-        if (primary != wasPrimary) {
-            oomScore.roleChanged(primary);
+    private final class Follower implements Runnable {
+        private final Node node;
+        private final SharedSettings.Member member;
+        private boolean primary = true;
+
+        Follower(Node node, SharedSettings.Member member) {
+            this.node = node;
+            this.member = member;
         }
-        node.services().after(NodeLoop.TICK_MS, () -> follow(node, member, primary));
+
+        @Override
+        public void run() {
+            member.catchUp();
+            boolean primaryNow = !node.services().replication().isReplica();
+            if (primaryNow != primary) {
+                primary = primaryNow;
+                oomScore.roleChanged(primary);
+            }
+        }
     }
 
     /// On the node's loop. A node inside a test does not do this, because it does not own the process.
@@ -141,8 +152,8 @@ final class NodeProcess {
         CompletableFuture.anyOf(ready, stopping).join();
         if (ready.getNow(false)) {
             supervisor.ready();
-            warm.join();
             CompilerThreads.giveWay();
+            warm.join();
             CompilerThreads.keepTurnsShort(stopping::isDone);
         }
         stopping.join();

@@ -230,7 +230,7 @@ public final class ClusterEngine {
             strayKeys.tick(lease.view().confirmedSinceMs());
         }
         if (views.isDue()) {
-            core.outbox.changed();
+            core.outbox.refreshTimes();
         }
     }
 

@@ -39,7 +39,9 @@ public sealed interface Effect {
     record Send(LinkId link, BusMessage message) implements Effect {}
 
     /// Replace the view that the data loop reads.
-    record PublishView(ClusterView view) implements Effect {}
+    ///
+    /// @param onlyTimes whether only times, offsets and counters are new, so that the data loop need not wake up
+    record PublishView(ClusterView view, boolean onlyTimes) implements Effect {}
 
     /// Become a replica of `primary`, whatever the node was before.
     ///

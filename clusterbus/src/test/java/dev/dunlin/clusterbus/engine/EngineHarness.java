@@ -254,7 +254,7 @@ public final class EngineHarness {
         effects.addAll(mine);
         var replies = new ArrayList<Event>();
         for (Effect effect : mine) {
-            if (effect instanceof Effect.PublishView(ClusterView published)) {
+            if (effect instanceof Effect.PublishView(ClusterView published, boolean _)) {
                 view = published;
             } else if (effect
                     instanceof Effect.Connect(LinkId link, NodeId node, String _, int _)) {

@@ -392,7 +392,7 @@ public final class SimNode {
                 busy = false;
                 scheduleDrain();
             }
-            case Effect.PublishView(ClusterView published) -> {
+            case Effect.PublishView(ClusterView published, boolean _) -> {
                 cluster.checkBeforePublish(this, published, disk.synced());
                 publish(published);
             }

@@ -41,7 +41,7 @@ public final class FakeHost implements ClusterHost {
     }
 
     @Override
-    public void viewChanged(ClusterView view) {}
+    public void viewChanged(ClusterView view, boolean onlyTimes) {}
 
     @Override
     public void replicateFrom(NodeId primary, NodeAddress address, boolean fullSync) {

@@ -46,6 +46,9 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
         /// Runs `task` on the node's loop. Called on the bus loop.
         void submit(Runnable task);
 
+        /// Same as [#submit], but `task` waits until the loop wakes up for another reason.
+        void submitWithoutWakeUp(Runnable task);
+
         /// The view of the cluster has changed, so clients that were held may be served or redirected now.
         void viewChanged(ClusterView view);
 
@@ -394,8 +397,13 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     }
 
     @Override
-    public void viewChanged(ClusterView changed) {
-        orders.submit(() -> orders.viewChanged(changed));
+    public void viewChanged(ClusterView changed, boolean onlyTimes) {
+        Runnable task = () -> orders.viewChanged(changed);
+        if (onlyTimes) {
+            orders.submitWithoutWakeUp(task);
+        } else {
+            orders.submit(task);
+        }
     }
 
     @Override

@@ -130,6 +130,15 @@ public final class NodeLoop {
         eventLoop.execute(guarded(task));
     }
 
+    /// Same as [#submit], but a loop that sleeps runs `task` only when it wakes up, at the next tick at the latest. Any thread.
+    public void submitWithoutWakeUp(Runnable task) {
+        if (eventLoop instanceof SocketLoop sockets) {
+            sockets.lazyExecute(guarded(task));
+        } else {
+            submit(task);
+        }
+    }
+
     private Runnable guarded(Runnable task) {
         return task instanceof Guarded ? task : new Guarded(this, task);
     }

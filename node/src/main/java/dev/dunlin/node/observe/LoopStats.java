@@ -1,31 +1,50 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.observe;
 
+import java.util.function.LongSupplier;
+
 /// How busy the node's loop is: INFO's fields `eventloop_*`.
 ///
 /// Thread: owned by the node's loop.
 public final class LoopStats {
     private static final long NANOS_PER_MICRO = 1000;
 
+    /// The busy time comes from a file of the kernel. Reading it at each tick would be a sixth of an idle loop's work.
+    private static final long BUSY_SAMPLE_MS = 1000;
+
+    private final LongSupplier busyNs;
     private final RateSampler turnRate = new RateSampler();
-    private final RateSampler busyRate = new RateSampler();
     private long turns;
-    private long busyNs;
     private long commandNs;
+
+    // The last reading of the busy time, and the average for a turn since the reading before.
+    private long sampledMs;
+    private long sampledTurns;
+    private long sampledBusyNs;
+    private long turnNs;
 
     // What CONFIG RESETSTAT has found; INFO counts from there.
     private long turnsBefore;
     private long busyNsBefore;
 
-    /// Called at each tick, with counters that only rise.
+    /// @param busyNs tells how long the loop has had something to do
+    LoopStats(LongSupplier busyNs) {
+        this.busyNs = busyNs;
+    }
+
+    /// Called at each tick.
     ///
     /// @param turnsSoFar how often the loop has looked at its sockets
-    /// @param busyNsSoFar how long it had something to do
-    public void sample(long steadyMs, long turnsSoFar, long busyNsSoFar) {
+    public void sample(long steadyMs, long turnsSoFar) {
         turns = turnsSoFar;
-        busyNs = busyNsSoFar;
         turnRate.sample(turns, steadyMs);
-        busyRate.sample(busyNs, steadyMs);
+        if (steadyMs - sampledMs >= BUSY_SAMPLE_MS && turns > sampledTurns) {
+            long busyNowNs = busyNs.getAsLong();
+            turnNs = (busyNowNs - sampledBusyNs) / (turns - sampledTurns);
+            sampledMs = steadyMs;
+            sampledTurns = turns;
+            sampledBusyNs = busyNowNs;
+        }
     }
 
     /// Adds the time that commands have taken, each with those that it has run.
@@ -35,19 +54,16 @@ public final class LoopStats {
 
     void reset() {
         turnsBefore = turns;
-        busyNsBefore = busyNs;
+        busyNsBefore = busyNs.getAsLong();
         commandNs = 0;
     }
 
     public InfoFacts.Loop facts() {
-        double perSecond = turnRate.perSecond();
         return new InfoFacts.Loop(
                 turns - turnsBefore,
-                (busyNs - busyNsBefore) / NANOS_PER_MICRO,
+                (busyNs.getAsLong() - busyNsBefore) / NANOS_PER_MICRO,
                 commandNs / NANOS_PER_MICRO,
-                Math.round(perSecond),
-                perSecond == 0
-                        ? 0
-                        : Math.round(busyRate.perSecond() / perSecond / NANOS_PER_MICRO));
+                Math.round(turnRate.perSecond()),
+                turnNs / NANOS_PER_MICRO);
     }
 }

@@ -26,7 +26,7 @@ public final class Observation {
     private final RateSampler sentToReplicas = new RateSampler();
     private final Map<CommandLog.Kind, CommandLog> logs = new EnumMap<>(CommandLog.Kind.class);
     private final LatencyMonitor latency = new LatencyMonitor();
-    private final LoopStats loop = new LoopStats();
+    private final LoopStats loop = new LoopStats(ProcessStats::threadBusyNs);
     private final SlotCounters slotCounters = new SlotCounters();
     private final Promotions promotions = new Promotions();
     private final Flushes flushes = new Flushes();

@@ -199,10 +199,19 @@ final class ClusterOrders implements ClusterMember.Orders {
 
     @Override
     public void submit(Runnable task) {
-        loop.submit(() -> {
+        loop.submit(inTurn(task));
+    }
+
+    @Override
+    public void submitWithoutWakeUp(Runnable task) {
+        loop.submitWithoutWakeUp(inTurn(task));
+    }
+
+    private Runnable inTurn(Runnable task) {
+        return () -> {
             loop.turn();
             task.run();
-        });
+        };
     }
 
     @Override
@@ -315,6 +324,7 @@ final class ClusterOrders implements ClusterMember.Orders {
                                 ? Promotions.Cause.PLANNED
                                 : Promotions.Cause.FORCED,
                         loop.steadyMs());
+
         reportUntil(loop.steadyMs() + TAKING_OVER_MS_MAX);
     }
 

@@ -36,6 +36,7 @@ public final class Node implements AutoCloseable {
     private static final int LAST_WRITE_SECONDS = 60;
 
     private final NodeParts parts;
+    private final Duties duties;
     private final Runnable stop;
     private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
     private final CompletableFuture<Boolean> shutDown = new CompletableFuture<>();
@@ -62,6 +63,7 @@ public final class Node implements AutoCloseable {
                         this::refuse,
                         () -> shutDown.complete(true),
                         undo);
+        duties = new NodeDuties(parts).create();
     }
 
     /// Starts a node. It accepts connections when this returns, but may still be loading its data; see [#ready].
@@ -102,7 +104,7 @@ public final class Node implements AutoCloseable {
         parts.incarnation.requireAppendOnly();
         // The bus considers a loop that does not run to be stalled, so the ticks must begin before
         // it starts.
-        Duties duties = new NodeDuties(parts).create();
+
         parts.loop.everyTick(() -> {
             parts.loop.turn();
             if (!partsClosed) {
@@ -220,6 +222,11 @@ public final class Node implements AutoCloseable {
     /// Runs `task` on the loop, unless the node has been closed. Any thread.
     public void offer(Runnable task) {
         parts.offer(task);
+    }
+
+    /// Adds work to the node's tick. A timer of its own would wake up the loop once more. Any thread.
+    public void addDuty(String name, Runnable work) {
+        offer(() -> duties.add(name, work));
     }
 
     /// {@return the plain port, or else that for TLS; any thread}

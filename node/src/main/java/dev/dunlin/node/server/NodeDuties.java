@@ -6,7 +6,6 @@ import dev.dunlin.node.client.IdleClients;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.health.Readiness;
 import dev.dunlin.node.loop.Duties;
-import dev.dunlin.node.observe.ProcessStats;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -63,9 +62,7 @@ final class NodeDuties {
                 parts.loop.steadyMs(),
                 parts.replication.stats().bytesReceived(),
                 parts.replication.stats().bytesSent());
-        parts.observation
-                .loop()
-                .sample(parts.loop.steadyMs(), parts.loop.turns(), ProcessStats.threadBusyNs());
+        parts.observation.loop().sample(parts.loop.steadyMs(), parts.loop.turns());
     }
 
     private void reportHealth() {

@@ -3,7 +3,9 @@ package dev.dunlin.node.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -40,5 +42,20 @@ class NodeLoopTest {
         assertThat(slicesOfTurn.values().stream().mapToInt(Integer::intValue).sum())
                 .isEqualTo(slices);
         assertThat(slicesOfTurn.values()).allMatch(count -> count <= inFlight);
+    }
+
+    @Test
+    void givenTasksThatDoNotWakeTheLoop_whenAnotherDoes_thenAllRunInOrder() {
+        List<Integer> ran = new ArrayList<>();
+        var group = Transport.NIO.singleThread("lazy");
+        try {
+            var loop = new NodeLoop(group.next());
+            loop.submitWithoutWakeUp(() -> ran.add(1));
+            loop.submitWithoutWakeUp(() -> ran.add(2));
+            loop.callAll(() -> ran.add(3));
+        } finally {
+            group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        }
+        assertThat(ran).containsExactly(1, 2, 3);
     }
 }

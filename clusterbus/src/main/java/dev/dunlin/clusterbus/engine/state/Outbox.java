@@ -30,6 +30,7 @@ public final class Outbox {
     private long saveDueMs = NEVER;
 
     private boolean viewStale;
+    private boolean timesStale;
 
     /// A muted node sends no messages, as if it were dead.
     private boolean muted;
@@ -66,6 +67,11 @@ public final class Outbox {
         viewStale = true;
     }
 
+    /// The times and offsets in the view are due for a refresh.
+    public void refreshTimes() {
+        timesStale = true;
+    }
+
     public boolean wantsSave() {
         return save;
     }
@@ -75,7 +81,7 @@ public final class Outbox {
     }
 
     public boolean wantsView() {
-        return viewStale;
+        return viewStale || timesStale;
     }
 
     public void mute(boolean mute) {
@@ -160,7 +166,7 @@ public final class Outbox {
             @Nullable ClusterView view) {
         var effects = new ArrayList<Effect>(host.size() + links.size() + answers.size() + 2);
         if (early != null) {
-            effects.add(new Effect.PublishView(early));
+            effects.add(new Effect.PublishView(early, false));
         }
         if (persist != null) {
             effects.add(persist);
@@ -176,7 +182,7 @@ public final class Outbox {
             }
         }
         if (view != null) {
-            effects.add(new Effect.PublishView(view));
+            effects.add(new Effect.PublishView(view, !viewStale));
         }
         for (Effect effect : host) {
             if (!readiesData(effect)) {
@@ -191,6 +197,7 @@ public final class Outbox {
         save = false;
         sync = false;
         viewStale = false;
+        timesStale = false;
         return effects;
     }
 

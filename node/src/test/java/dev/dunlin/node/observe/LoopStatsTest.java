@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.observe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class LoopStatsTest {
+    private long busyNs;
+    private int readings;
+
+    @Test
+    void givenTicks_whenSampled_thenTheBusyTimeIsReadOnceASecondAndForInfo() {
+        var stats =
+                new LoopStats(() -> {
+                    readings++;
+                    return busyNs;
+                });
+
+        for (int tick = 1; tick <= 25; tick++) {
+            busyNs += 1_000_000;
+            stats.sample(100L * tick, 20L * tick);
+        }
+
+        assertThat(readings).isEqualTo(2);
+        assertThat(stats.facts().busyUs()).isEqualTo(25_000);
+        assertThat(stats.facts().turnUs()).isEqualTo(50);
+    }
+}
