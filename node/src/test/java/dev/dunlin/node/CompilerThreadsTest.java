@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What the process does about threads of the JVM.
 class CompilerThreadsTest {
-    private static final String DO_NOT_INLINE = "-XX:CompileCommand=dontinline,";
+    private static final String INLINING = "-XX:CompileCommand=(dont)?inline,";
 
     @TempDir private Path dir;
 
@@ -24,7 +24,12 @@ class CompilerThreadsTest {
     @Test
     void givenNode_whenItServes_thenItsLoopGoesBeforeTheCompilers() throws IOException {
         try (var node = new ServerProcess(Kind.DUNLIN, dir, 1000).answering()) {
-            Await.until("compilers give way", 10_000, () -> compilersAre(node, 3));
+            Await.until(
+                    "compilers give way",
+                    10_000,
+                    () ->
+                            haveNiceness(node, "C1 Compiler", 3)
+                                    && haveNiceness(node, "C2 Compiler", 8));
             assertThat(node.nicenessOf("node-")).isNotEmpty().allMatch(nice -> nice == 0);
         }
     }
@@ -34,8 +39,8 @@ class CompilerThreadsTest {
     void givenTheOptionsOfANode_whenTheyNameMethods_thenTheseExist() throws Exception {
         List<String> patterns =
                 Files.readAllLines(Path.of("../bin/lib/node.options")).stream()
-                        .filter(line -> line.startsWith(DO_NOT_INLINE))
-                        .map(line -> line.substring(DO_NOT_INLINE.length()))
+                        .filter(line -> line.matches(INLINING + ".*"))
+                        .map(line -> line.replaceFirst(INLINING, ""))
                         .toList();
 
         assertThat(patterns).isNotEmpty();
@@ -48,8 +53,9 @@ class CompilerThreadsTest {
         }
     }
 
-    private static boolean compilersAre(ServerProcess node, int niceness) throws IOException {
-        var compilers = node.nicenessOf("C1 Compiler");
+    private static boolean haveNiceness(ServerProcess node, String name, int niceness)
+            throws IOException {
+        var compilers = node.nicenessOf(name);
         return !compilers.isEmpty() && compilers.stream().allMatch(nice -> nice == niceness);
     }
 }

@@ -20,8 +20,11 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread: any.
 public final class CompilerThreads {
-    /// A compiler thread gets a third of the core while the loop is busy. With a smaller share, clients wait longer, not less (ADR 15).
-    private static final int NICENESS = 3;
+    /// The quick compiler gets a third of the core while the loop is busy. With a smaller share, clients wait longer, not less (ADR 15).
+    private static final int C1_NICENESS = 3;
+
+    /// The optimising compiler comes last, because interpreted code slows the loop down much more than the quick compiler's code does.
+    private static final int C2_NICENESS = 8;
 
     /// By then the compilers have done nearly all of their work.
     private static final long BUSY_NS = TimeUnit.SECONDS.toNanos(10);
@@ -45,17 +48,16 @@ public final class CompilerThreads {
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(THREADS)) {
             CLibrary.Function setPriority = CLibrary.function("setpriority");
             for (Path thread : threads) {
-                if (compiles(thread)) {
-                    int id = Integer.parseInt(thread.getFileName().toString());
-                    if ((int) setPriority.call(PRIO_PROCESS, id, NICENESS) == 0) {
-                        changed++;
-                    }
+                int niceness = nicenessFor(thread);
+                int id = Integer.parseInt(thread.getFileName().toString());
+                if (niceness > 0 && (int) setPriority.call(PRIO_PROCESS, id, niceness) == 0) {
+                    changed++;
                 }
             }
         } catch (IOException | LinkageError refused) {
             LOG.warn("Compiler threads keep their priority, so clients may wait for them", refused);
         }
-        LOG.debug("compiler thread priority lowered threads={} niceness={}", changed, NICENESS);
+        LOG.debug("compiler thread priority lowered threads={}", changed);
     }
 
     /// Keeps the compilers' turns short while they are busy, if the process has only one core. Returns after some seconds, or when `stopped`.
@@ -71,13 +73,16 @@ public final class CompilerThreads {
         }
     }
 
-    /// Recognizes a compiler thread by its name, which the kernel cuts to 15 characters.
-    private static boolean compiles(Path thread) {
+    /// {@return 0 unless the thread is a compiler} It is recognized by its name, which the kernel cuts to 15 characters.
+    private static int nicenessFor(Path thread) {
         try {
             String name = Files.readString(thread.resolve("comm"));
-            return name.startsWith("C1 Compiler") || name.startsWith("C2 Compiler");
+            if (name.startsWith("C1 Compiler")) {
+                return C1_NICENESS;
+            }
+            return name.startsWith("C2 Compiler") ? C2_NICENESS : 0;
         } catch (IOException ended) {
-            return false;
+            return 0;
         }
     }
 }

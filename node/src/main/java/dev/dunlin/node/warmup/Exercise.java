@@ -14,63 +14,59 @@ import java.util.List;
 final class Exercise implements AutoCloseable {
     private static final int CLIENTS = 12;
     private static final int ROUNDS_PER_CONNECTION = 8;
-    private static final String TEXT = "a-value-like-many-others,";
+    private static final int ROUNDS_PER_PIPELINE = 4;
 
-    private static final List<String> STRINGS =
-            List.of(
-                    "SET key:0000000##### xxx",
-                    "GET key:0000000#####",
-                    "SET k## " + TEXT.repeat(5),
-                    "GET k##",
-                    "SET session:of:a:user:with:a:long:name:### " + TEXT + " EX 1##",
-                    "GET session:of:a:user:with:a:long:name:###",
-                    "set k### 1#",
-                    "INCR counter:###");
+    /// The clients from this one on send the commands for strings, which are the most common.
+    private static final int FIRST_WITH_STRINGS = 8;
 
-    private static final List<String> OTHERS =
-            List.of(
-                    "PING",
-                    "DEL k##",
-                    "EXISTS k##",
-                    "EXPIRE counter:### 100",
-                    "SET lock:## token NX PX 1#",
-                    "MSET {m}### a {m}### b",
-                    "MGET {m}### {m}###",
-                    "HSET hash:## field# 1#",
-                    "HGET hash:## field#",
-                    "HGETALL hash:##",
-                    "LPUSH list element#",
-                    "RPUSH list element#",
-                    "LPOP list",
-                    "LRANGE list 0 3",
-                    "SADD set member###",
-                    "SISMEMBER set member###",
-                    "ZADD sorted 1## member###",
-                    "ZRANGE sorted 0 3",
-                    "XADD stream MAXLEN ~ 500 * field value");
-
-    private final List<Pipeline> singles =
-            STRINGS.stream().map(command -> new Pipeline(List.of(command))).toList();
-    private final Pipeline mixed = new Pipeline(OTHERS);
+    private final List<Pipeline> strings = singles(UsualRequests.STRINGS);
+    private final List<Pipeline> others = singles(UsualRequests.OTHERS);
     private final Pipeline deep =
-            new Pipeline(Collections.nCopies(9, STRINGS).stream().flatMap(List::stream).toList());
+            new Pipeline(
+                    Collections.nCopies(9, UsualRequests.STRINGS).stream()
+                            .flatMap(List::stream)
+                            .toList());
     private final ScratchNode node;
     private final List<ScratchClient> clients = new ArrayList<>();
     private int rounds;
+    private int sent;
+    private int connections;
 
     Exercise(ScratchNode node) {
         this.node = node;
     }
 
+    private static List<Pipeline> singles(List<String> requests) {
+        return requests.stream()
+                .map(request -> new Pipeline(List.of(request.split(";", -1))))
+                .toList();
+    }
+
+    private ScratchClient connect() throws IOException {
+        ScratchClient client = node.connect();
+        if (connections++ == 0) {
+            client.ask(UsualRequests.SET_UP);
+        } else if (connections % 3 == 0) {
+            client.ask("HELLO 3");
+        }
+        return client;
+    }
+
     /// Lets each client send once, and waits for all replies.
     void round() throws IOException {
         while (clients.size() < CLIENTS) {
-            clients.add(node.connect());
+            clients.add(connect());
         }
         rounds++;
-        clients.getFirst().send(rounds % 4 == 0 ? deep : mixed);
-        for (int i = 1; i < CLIENTS; i++) {
-            clients.get(i).send(singles.get((rounds + i) % singles.size()));
+        if (rounds % ROUNDS_PER_PIPELINE == 0) {
+            clients.getFirst().send(deep);
+        }
+        for (int i = 0; i < CLIENTS; i++) {
+            clients.get(i)
+                    .send(
+                            i < FIRST_WITH_STRINGS
+                                    ? others.get(sent++ % others.size())
+                                    : strings.get((rounds + i) % strings.size()));
         }
         for (ScratchClient client : clients) {
             client.awaitReplies();

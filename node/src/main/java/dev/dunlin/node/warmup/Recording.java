@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.warmup;
 
+import dev.dunlin.node.loop.Transport;
 import java.io.IOException;
 import java.util.List;
 
@@ -11,41 +12,28 @@ import java.util.List;
 public final class Recording {
     /// Enough for the methods of the hot path to show their usual behaviour, but few enough to take only some seconds.
     /// Tests need only the classes, and ask for fewer.
-    private static final int ROUNDS = Integer.getInteger("dunlin.recordingRounds", 3000);
+    private static final int ROUNDS = Integer.getInteger("dunlin.recordingRounds", 1500);
 
-    private static final int CLUSTER_ROUNDS = ROUNDS / 3;
     private static final int MOVES = 100;
     private static final int SLOTS_PER_MOVE = 20;
 
     private static final int ROUNDS_PER_LONG_READ = 40;
 
-    /// A script like those of locks and queues, as one word.
-    private static final String SCRIPT =
-            """
-            local owner = redis.call('GET', KEYS[1])
-            if owner then
-              redis.call('HSET', KEYS[2], 'n', cjson.decode('{"n": 1}').n)
-              return {tonumber(ARGV[1]) + 1, string.format('%s', owner)}
-            end
-            return 0
-            """
-                    .replace(' ', '\t');
-
     /// The JVM treats a method as hot when it is called often, however long each call takes. So there are many short reads and few long ones.
     private static final List<String> OFTEN =
             List.of(
-                    "SADD few:## member#",
-                    "SMEMBERS few:##",
+                    "SADD members:## member#",
+                    "SMEMBERS members:##",
                     "LRANGE list 0 30",
                     "ZRANGE sorted 0 30",
                     "XRANGE stream - + COUNT 30",
                     "SET text:##### " + "long-enough-to-be-compressed,".repeat(2),
-                    "EVAL " + SCRIPT + " 2 k## job 1");
+                    "EVAL " + UsualRequests.SCRIPT + " 2 k{#}# job 1");
 
     /// The script has another text each time, because compiling has to be warm as well.
     private static final List<String> SELDOM =
             List.of(
-                    "EVAL " + SCRIPT + "--#### 2 k## job 1",
+                    "EVAL " + UsualRequests.SCRIPT + "--#### 2 k{#}# job 1",
                     "LRANGE list 0 -1",
                     "SMEMBERS set",
                     "ZRANGE sorted 0 -1 WITHSCORES",
@@ -58,17 +46,26 @@ public final class Recording {
         exerciseAlone();
     }
 
+    /// Runs as in a container, which usually forbids io_uring.
     private static void exerciseCluster() throws IOException {
         try (var nodes = new ScratchNodes()) {
             ScratchNode owner =
                     nodes.startCluster(
                             ScratchNodes.REPLICA,
-                            List.of("--appendonly", "yes", "--repl-diskless-sync-delay", "0"));
+                            List.of(
+                                    "--appendonly",
+                                    "yes",
+                                    "--repl-diskless-sync-delay",
+                                    "0",
+                                    "--maxmemory",
+                                    "1gb",
+                                    "--io-transport",
+                                    Transport.withoutIoUring().label()));
             try (var exercise = new Exercise(owner);
                     var moves = new MigrationExercise(owner, nodes.get(ScratchNodes.EMPTY));
                     var client = owner.connect()) {
                 client.await("WAIT 1 100", 1);
-                while (exercise.rounds() < CLUSTER_ROUNDS) {
+                while (exercise.rounds() < ROUNDS) {
                     exercise.round();
                 }
                 client.ask("INFO", "CLUSTER NODES", "CLUSTER SLOTS", "CLUSTER SHARDS", "FLUSHALL");

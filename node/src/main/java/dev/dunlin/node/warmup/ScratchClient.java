@@ -69,8 +69,8 @@ final class ScratchClient implements AutoCloseable {
             }
             long length = line();
             lastNumber = length;
-            if (type == '*' && length > 0) {
-                repliesDue += length;
+            if ((type == '*' || type == '~' || type == '%') && length > 0) {
+                repliesDue += type == '%' ? 2 * length : length;
             }
             for (long left = type == '$' && length >= 0 ? length + 2 : 0; left > 0; left--) {
                 read();
