@@ -4,8 +4,8 @@ package dev.dunlin.node.persistence.aof;
 import dev.dunlin.base.Invariant;
 import dev.dunlin.formats.aof.AofChecksum;
 import dev.dunlin.formats.aof.FileSum;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ final class AofAppender implements AutoCloseable {
     /// A copy of the only unwritten batch, if that is small. One buffer is written with much less work than several.
     private final ByteBuffer[] copy = {ByteBuffer.allocateDirect(COPY_BYTES_MAX)};
 
-    private final long copyAddress = MemorySegment.ofBuffer(copy[0]).address();
+    private final long copyAddress = Unpooled.wrappedBuffer(copy[0]).memoryAddress();
     private boolean firstIsCopied;
 
     private long writtenBytes;
