@@ -23,7 +23,8 @@ class CompilerThreadsTest {
     @SystemTest
     @Test
     void givenNode_whenItServes_thenItsLoopGoesBeforeTheCompilers() throws IOException {
-        try (var node = new ServerProcess(Kind.DUNLIN, dir, 1000).answering()) {
+        List<String> bothCompilers = List.of("-Xmx128m", "-XX:TieredStopAtLevel=4");
+        try (var node = new ServerProcess(Kind.DUNLIN, bothCompilers, dir, 1000).answering()) {
             Await.until(
                     "compilers give way",
                     10_000,

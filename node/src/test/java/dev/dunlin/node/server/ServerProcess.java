@@ -79,8 +79,8 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /// @param jvmOptions how much memory a Dunlin gets
-    ServerProcess(
+    /// @param jvmOptions options for the JVM of a Dunlin, which must limit its heap
+    public ServerProcess(
             Kind kind,
             List<String> jvmOptions,
             Path directory,
