@@ -84,7 +84,7 @@ final class StateFile {
         long maxEpoch = state.currentEpoch();
         for (PersistedNode saved : state.nodes()) {
             Node node = known(table, saved.id());
-            saved.slots().forEach(slot -> table.bind(slot, node));
+            table.bind(saved.slots(), node);
             node.shareSlots(saved.slots());
             maxEpoch = Math.max(maxEpoch, node.configEpoch);
             Node primary = table.find(saved.primary());

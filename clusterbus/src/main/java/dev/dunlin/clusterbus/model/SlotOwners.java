@@ -3,7 +3,9 @@ package dev.dunlin.clusterbus.model;
 
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Slot;
-import java.util.BitSet;
+import dev.dunlin.base.cluster.SlotRange;
+import java.util.Arrays;
+import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -18,11 +20,11 @@ public final class SlotOwners {
         this.owners = owners;
     }
 
-    /// {@return the same table, but with the owners that `now` names for the `changed` slots}
-    public SlotOwners with(BitSet changed, IntFunction<@Nullable NodeId> now) {
+    /// {@return the same table, but with each `changed` range bound to the owner that `now` names for its first slot}
+    public SlotOwners with(List<SlotRange> changed, IntFunction<@Nullable NodeId> now) {
         @Nullable NodeId[] copy = owners.clone();
-        for (int slot = changed.nextSetBit(0); slot >= 0; slot = changed.nextSetBit(slot + 1)) {
-            copy[slot] = now.apply(slot);
+        for (SlotRange range : changed) {
+            Arrays.fill(copy, range.first(), range.last() + 1, now.apply(range.first()));
         }
         return new SlotOwners(copy);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.failover;
 
+import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
@@ -66,7 +67,8 @@ public final class LeaseGrants {
         if (!core.records.isLossless(asker) && !core.records.owning(others).isEmpty()) {
             return true;
         }
-        for (int slot = others.next(0); slot >= 0; slot = others.next(slot + 1)) {
+        for (SlotRange run : core.table.runsOf(others)) {
+            int slot = run.first();
             Node owner = core.table.owner(slot);
             if (core.table.isLateClaim(asker, slot)) {
                 return true;

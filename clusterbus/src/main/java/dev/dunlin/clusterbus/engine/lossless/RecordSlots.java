@@ -38,8 +38,8 @@ public final class RecordSlots {
                 myself.slots()
                         .minus(record.slots())
                         .minus(record.slotsIn(SlotTransfer.Stage.GIVEN));
-        surplus.forEach(core.table::unbind);
-        missing.forEach(slot -> core.table.bind(slot, myself));
+        core.table.unbind(surplus);
+        core.table.bind(missing, myself);
         if (!missing.isEmpty() || core.refusedClaimEpoch > myself.configEpoch) {
             epochs.takeAbove(core.table.maxEpoch());
             core.info(

@@ -47,9 +47,9 @@ public final class Roles {
         // or we could not have been elected.
         myself.vote.settle();
         if (record != null && record.lossless()) {
-            RecordSlots.inherited(record, failed).forEach(slot -> core.table.bind(slot, myself));
+            core.table.bind(RecordSlots.inherited(record, failed), myself);
         } else if (failed != null) {
-            failed.slots().forEach(slot -> core.table.bind(slot, myself));
+            core.table.bind(failed.slots(), myself);
         }
         core.outbox.host(new Effect.PromoteSelf(core.newStamp()));
         core.outbox.saveAndSync();

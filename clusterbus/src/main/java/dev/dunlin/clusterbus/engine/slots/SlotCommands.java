@@ -35,12 +35,13 @@ public final class SlotCommands {
         if (refusal != null) {
             return refusal;
         }
-        slots.build()
-                .forEach(slot -> {
-                    core.table.importing.remove(slot);
-                    core.table.bind(slot, core.myself());
-                });
+        bindToMyself(slots.build());
         return changed();
+    }
+
+    private void bindToMyself(SlotSet slots) {
+        core.table.importing.keySet().removeIf(slots::contains);
+        core.table.bind(slots, core.myself());
     }
 
     public CommandResult delSlots(ClusterCommand.DelSlots command) {
@@ -49,7 +50,7 @@ public final class SlotCommands {
         if (refusal != null) {
             return refusal;
         }
-        slots.build().forEach(core.table::unbind);
+        core.table.unbind(slots.build());
         return changed();
     }
 
@@ -195,10 +196,7 @@ public final class SlotCommands {
         if (core.table.maxEpoch() >= command.epochMax()) {
             return CommandResult.error("The epochs of the cluster have changed too much");
         }
-        slots.forEach(slot -> {
-            core.table.importing.remove(slot);
-            core.table.bind(slot, core.myself());
-        });
+        bindToMyself(slots);
         epochs.takeAbove(core.table.maxEpoch());
         return changed();
     }

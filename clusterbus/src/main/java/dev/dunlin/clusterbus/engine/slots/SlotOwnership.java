@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.slots;
 
+import java.util.SortedMap;
+import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.Effect;
@@ -99,26 +101,26 @@ public final class SlotOwnership {
                 && (table.isReplaced(claimant) || claimant.header.recoveringSinceMs() != 0)) {
             others = withoutLateClaims(claimant, others, epoch);
         }
-        for (int slot = others.next(0); slot >= 0; slot = others.next(slot + 1)) {
+        for (SlotRange run : table.runsOf(others)) {
+            int slot = run.first();
             Node owner = table.owner(slot);
             long ownerEpoch = owner == null ? 0 : core.epochToBeat(owner, claimant);
             switch (decide(owner == claimant, table.isUnclaimed(slot), ownerEpoch, epoch)) {
                 case CONFIRMED, REFUSED -> {}
                 case WON -> {
                     if (owner == head) {
-                        lostByHead.add(slot);
+                        lostByHead.add(run);
                     }
                     if (owner != null && ClusterTable.sameShard(owner, head)) {
-                        lostByShard.add(slot);
+                        lostByShard.add(run);
                     }
-                    openSlotLost(slot, claimant);
-                    table.bind(slot, claimant);
+                    openSlotsLost(run, claimant);
+                    table.bindRun(run, claimant);
                     rebound = true;
                 }
             }
         }
-        SlotSet relinquished = claimant.slots().minus(slots);
-        relinquished.forEach(slot -> table.setClaimed(slot, false));
+        table.relinquish(claimant.slots().minus(slots));
         followTargetFailover(claimant, slots);
         if (rebound) {
             // A new epoch is synced where it is learned. Slots that migrate one by one under the
@@ -157,12 +159,12 @@ public final class SlotOwnership {
         Node myself = core.myself();
         var left = SlotSet.builder();
         boolean mine = false;
-        for (int slot = slots.next(0); slot >= 0; slot = slots.next(slot + 1)) {
-            boolean late = core.table.isLateClaim(claimant, slot);
-            if (!late || core.table.owner(slot) == myself) {
-                left.add(slot);
+        for (SlotRange run : core.table.runsOf(slots)) {
+            boolean late = core.table.isLateClaim(claimant, run.first());
+            if (!late || core.table.owner(run.first()) == myself) {
+                left.add(run);
                 // The keys of a migrating slot are with the claimant already.
-                mine |= late && !core.table.migrating.containsKey(slot);
+                mine |= late && within(core.table.migrating, run).size() < run.count();
             }
         }
         if (mine && epoch > myself.configEpoch && lease.held()) {
@@ -174,21 +176,19 @@ public final class SlotOwnership {
         return left.build();
     }
 
-    /// Updates the migrating and importing marks of a slot that has a new owner. They follow a
+    /// Updates the migrating and importing marks of slots that have a new owner. They follow a
     /// failover on the other side, and are removed when the slot went elsewhere.
-    private void openSlotLost(int slot, Node claimant) {
-        Node target = core.table.migrating.get(slot);
-        if (target != null && !ClusterTable.sameShard(claimant, core.myself())) {
-            core.table.migrating.remove(slot);
+    private void openSlotsLost(SlotRange run, Node claimant) {
+        if (!ClusterTable.sameShard(claimant, core.myself())) {
+            within(core.table.migrating, run).clear();
         }
-        Node source = core.table.importing.get(slot);
-        if (source != null && source != claimant) {
-            if (ClusterTable.sameShard(claimant, source)) {
-                core.table.importing.put(slot, claimant);
-            } else {
-                core.table.importing.remove(slot);
-            }
-        }
+        SortedMap<Integer, Node> sources = within(core.table.importing, run);
+        sources.values().removeIf(source -> !ClusterTable.sameShard(claimant, source));
+        sources.replaceAll((_, _) -> claimant);
+    }
+
+    private static SortedMap<Integer, Node> within(SortedMap<Integer, Node> marks, SlotRange run) {
+        return marks.subMap(run.first(), run.last() + 1);
     }
 
     private void followTargetFailover(Node claimant, SlotSet claimed) {
@@ -277,7 +277,8 @@ public final class SlotOwnership {
     /// {@return the owner of the first of `slots` that is not `claimant`'s and is known under a
     /// newer epoch, or null}
     public @Nullable Node newerOwner(SlotSet slots, @Nullable Node claimant, long epoch) {
-        for (int slot = slots.next(0); slot >= 0; slot = slots.next(slot + 1)) {
+        for (SlotRange run : core.table.runsOf(slots)) {
+            int slot = run.first();
             Node owner = core.table.owner(slot);
             if (owner != null
                     && owner != claimant

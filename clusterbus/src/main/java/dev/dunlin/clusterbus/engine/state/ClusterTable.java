@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.state;
 
+import java.util.Arrays;
+import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.Invariant;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
@@ -32,8 +34,8 @@ public final class ClusterTable {
 
     private SlotOwners ownersView = SlotOwners.NONE;
 
-    /// Slots whose owner differs from the one in `ownersView`.
-    private final BitSet rebound = new BitSet(Slot.COUNT);
+    /// Slots whose owner may differ from the one in `ownersView`, or null for none.
+    private SlotSet.@Nullable Builder rebound;
 
     public final TreeMap<Integer, Node> migrating = new TreeMap<>();
     public final TreeMap<Integer, Node> importing = new TreeMap<>();
@@ -133,7 +135,7 @@ public final class ClusterTable {
         if (primary != null) {
             primary.replicas.add(node);
         }
-        node.slots().forEach(rebound::set);
+        node.slots().ranges().forEach(this::markRebound);
     }
 
     /// Removes a node and all its relations. The caller closes its links.
@@ -182,34 +184,80 @@ public final class ClusterTable {
         return owners[slot];
     }
 
-    public void bind(int slot, Node owner) {
-        Node old = owners[slot];
-        if (old != null) {
-            old.removeSlot(slot);
+    /// {@return `slots` as ranges in which all slots have the same owner, and are all claimed or all unclaimed}
+    ///
+    /// Rules decide once for each range. A failover moves thousands of slots while clients wait, in code that is rarely compiled yet.
+    public List<SlotRange> runsOf(SlotSet slots) {
+        var runs = new ArrayList<SlotRange>();
+        for (SlotRange range : slots.ranges()) {
+            for (int first = range.first(); first <= range.last(); first = runs.getLast().last() + 1) {
+                runs.add(runFrom(first, range.last()));
+            }
         }
-        if (owner.slotCount() == 0 && anyPrimaryHasReplicas()) {
-            // A primary that gets its first slot in a cluster with replicas should get one as well.
-            owner.set(NodeFlags.MIGRATE_TO);
-        }
-        owners[slot] = owner;
-        owner.addSlot(slot);
-        notClaimed.clear(slot);
-        rebound.set(slot);
+        return runs;
     }
 
-    public void unbind(int slot) {
-        Node old = owners[slot];
-        if (old == null) {
-            return;
+    private SlotRange runFrom(int first, int lastMax) {
+        Node owner = owners[first];
+        int end = first + 1;
+        if (owner == null) {
+            while (end <= lastMax && owners[end] == null) {
+                end++;
+            }
+        } else if (end <= lastMax) {
+            int change =
+                    notClaimed.get(first)
+                            ? notClaimed.nextClearBit(first)
+                            : notClaimed.nextSetBit(first);
+            end = Math.min(owner.slots().nextAbsent(first), change < 0 ? Slot.COUNT : change);
         }
-        old.removeSlot(slot);
-        owners[slot] = null;
-        notClaimed.clear(slot);
-        rebound.set(slot);
+        return new SlotRange(first, Math.min(end - 1, lastMax));
+    }
+
+    public void bind(int slot, Node owner) {
+        bindRun(new SlotRange(slot, slot), owner);
+    }
+
+    public void bind(SlotSet slots, Node owner) {
+        for (SlotRange run : runsOf(slots)) {
+            bindRun(run, owner);
+        }
+    }
+
+    public void unbind(SlotSet slots) {
+        for (SlotRange run : runsOf(slots)) {
+            bindRun(run, null);
+        }
+    }
+
+    /// @param run one of [#runsOf]
+    /// @param owner null for none
+    public void bindRun(SlotRange run, @Nullable Node owner) {
+        Node old = owners[run.first()];
+        if (old != null) {
+            old.removeSlots(run);
+        }
+        if (owner != null) {
+            if (owner.slotCount() == 0 && anyPrimaryHasReplicas()) {
+                // A primary that gets its first slot in a cluster with replicas should get one as well.
+                owner.set(NodeFlags.MIGRATE_TO);
+            }
+            owner.addSlots(run);
+        }
+        Arrays.fill(owners, run.first(), run.last() + 1, owner);
+        notClaimed.clear(run.first(), run.last() + 1);
+        markRebound(run);
+    }
+
+    private void markRebound(SlotRange range) {
+        if (rebound == null) {
+            rebound = SlotSet.builder();
+        }
+        rebound.add(range);
     }
 
     public void unbindAll(Node node) {
-        node.slots().forEach(this::unbind);
+        unbind(node.slots());
     }
 
     private boolean anyPrimaryHasReplicas() {
@@ -227,8 +275,11 @@ public final class ClusterTable {
         return owners[slot] == null || notClaimed.get(slot);
     }
 
-    public void setClaimed(int slot, boolean claimed) {
-        notClaimed.set(slot, !claimed);
+    /// Notes that the owner of `slots` no longer claims them.
+    public void relinquish(SlotSet slots) {
+        for (SlotRange range : slots.ranges()) {
+            notClaimed.set(range.first(), range.last() + 1);
+        }
     }
 
     /// Notes that those of `slots` which are bound to `owner` are claimed by it.
@@ -261,9 +312,9 @@ public final class ClusterTable {
     }
 
     public SlotOwners ownersView() {
-        if (!rebound.isEmpty()) {
-            ownersView = ownersView.with(rebound, this::ownerId);
-            rebound.clear();
+        if (rebound != null) {
+            ownersView = ownersView.with(runsOf(rebound.build()), this::ownerId);
+            rebound = null;
         }
         return ownersView;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.state;
 
+import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.NodeFlags;
@@ -215,15 +216,15 @@ public final class Node implements Comparable<Node> {
     }
 
     /// Only for [ClusterTable#bind] and [ClusterTable#unbind].
-    void addSlot(int slot) {
-        changeSlots().add(slot);
-        slotCount++;
+    void addSlots(SlotRange range) {
+        changeSlots().add(range);
+        slotCount += range.count();
     }
 
     /// Only for [ClusterTable#bind] and [ClusterTable#unbind].
-    void removeSlot(int slot) {
-        changeSlots().remove(slot);
-        slotCount--;
+    void removeSlots(SlotRange range) {
+        changeSlots().remove(range);
+        slotCount -= range.count();
     }
 
     public DataPosition position() {

@@ -172,7 +172,7 @@ public final class SlotSet {
     }
 
     /// {@return the first slot from `from` on that is not in the set, or [Slot#COUNT]}
-    private int nextAbsent(int from) {
+    public int nextAbsent(int from) {
         for (int i = from >> 6; i < WORDS; i++) {
             long absent = ~words[i] & (i == from >> 6 ? -1L << from : -1L);
             if (absent != 0) {
@@ -254,8 +254,8 @@ public final class SlotSet {
         }
 
         public Builder add(SlotRange range) {
-            for (int slot = range.first(); slot <= range.last(); slot++) {
-                add(slot);
+            for (int i = range.first() >> 6; i <= range.last() >> 6; i++) {
+                words[i] |= mask(range, i);
             }
             return this;
         }
@@ -269,6 +269,13 @@ public final class SlotSet {
 
         public Builder remove(int slot) {
             words[checked(slot) >> 6] &= ~(1L << slot);
+            return this;
+        }
+
+        public Builder remove(SlotRange range) {
+            for (int i = range.first() >> 6; i <= range.last() >> 6; i++) {
+                words[i] &= ~mask(range, i);
+            }
             return this;
         }
 
@@ -286,6 +293,13 @@ public final class SlotSet {
         /// {@return the set as it is now; the builder can still be used afterwards}
         public SlotSet build() {
             return new SlotSet(words.clone());
+        }
+
+        /// {@return the bits of a range in one of the words that it touches}
+        private static long mask(SlotRange range, int word) {
+            long fromFirst = word == range.first() >> 6 ? -1L << range.first() : -1L;
+            long toLast = word == range.last() >> 6 ? -1L >>> ~range.last() : -1L;
+            return fromFirst & toLast;
         }
 
         private static int checked(int slot) {

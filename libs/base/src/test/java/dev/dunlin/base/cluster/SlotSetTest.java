@@ -77,6 +77,9 @@ class SlotSetTest {
                     assertThat(a.minus(b)).isEqualTo(fromModel(left));
                     assertThat(a.toBuilder().removeAll(b).build()).isEqualTo(a.minus(b));
                     assertThat(a.toBuilder().addAll(b).build()).isEqualTo(a.union(b));
+                    var byRanges = a.toBuilder();
+                    b.ranges().forEach(byRanges::remove);
+                    assertThat(byRanges.build()).isEqualTo(fromModel(left));
 
                     int slot = random.nextInt(Slot.COUNT);
                     assertThat(a.contains(slot)).isEqualTo(modelA.get(slot));
