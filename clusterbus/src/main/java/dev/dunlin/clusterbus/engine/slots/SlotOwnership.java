@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.slots;
 
-import java.util.SortedMap;
-import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.failover.WriteLease;
@@ -18,6 +17,7 @@ import dev.dunlin.clusterbus.wire.BusHeader;
 import dev.dunlin.clusterbus.wire.Update;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which slots belong to which node, by epochs alone (cluster spec, "Hash slots

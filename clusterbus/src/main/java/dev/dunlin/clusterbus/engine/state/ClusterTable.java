@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.state;
 
-import java.util.Arrays;
-import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.Invariant;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.SlotOwners;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
@@ -190,7 +190,9 @@ public final class ClusterTable {
     public List<SlotRange> runsOf(SlotSet slots) {
         var runs = new ArrayList<SlotRange>();
         for (SlotRange range : slots.ranges()) {
-            for (int first = range.first(); first <= range.last(); first = runs.getLast().last() + 1) {
+            for (int first = range.first();
+                    first <= range.last();
+                    first = runs.getLast().last() + 1) {
                 runs.add(runFrom(first, range.last()));
             }
         }
@@ -239,7 +241,8 @@ public final class ClusterTable {
         }
         if (owner != null) {
             if (owner.slotCount() == 0 && anyPrimaryHasReplicas()) {
-                // A primary that gets its first slot in a cluster with replicas should get one as well.
+                // A primary that gets its first slot in a cluster with replicas should get one as
+                // well.
                 owner.set(NodeFlags.MIGRATE_TO);
             }
             owner.addSlots(run);

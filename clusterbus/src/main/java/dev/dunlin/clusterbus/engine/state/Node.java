@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.state;
 
-import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
+import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.failover.PeerFailure;
 import dev.dunlin.clusterbus.engine.failover.PeerGrant;
