@@ -3,7 +3,7 @@ package dev.dunlin.node.server;
 
 import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.NodeId;
-import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.HostStatus;
@@ -37,13 +37,6 @@ import org.slf4j.LoggerFactory;
 /// Thread: owned by the node's loop; [#submit], [#submitAfter] and [#restore] may be called from others.
 final class ClusterOrders implements ClusterMember.Orders {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterOrders.class);
-
-    /// Milliseconds between two reports while a failover waits for this replica. Clients wait too, so one
-    /// report per tick is not enough.
-    private static final long TAKING_OVER_REPORT_MS = 2;
-
-    /// A failover that an operator requests is given up after five seconds.
-    private static final long TAKING_OVER_MS_MAX = 5000;
 
     private final NodeLoop loop;
     private final Keyspace keyspace;
@@ -128,10 +121,12 @@ final class ClusterOrders implements ClusterMember.Orders {
         ClusterView view = joined.view();
         SlotSet moving = keyspace.moving().slots();
         var found = SlotSet.builder();
-        for (int slot = 0; slot < Slot.COUNT; slot++) {
-            boolean deletedAnyway = moving.contains(slot) && view.ownerOf(slot) != null;
-            if (!deletedAnyway && !view.isMine(slot) && keyspace.slotSize(slot) > 0) {
-                found.add(slot);
+        for (SlotRange others : view.me().slots().complement().ranges()) {
+            for (int slot = others.first(); slot <= others.last(); slot++) {
+                boolean hasKeys = keyspace.slotSize(slot) > 0;
+                if (hasKeys && !(moving.contains(slot) && view.ownerOf(slot) != null)) {
+                    found.add(slot);
+                }
             }
         }
         joined.bus().keysFound(found.build());
@@ -324,18 +319,6 @@ final class ClusterOrders implements ClusterMember.Orders {
                                 ? Promotions.Cause.PLANNED
                                 : Promotions.Cause.FORCED,
                         loop.steadyMs());
-
-        reportUntil(loop.steadyMs() + TAKING_OVER_MS_MAX);
-    }
-
-    private void reportUntil(long deadlineMs) {
-        ClusterMember joined = member;
-        if (joined == null || primary == null || loop.steadyMs() >= deadlineMs) {
-            return;
-        }
-        report();
-        joined.bus().statusChanged();
-        loop.timer(TAKING_OVER_REPORT_MS, () -> reportUntil(deadlineMs));
     }
 
     @Override
