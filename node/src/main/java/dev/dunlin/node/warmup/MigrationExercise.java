@@ -15,6 +15,8 @@ import java.util.stream.IntStream;
 final class MigrationExercise implements AutoCloseable {
     private static final int BATCHES = 6;
     private static final int KEYS_PER_BATCH = 10;
+    private static final int LONG_STRING_BYTES = 4 << 20;
+    private static final int LONG_HASH_FIELDS = 10_000;
 
     private final ScratchNode source;
     private final ScratchNode target;
@@ -51,7 +53,7 @@ final class MigrationExercise implements AutoCloseable {
         atSource.ask(setSlot + " NODE " + target.id());
     }
 
-    /// Moves some slots as clusterctl does.
+    /// Moves some slots as clusterctl does. The last one also has values that are sent in slices.
     void whole(int slots) throws IOException {
         int[] filled = new int[slots];
         var ranges = new StringBuilder();
@@ -59,6 +61,12 @@ final class MigrationExercise implements AutoCloseable {
             filled[i] = fillSlot();
             ranges.append(" " + filled[i] + " " + filled[i]);
         }
+        atSource.ask(
+                "SETRANGE {" + tag + "}text " + LONG_STRING_BYTES + " end",
+                "HSET {"
+                        + tag
+                        + "}hash"
+                        + (" ######## " + "#".repeat(40)).repeat(LONG_HASH_FIELDS));
         atSource.ask(
                 "CLUSTER MIGRATESLOTS SLOTSRANGE" + ranges + " NODE " + target.id(),
                 "CLUSTER GETSLOTMIGRATIONS");

@@ -57,6 +57,8 @@ public final class Recording {
                                     "yes",
                                     "--repl-diskless-sync-delay",
                                     "0",
+                                    "--cluster-manual-failover-timeout",
+                                    "30000",
                                     "--maxmemory",
                                     "1gb",
                                     "--io-transport",
@@ -76,6 +78,17 @@ public final class Recording {
                     }
                 }
             }
+            failOver(nodes.get(ScratchNodes.REPLICA));
+        }
+    }
+
+    /// Clients wait during a planned failover, so its classes must be loaded and linked already.
+    private static void failOver(ScratchNode replica) throws IOException {
+        try (var client = replica.connect()) {
+            client.ask("INFO");
+            client.expectError("SET redirected 1");
+            client.await("CLUSTER FAILOVER");
+            client.await("WAIT 1 100", 1);
         }
     }
 

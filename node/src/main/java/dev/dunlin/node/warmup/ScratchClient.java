@@ -10,6 +10,8 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// A connection to a [ScratchNode]. It does as little as it can, because whatever it does is compiled too.
 ///
@@ -40,12 +42,36 @@ final class ScratchClient implements AutoCloseable {
         awaitReplies();
     }
 
+    /// Runs a command that must fail.
+    void expectError(String command) throws IOException {
+        send(new Pipeline(List.of(command)));
+        if (readReplies() == null) {
+            throw new IOException(command + " was not refused");
+        }
+    }
+
     /// Repeats a command until it replies with `number`.
     void await(String command, long number) throws IOException {
+        repeat(command, () -> lastNumber == number);
+    }
+
+    /// Repeats a command until it succeeds.
+    void await(String command) throws IOException {
+        repeat(command, () -> true);
+    }
+
+    private void repeat(String command, BooleanSupplier done) throws IOException {
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
-        for (ask(command); lastNumber != number; ask(command)) {
+        var pipeline = new Pipeline(List.of(command));
+        while (true) {
+            send(pipeline);
+            String error = readReplies();
+            if (error == null && done.getAsBoolean()) {
+                return;
+            }
             if (System.nanoTime() - endNs > 0) {
-                throw new IOException(command + " still replies " + lastNumber);
+                throw new IOException(
+                        command + " still replies " + (error == null ? lastNumber : error));
             }
             LockSupport.parkNanos(PAUSE_NS);
         }
@@ -58,14 +84,23 @@ final class ScratchClient implements AutoCloseable {
 
     /// @throws IOException also when a reply is an error, because then its command was not exercised
     void awaitReplies() throws IOException {
+        String error = readReplies();
+        if (error != null) {
+            throw new IOException(error);
+        }
+    }
+
+    /// {@return the last error among the replies, or null}
+    private @Nullable String readReplies() throws IOException {
+        String error = null;
         for (; repliesDue > 0; repliesDue--) {
             int type = read();
             if (type == '-') {
-                throw new IOException(
+                error =
                         new String(received, at, end - at, US_ASCII)
                                 .lines()
                                 .findFirst()
-                                .orElse("an error"));
+                                .orElse("an error");
             }
             long length = line();
             lastNumber = length;
@@ -76,6 +111,7 @@ final class ScratchClient implements AutoCloseable {
                 read();
             }
         }
+        return error;
     }
 
     /// {@return the number in the rest of a line, if it has one; negative for "-1"}

@@ -89,26 +89,25 @@ public final class Voting {
                         hasVote(primary, header),
                         core.table.currentEpoch(),
                         core.table.lastVoteEpoch());
-        switch (VoteRules.decide(self, ballot, core.nowMs, core.config.nodeTimeoutMs())) {
-            case Vote.Granted(long epoch) -> {
-                if (primary != null) {
-                    grant(candidate, primary, epoch, forced);
-                    return true;
-                }
-            }
-            case Vote.Denied(Denial reason) -> {
-                core.debug(
-                        "failover vote denied candidate="
-                                + candidate.id()
-                                + " epoch="
-                                + header.currentEpoch()
-                                + " reason="
-                                + reason);
-                // The candidate would be refused for ever unless it is sent the update that it has
-                // missed.
-                if (reason == Denial.STALE_CLAIM && newerOwner != null && !candidate.isMyself()) {
-                    ownership.sendUpdate(candidate, newerOwner);
-                }
+        Vote vote = VoteRules.decide(self, ballot, core.nowMs, core.config.nodeTimeoutMs());
+        // The JVM would generate a class for a pattern switch at the first vote, while clients
+        // wait.
+        if (vote instanceof Vote.Granted(long epoch) && primary != null) {
+            grant(candidate, primary, epoch, forced);
+            return true;
+        }
+        if (vote instanceof Vote.Denied(Denial reason)) {
+            core.debug(
+                    "failover vote denied candidate="
+                            + candidate.id()
+                            + " epoch="
+                            + header.currentEpoch()
+                            + " reason="
+                            + reason);
+            // The candidate would be refused for ever unless it is sent the update that it has
+            // missed.
+            if (reason == Denial.STALE_CLAIM && newerOwner != null && !candidate.isMyself()) {
+                ownership.sendUpdate(candidate, newerOwner);
             }
         }
         return false;
