@@ -42,6 +42,21 @@ import org.jspecify.annotations.Nullable;
 /// The node client over Lettuce: it writes the commands and reads the replies, which
 /// [NodeConnections] carries.
 public final class LettuceNodeClient implements NodeClient {
+    /// The default sections include `keysizes`, for which a Dunlin node scans all of its keys (ADR 42).
+    private static final List<String> INFO_SECTIONS =
+            List.of(
+                    "server",
+                    "clients",
+                    "memory",
+                    "persistence",
+                    "stats",
+                    "replication",
+                    "cpu",
+                    "modules",
+                    "errorstats",
+                    "cluster",
+                    "keyspace");
+
     /// Added to a time limit that the node applies itself, so that the node's own answer comes
     /// first.
     private static final Duration ANSWER_MARGIN = Duration.ofSeconds(5);
@@ -77,7 +92,17 @@ public final class LettuceNodeClient implements NodeClient {
 
     @Override
     public Map<String, String> info(HostPort node) throws NodeException {
-        return info(node, args());
+        CommandArgs<byte[], byte[]> sections = args();
+        INFO_SECTIONS.forEach(sections::add);
+        try {
+            return info(node, sections);
+        } catch (NodeException refused) {
+            if (refused.reason() != Reason.OTHER) {
+                throw refused;
+            }
+            // Before Redis 7, INFO takes only one section.
+            return info(node, args());
+        }
     }
 
     private Map<String, String> info(HostPort node, CommandArgs<byte[], byte[]> sections)

@@ -91,6 +91,33 @@ class LettuceNodeClientTest {
         }
     }
 
+    @Test
+    void givenANode_whenItsInfoIsRead_thenItNeedNotScanItsKeys() throws Exception {
+        try (var node = new OneLiner();
+                var client = client()) {
+            client.info(node.address());
+
+            assertThat(node.commands)
+                    .filteredOn(command -> command.startsWith("INFO"))
+                    .singleElement()
+                    .asString()
+                    .contains("replication", "keyspace")
+                    .doesNotContain("keysizes", "default", "all", "everything");
+        }
+    }
+
+    @Test
+    void givenAServerThatTakesOnlyOneSection_whenItsInfoIsRead_thenItGivesItsDefault()
+            throws Exception {
+        try (var node = new OneLiner();
+                var client = client()) {
+            node.takesOneSection = true;
+
+            assertThat(client.info(node.address())).containsEntry("role", "master");
+            assertThat(node.commands).endsWith("INFO");
+        }
+    }
+
     private static LettuceNodeClient client(String... passwords) {
         return new LettuceNodeClient(
                 new Credentials("", () -> new Passwords(List.of(passwords)), null));
@@ -106,6 +133,7 @@ class LettuceNodeClientTest {
                 new ServerSocket(0, THREADS, InetAddress.getLoopbackAddress());
         private final AtomicInteger connections = new AtomicInteger();
         private final Queue<String> commands = new ConcurrentLinkedQueue<>();
+        private volatile boolean takesOneSection;
 
         OneLiner() throws IOException {
             this("");
@@ -161,6 +189,8 @@ class LettuceNodeClientTest {
                                         : "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
                     } else if (!known) {
                         answer = error("NOAUTH Authentication required.");
+                    } else if (takesOneSection && words.size() > 2) {
+                        answer = error("ERR syntax error");
                     }
                     socket.getOutputStream().write(answer);
                 }
