@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,9 @@ final class AofWriter implements AutoCloseable {
     private static final long AVOID_FACTOR = 20;
 
     private static final long AVOID_NS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    /// About as long as a direct write takes.
+    private static final long BUSY_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(20);
 
     /// Largest batch that the loop writes directly.
     private static final long WRITE_NOW_BYTES_MAX = 256 << 10;
@@ -276,8 +280,8 @@ final class AofWriter implements AutoCloseable {
             items.clear();
             take(items);
             while (!busy.compareAndSet(false, true)) {
-                // The loop is in the middle of a write, which takes microseconds.
-                Thread.onSpinWait();
+                // The loop is in the middle of a write, and may need this core to finish it.
+                LockSupport.parkNanos(BUSY_PAUSE_NS);
             }
             for (Item item : items) {
                 switch (item) {
