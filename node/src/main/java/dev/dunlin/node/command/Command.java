@@ -33,6 +33,7 @@ public final class Command {
             Set.of(Flag.WRITE, Flag.MAY_REPLICATE, Flag.DENYOOM, Flag.STALE);
 
     private final String name;
+    private final String shortName;
     private final int arity;
     private final List<KeySpec> keySpecs;
     private final Handler handler;
@@ -82,6 +83,7 @@ public final class Command {
             List<String> categories,
             List<Command> subcommands) {
         this.name = name;
+        this.shortName = name.substring(name.indexOf('|') + 1);
         this.arity = arity;
         this.keySpecs = keySpecs;
         this.handler = handler;
@@ -205,7 +207,7 @@ public final class Command {
 
     /// {@return the part of the name after the `|`, or all of it}
     public String shortName() {
-        return name.substring(name.indexOf('|') + 1);
+        return shortName;
     }
 
     public int arity() {

@@ -26,6 +26,8 @@ public final class ProcessStats {
     /// Seconds of CPU time.
     public record CpuTime(double system, double user) {}
 
+    private static final Path SCHEDULER_TIMES = Path.of("/proc/thread-self/schedstat");
+
     private ProcessStats() {}
 
     /// {@return bytes of the process that are in memory}
@@ -73,10 +75,8 @@ public final class ProcessStats {
     /// {@return for how many nanoseconds the calling thread was runnable: it was running, or
     /// waiting for a CPU}
     public static long threadBusyNs() {
-        List<String> fields = words(Path.of("/proc/thread-self/schedstat"));
-        return fields.size() > 1
-                ? Long.parseLong(fields.get(0)) + Long.parseLong(fields.get(1))
-                : 0;
+        String[] fields = read(SCHEDULER_TIMES).split(" ", -1);
+        return fields.length > 2 ? Long.parseLong(fields[0]) + Long.parseLong(fields[1]) : 0;
     }
 
     private static CpuTime cpu(Path stat) {

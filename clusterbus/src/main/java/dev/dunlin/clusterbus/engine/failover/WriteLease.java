@@ -214,10 +214,15 @@ public final class WriteLease {
     /// us.
     private boolean isAlone() {
         Node myself = core.myself();
-        return myself.isPrimary()
-                && myself.replicas.isEmpty()
-                && core.table.shardPeers().stream()
-                        .allMatch(peer -> peer.isPrimary() && peer.isFailed());
+        if (!myself.isPrimary() || !myself.replicas.isEmpty()) {
+            return false;
+        }
+        for (Node peer : core.table.shardPeers()) {
+            if (!peer.isPrimary() || !peer.isFailed()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private WriteLeaseView decide() {

@@ -137,10 +137,15 @@ public final class Heartbeats {
 
     /// Announces the nodes that have just finished a handshake with us.
     public void introduceNewMembers() {
-        if (core.nowMs - introducedMs >= INTRODUCTION_INTERVAL_MS
-                && core.table.nodes().stream().anyMatch(this::needsIntroduction)) {
-            introducedMs = core.nowMs;
-            announceToAll();
+        if (core.nowMs - introducedMs < INTRODUCTION_INTERVAL_MS) {
+            return;
+        }
+        for (Node node : core.table.nodes()) {
+            if (needsIntroduction(node)) {
+                introducedMs = core.nowMs;
+                announceToAll();
+                return;
+            }
         }
     }
 
