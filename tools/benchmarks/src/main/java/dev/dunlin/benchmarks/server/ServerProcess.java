@@ -249,8 +249,13 @@ public final class ServerProcess implements AutoCloseable {
     /// {@return the version that the server reports, such as `7.0.15`}
     public String version() throws IOException {
         // Valkey always reports the Redis that it descends from.
-        boolean valkey = control.ask("INFO", "server").contains("valkey_version:");
-        return control.info("server", valkey ? "valkey_version" : "redis_version");
+        String fields = control.ask("INFO", "server");
+        for (String own : List.of("dunlin_version", "valkey_version")) {
+            if (fields.contains(own + ":")) {
+                return control.info("server", own);
+            }
+        }
+        return control.info("server", "redis_version");
     }
 
     /// {@return bytes of physical memory that the server holds}
