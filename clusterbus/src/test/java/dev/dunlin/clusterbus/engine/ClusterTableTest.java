@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// Compares the table, which works on ranges, with a model that changes one slot at a time.
@@ -82,10 +83,10 @@ class ClusterTableTest {
     }
 
     private static final class Model {
-        final Node[] owners = new Node[Slot.COUNT];
+        final @Nullable Node[] owners = new Node[Slot.COUNT];
         final boolean[] unclaimed = new boolean[Slot.COUNT];
 
-        void bind(int slot, Node owner) {
+        void bind(int slot, @Nullable Node owner) {
             owners[slot] = owner;
             unclaimed[slot] = false;
         }
