@@ -2,16 +2,21 @@
 package dev.dunlin.node;
 
 import dev.dunlin.clusterbus.store.NodesConfException;
+import dev.dunlin.node.acl.Catalog;
+import dev.dunlin.node.command.CommandTable;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.CommandLine;
 import dev.dunlin.node.config.ConfigException;
+import dev.dunlin.node.config.ConfigFile;
 import dev.dunlin.node.config.ProcessDirectives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.config.Version;
 import dev.dunlin.node.process.Daemon;
 import dev.dunlin.node.process.ProcessLog;
+import dev.dunlin.node.server.Families;
 import dev.dunlin.node.tools.CheckAof;
+import dev.dunlin.node.tools.CheckConfig;
 import dev.dunlin.node.tools.CheckRdb;
 import dev.dunlin.node.warmup.Recording;
 import java.io.BufferedReader;
@@ -29,7 +34,6 @@ import org.slf4j.LoggerFactory;
 
 /// Starts one or more data nodes: `dunlin-node [redis.conf] [--directive value ...]`, with the same arguments as redis-server.
 public final class Main {
-    private static final int INPUT_BYTES_MAX = 16 << 20;
 
     private Main() {}
 
@@ -56,6 +60,12 @@ public final class Main {
         if (!words.isEmpty() && words.getFirst().equals("check-rdb")) {
             System.exit(CheckRdb.run(words.subList(1, words.size()), System.out));
         }
+        if (!words.isEmpty() && words.getFirst().equals("check-config")) {
+            Catalog commands = new CommandTable(Families.all()).catalog();
+            System.exit(
+                    CheckConfig.run(
+                            words.subList(1, words.size()), commands, System.in, System.out));
+        }
         BufferShares.ofProcess().sizePool();
         System.exit(run(words));
     }
@@ -67,8 +77,10 @@ public final class Main {
         }
         try {
             byte[] input =
-                    readsInput(words) ? System.in.readNBytes(INPUT_BYTES_MAX + 1) : new byte[0];
-            if (input.length > INPUT_BYTES_MAX) {
+                    readsInput(words)
+                            ? System.in.readNBytes(ConfigFile.INPUT_BYTES_MAX + 1)
+                            : new byte[0];
+            if (input.length > ConfigFile.INPUT_BYTES_MAX) {
                 throw new ConfigException(
                         "Fatal error, the configuration on stdin is larger than 16 MB");
             }

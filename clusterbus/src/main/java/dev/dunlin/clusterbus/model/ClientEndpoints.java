@@ -7,12 +7,17 @@ import org.jspecify.annotations.Nullable;
 /// What a Dunlin node offers to clients besides its ordinary port (ADR 45). It is announced on the bus and not stored.
 /// A port of 0 means that the node has none.
 ///
+/// @param offer null without a primary port, and for a node of an earlier release
 /// @param external where clients outside the cluster's network reach the node; null if it announces no such address
 /// @param relayKey random for each start of the node; a relay proves with it that it is a member. It must not reach a log or a reply
 public record ClientEndpoints(
-        PortPair primary, PortPair sentinel, @Nullable ExternalAddress external, UUID relayKey) {
+        PortPair primary,
+        PortPair sentinel,
+        @Nullable ReplicaOffer offer,
+        @Nullable ExternalAddress external,
+        UUID relayKey) {
     public static final ClientEndpoints NONE =
-            new ClientEndpoints(new PortPair(0, 0), new PortPair(0, 0), null, new UUID(0, 0));
+            new ClientEndpoints(new PortPair(0, 0), new PortPair(0, 0), null, null, new UUID(0, 0));
 
     /// The plain port and the TLS port of one service.
     public record PortPair(int plain, int tls) {
@@ -31,8 +36,19 @@ public record ClientEndpoints(
         }
     }
 
+    public ReplicaOffer offerOrUsual() {
+        return offer == null ? ReplicaOffer.USUAL : offer;
+    }
+
     @Override
     public String toString() {
-        return "primary=" + primary + " sentinel=" + sentinel + " external=" + external;
+        return "primary="
+                + primary
+                + " sentinel="
+                + sentinel
+                + " offer="
+                + offer
+                + " external="
+                + external;
     }
 }

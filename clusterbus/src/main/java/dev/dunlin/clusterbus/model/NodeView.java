@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param endpoints [ClientEndpoints#NONE] until it has announced some
 /// @param configuration the version of its stored configuration; null until it has announced one, and for other servers
 /// @param announcedMs when its last heartbeat arrived that would have named that version; 0 if none has since this node started
+/// @param replicates whether it is another replica of this shard, and its last heartbeat said that its replication link is up
 public record NodeView(
         NodeId id,
         NodeAddress address,
@@ -43,7 +44,8 @@ public record NodeView(
         @Nullable InternalSecret internalSecret,
         ClientEndpoints endpoints,
         @Nullable ConfigurationStamp configuration,
-        long announcedMs) {
+        long announcedMs,
+        boolean replicates) {
     /// {@return whether `CLUSTER NODES` calls the node connected}
     public boolean connected() {
         return flags.isMyself() || outboundSinceMs != 0;
@@ -77,6 +79,7 @@ public record NodeView(
                 internalSecret,
                 endpoints,
                 configuration,
-                announcedMs);
+                announcedMs,
+                replicates);
     }
 }

@@ -17,6 +17,7 @@ import dev.dunlin.clusterbus.model.ExternalAddress;
 import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
+import dev.dunlin.clusterbus.model.ReplicaOffer;
 import dev.dunlin.clusterbus.wire.ext.ConfigurationExt;
 import dev.dunlin.clusterbus.wire.ext.EndpointsExt;
 import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
@@ -52,6 +53,10 @@ final class ExtensionCodec {
 
     /// Five ports and the relay key. The external host follows as text.
     private static final int ENDPOINTS_FIXED_BYTES = 5 * Short.BYTES + 2 * Long.BYTES;
+
+    /// Two ports, the priority and a flag. They follow the external host, where earlier releases stop reading, and take more bytes than
+    /// any padding.
+    private static final int OFFER_BYTES = 2 * Short.BYTES + Integer.BYTES + 1;
 
     private static final int LOCATION_BYTES = EXTENSION_HEADER_BYTES + 2 * Integer.BYTES;
     private static final int HISTORY_BYTES = EXTENSION_HEADER_BYTES + 2 * Long.BYTES;
@@ -222,6 +227,11 @@ final class ExtensionCodec {
         out.writeShort(external == null ? 0 : external.port());
         out.writeCharSequence(external == null ? "" : external.host(), ISO_8859_1);
         out.writeByte(0);
+        ReplicaOffer offer = endpoints.offer();
+        if (offer != null) {
+            out.writeShort(offer.ports().plain()).writeShort(offer.ports().tls());
+            out.writeInt(offer.priority()).writeBoolean(offer.listed());
+        }
     }
 
     private static PingExtension endpoints(ByteBuf in) {
@@ -230,8 +240,17 @@ final class ExtensionCodec {
         var relayKey = new UUID(in.readLong(), in.readLong());
         int port = in.readUnsignedShort();
         String host = Fields.paddedText(in, in.readerIndex(), in.readableBytes());
+        in.skipBytes(Math.min(host.length() + 1, in.readableBytes()));
+        ReplicaOffer offer =
+                in.readableBytes() < OFFER_BYTES
+                        ? null
+                        : new ReplicaOffer(
+                                new PortPair(in.readUnsignedShort(), in.readUnsignedShort()),
+                                in.readInt() & Integer.MAX_VALUE,
+                                in.readBoolean());
         return new EndpointsExt(
-                new ClientEndpoints(primary, sentinel, ExternalAddress.of(host, port), relayKey));
+                new ClientEndpoints(
+                        primary, sentinel, offer, ExternalAddress.of(host, port), relayKey));
     }
 
     private static long ttlSeconds(long unsigned) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.ShardId;
-import dev.dunlin.clusterbus.engine.failover.FailoverElection;
+import dev.dunlin.clusterbus.engine.failover.Candidate;
 import dev.dunlin.clusterbus.wire.BusMessage;
 import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.FailoverAuthAck;
@@ -113,16 +113,22 @@ class FailoverElectionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"5, 1, true", "5, 3, false", "6, 3, true", "4, 1, false"})
-    void givenASibling_whenCompared_thenItIsAheadWithMoreDataOrEqualDataAndASmallerId(
-            long offset, int sibling, boolean ahead) {
-        var theirs = new DataPosition(1, offset);
-        var mine = new DataPosition(1, 5);
+    @CsvSource({
+        "5, 100, 1, true",
+        "5, 100, 3, false",
+        "6, 200, 3, true",
+        "4, 1, 1, false",
+        "5, 99, 3, true",
+        "5, 101, 1, false"
+    })
+    void givenASibling_whenCompared_thenDataDecidesAndThenThePriorityAndThenTheId(
+            long offset, int priority, int sibling, boolean ahead) {
+        var theirs =
+                new Candidate(new DataPosition(1, offset), priority, EngineHarness.id(sibling));
+        var mine = new Candidate(new DataPosition(1, 5), 100, EngineHarness.id(2));
 
-        assertThat(
-                        FailoverElection.isAhead(
-                                theirs, EngineHarness.id(sibling), mine, EngineHarness.id(2)))
-                .isEqualTo(ahead);
+        assertThat(theirs.isAheadOf(mine)).isEqualTo(ahead);
+        assertThat(mine.isAheadOf(theirs)).isEqualTo(!ahead);
     }
 
     @Test

@@ -14,6 +14,7 @@ import dev.dunlin.clusterbus.model.ExternalAddress;
 import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.Member;
+import dev.dunlin.clusterbus.model.ReplicaOffer;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.clusterbus.model.SlotTransfer;
 import dev.dunlin.clusterbus.wire.BusHeader;
@@ -155,6 +156,12 @@ public final class RandomMessages {
                             new ClientEndpoints(
                                     new PortPair(port(random), port(random)),
                                     new PortPair(port(random), port(random)),
+                                    random.nextBoolean()
+                                            ? null
+                                            : new ReplicaOffer(
+                                                    new PortPair(port(random), port(random)),
+                                                    random.nextInt(1000),
+                                                    random.nextBoolean()),
                                     ExternalAddress.of(
                                             "a".repeat(random.nextInt(256)), port(random)),
                                     new UUID(random.nextLong(), random.nextLong())));

@@ -5,11 +5,17 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /// The names that rules can use for commands: `get`, `config|set`, `@read`. Each stands for a set of numbers of commands.
 ///
 /// Thread: filled before the node starts, then only read.
 public final class Catalog {
+    /// The categories and commands of JSON, search and time series, which come with Redis 8.
+    private static final Pattern OF_MISSING_MODULES =
+            Pattern.compile(
+                    "@(json|search|timeseries)|(json|_?ft|search|ts|timeseries)\\.[a-z0-9_.|-]+");
+
     private final Map<String, BitSet> members = new HashMap<>();
     private final BitSet all = new BitSet();
 
@@ -23,9 +29,17 @@ public final class Catalog {
         all.or(ids);
     }
 
+    /// {@return whether a name in lower case is accepted, but stands for no command}
+    static boolean isOfMissingModule(String name) {
+        return OF_MISSING_MODULES.matcher(name).matches();
+    }
+
     /// {@return the commands that a name in lower case stands for, which the caller must not change}
     BitSet commands(String name) throws RuleException {
         BitSet ids = name.equals("@all") ? all : members.get(name);
+        if (ids == null && isOfMissingModule(name)) {
+            return new BitSet();
+        }
         if (ids == null) {
             throw new RuleException(RuleException.UNKNOWN_NAME);
         }

@@ -4,22 +4,33 @@ package dev.dunlin.node.acl;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// The users that an ACL file or the `user` lines of a redis.conf declare. No problem that it reports quotes a password.
 final class Declarations {
+    /// Gets what is wrong with a declaration. Reading goes on unless it throws.
+    interface Findings {
+        void error(IOException problem) throws IOException;
+
+        void warning(String text);
+    }
+
     private final Users users;
+    private final Findings findings;
     private final Map<String, Rights> declared = new HashMap<>();
     private long heapBytes;
 
-    private Declarations(Users users) {
+    private Declarations(Users users, Findings findings) {
         this.users = users;
+        this.findings = findings;
     }
 
     /// @param lines each a name and its rules
-    static Map<String, Rights> ofConfiguration(List<List<String>> lines, Users users)
-            throws IOException {
-        var all = new Declarations(users);
+    static Map<String, Rights> ofConfiguration(
+            List<List<String>> lines, Users users, Findings findings) throws IOException {
+        var all = new Declarations(users, findings);
         for (List<String> line : lines) {
             all.add(line, "Error in user declaration '" + line.getFirst() + "'");
         }
@@ -27,8 +38,9 @@ final class Declarations {
     }
 
     /// Unlike Redis, skips comments.
-    static Map<String, Rights> ofFile(String file, String text, Users users) throws IOException {
-        var all = new Declarations(users);
+    static Map<String, Rights> ofFile(String file, String text, Users users, Findings findings)
+            throws IOException {
+        var all = new Declarations(users, findings);
         String[] lines = text.split("\n", -1);
         for (int i = 0; i < lines.length; i++) {
             String place = file + ":" + (i + 1);
@@ -62,7 +74,23 @@ final class Declarations {
             heapBytes += name.length() + rights.heapBytes();
             users.requireRoom(heapBytes);
         } catch (RuleException e) {
-            throw new IOException(place + ": " + e.withoutSecrets(), e);
+            findings.error(new IOException(place + ": " + e.withoutSecrets(), e));
+        }
+        List<String> unused =
+                words.stream()
+                        .skip(1)
+                        .flatMap(word -> Stream.of(word.toLowerCase(Locale.ROOT).split("[ ()]")))
+                        .filter(rule ->
+                                rule.matches("[+-].+")
+                                        && Catalog.isOfMissingModule(rule.substring(1)))
+                        .toList();
+        if (!unused.isEmpty()) {
+            findings.warning(
+                    "the ACL rules "
+                            + String.join(" ", unused)
+                            + " of the user "
+                            + name
+                            + " have no effect: Dunlin does not have these commands");
         }
     }
 }

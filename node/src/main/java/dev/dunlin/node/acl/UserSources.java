@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -29,6 +30,19 @@ import org.slf4j.LoggerFactory;
 /// Thread: owned by the node's loop.
 public final class UserSources {
     private static final Logger LOG = LoggerFactory.getLogger(UserSources.class);
+
+    private static final Declarations.Findings STRICT =
+            new Declarations.Findings() {
+                @Override
+                public void error(IOException problem) throws IOException {
+                    throw problem;
+                }
+
+                @Override
+                public void warning(String text) {
+                    LOG.warn("{}", text);
+                }
+            };
 
     private final Users users;
     private final Settings settings;
@@ -62,13 +76,37 @@ public final class UserSources {
         if (hasFile()) {
             load(TextFiles.read(settings.path(AccessDirectives.ACL_FILE)));
         } else {
-            replace(Declarations.ofConfiguration(settings.users(), users));
+            replace(Declarations.ofConfiguration(settings.users(), users, STRICT));
         }
     }
 
     /// Same as [#load()], with the text of the ACL file.
     public void load(String text) throws IOException {
-        replace(Declarations.ofFile(settings.get(AccessDirectives.ACL_FILE), text, users));
+        replace(Declarations.ofFile(settings.get(AccessDirectives.ACL_FILE), text, users, STRICT));
+    }
+
+    /// Reports what is wrong with each user that [#load()] would read, and changes nothing.
+    ///
+    /// @throws IOException when the ACL file cannot be read, or has a line that declares no user
+    public void check(Consumer<String> errors, Consumer<String> warnings) throws IOException {
+        var findings =
+                new Declarations.Findings() {
+                    @Override
+                    public void error(IOException problem) {
+                        errors.accept(String.valueOf(problem.getMessage()));
+                    }
+
+                    @Override
+                    public void warning(String text) {
+                        warnings.accept(text);
+                    }
+                };
+        if (hasFile()) {
+            String text = TextFiles.read(settings.path(AccessDirectives.ACL_FILE));
+            Declarations.ofFile(settings.get(AccessDirectives.ACL_FILE), text, users, findings);
+        } else {
+            Declarations.ofConfiguration(settings.users(), users, findings);
+        }
     }
 
     private void replace(Map<String, Rights> declared) {

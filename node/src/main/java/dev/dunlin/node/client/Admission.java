@@ -3,6 +3,7 @@ package dev.dunlin.node.client;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.BufferShares;
@@ -80,16 +81,16 @@ public final class Admission {
     /// Makes a client of a TCP connection, or refuses it.
     ///
     /// @param peer the client's address; for a relayed connection it is not the channel's
-    public void accept(Channel channel, boolean encrypted, PortKind port, SocketAddress peer) {
-        if (!turnsAway(channel, encrypted, peer)) {
-            admit(
-                    new ClientSocket(
-                            channel,
-                            encrypted ? network.acceptTls(channel) : null,
-                            null,
-                            port,
-                            peer));
+    /// @return null if it was refused
+    public @Nullable Client accept(
+            Channel channel, boolean encrypted, PortKind port, SocketAddress peer) {
+        boolean full = port == PortKind.SENTINEL ? isSentinelFull(channel) : isFull(channel);
+        if (turnsAway(channel, encrypted, peer, full)) {
+            return null;
         }
+        return admit(
+                new ClientSocket(
+                        channel, encrypted ? network.acceptTls(channel) : null, null, port, peer));
     }
 
     /// Makes a client of a connection through the Unix socket `file`, or refuses it.
@@ -104,11 +105,16 @@ public final class Admission {
     /// @param peer null for the Unix socket
     /// @return whether it was refused
     public boolean turnsAway(Channel channel, boolean encrypted, @Nullable SocketAddress peer) {
+        return turnsAway(channel, encrypted, peer, isFull(channel));
+    }
+
+    private boolean turnsAway(
+            Channel channel, boolean encrypted, @Nullable SocketAddress peer, boolean full) {
         if (registry.isClosed()) {
             channel.close();
         } else if (peer != null && network.isProtected() && !Addresses.isLocal(peer)) {
             refuse(channel, encrypted, PROTECTED);
-        } else if (isFull(channel)) {
+        } else if (full) {
             refuse(channel, encrypted, TOO_MANY_CLIENTS);
         } else {
             return false;
@@ -116,7 +122,7 @@ public final class Admission {
         return true;
     }
 
-    private void admit(ClientSocket socket) {
+    private Client admit(ClientSocket socket) {
         stats.connectionsReceived++;
         loop.turn();
         var connection =
@@ -138,6 +144,16 @@ public final class Admission {
                         }
                     });
         }
+        return connection.client();
+    }
+
+    /// Half of the file descriptors stay for the ports that serve data.
+    private boolean isSentinelFull(Channel channel) {
+        int countMax =
+                Math.min(
+                        settings.get(NetworkDirectives.SENTINEL_MAX_CLIENTS),
+                        descriptors.clientsMax() / 2);
+        return !registry.hasRoomAtSentinel(countMax) || !mayKeepDescriptor(channel);
     }
 
     /// {@return whether there is no room for another client}

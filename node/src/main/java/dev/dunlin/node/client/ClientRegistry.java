@@ -5,6 +5,7 @@ import dev.dunlin.base.HeapBudget;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.resp.RespError;
 import java.util.Collection;
@@ -34,6 +35,7 @@ public final class ClientRegistry {
     private Consumer<Client> onHandshakeFailed = client -> {};
     private long lastId;
     private int reserved;
+    private int ofSentinelPort;
     private boolean closed;
 
     /// @param gone called for each client that has disconnected
@@ -70,6 +72,7 @@ public final class ClientRegistry {
 
     void add(Client client) {
         clients.put(client.id(), client);
+        ofSentinelPort += client.port() == PortKind.SENTINEL ? 1 : 0;
         connections.charge(CONNECTION_BYTES);
     }
 
@@ -80,7 +83,13 @@ public final class ClientRegistry {
 
     /// {@return whether the Java heap has room for another connection} What other clients keep does not count, so that they cannot lock out an operator.
     boolean hasRoom() {
-        return connections.bytes() + CONNECTION_BYTES <= HeapBudget.keptBytesMax();
+        return (size() + 1L) * CONNECTION_BYTES <= HeapBudget.keptBytesMax();
+    }
+
+    /// {@return whether the Sentinel port may have another connection} Its connections get half as much of the Java heap as the others.
+    boolean hasRoomAtSentinel(int countMax) {
+        return ofSentinelPort < countMax
+                && (ofSentinelPort + 1L) * CONNECTION_BYTES <= HeapBudget.keptBytesMax() / 2;
     }
 
     /// Closes all connections at once, and accepts no more.
@@ -96,6 +105,7 @@ public final class ClientRegistry {
 
     void remove(Client client) {
         if (clients.remove(client.id()) != null) {
+            ofSentinelPort -= client.port() == PortKind.SENTINEL ? 1 : 0;
             connections.release(CONNECTION_BYTES);
             gone.accept(client);
         }
@@ -103,7 +113,7 @@ public final class ClientRegistry {
 
     /// {@return how many connections count towards `maxclients`}
     int size() {
-        return clients.size() + reserved;
+        return clients.size() - ofSentinelPort + reserved;
     }
 
     /// Counts a connection that is not a client of this node, because it is held or relayed.

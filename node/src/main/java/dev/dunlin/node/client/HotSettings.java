@@ -70,6 +70,11 @@ public final class HotSettings {
         return messageBuffer;
     }
 
+    /// {@return whether ordinary clients or subscribers have a soft limit}
+    public boolean hasSoftLimit() {
+        return outputBuffer.softBytes() > 0 || messageBuffer.softBytes() > 0;
+    }
+
     /// {@return `min-replicas-to-write`}
     public int replicasToWriteMin() {
         return replicasToWriteMin;

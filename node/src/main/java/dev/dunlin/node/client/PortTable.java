@@ -25,6 +25,8 @@ final class PortTable {
                     new Use(NetworkDirectives.TLS_PORT, PortKind.ORDINARY, true),
                     new Use(NetworkDirectives.PRIMARY_PORT, PortKind.PRIMARY, false),
                     new Use(NetworkDirectives.TLS_PRIMARY_PORT, PortKind.PRIMARY, true),
+                    new Use(NetworkDirectives.REPLICA_PORT, PortKind.REPLICA, false),
+                    new Use(NetworkDirectives.TLS_REPLICA_PORT, PortKind.REPLICA, true),
                     new Use(NetworkDirectives.SENTINEL_PORT, PortKind.SENTINEL, false),
                     new Use(NetworkDirectives.TLS_SENTINEL_PORT, PortKind.SENTINEL, true),
                     new Use(NetworkDirectives.EXTERNAL_PORT, PortKind.EXTERNAL, false),
@@ -57,7 +59,8 @@ final class PortTable {
             if (use.kind != PortKind.ORDINARY && !settings.get(Directives.CLUSTER_ENABLED)) {
                 throw new IOException(use.directive + " needs cluster-enabled yes");
             }
-            if (use.kind == PortKind.SENTINEL && !NetworkDirectives.hasPrimaryPort(settings)) {
+            if ((use.kind == PortKind.SENTINEL || use.kind == PortKind.REPLICA)
+                    && !NetworkDirectives.hasPrimaryPort(settings)) {
                 throw new IOException(
                         use.directive + " needs a primary-port or a tls-primary-port");
             }

@@ -9,6 +9,7 @@ import dev.dunlin.clusterbus.model.ClientEndpoints.PortPair;
 import dev.dunlin.clusterbus.model.ExternalAddress;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
+import dev.dunlin.clusterbus.model.ReplicaOffer;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Setting;
@@ -28,8 +29,12 @@ public final class BusSettings {
     /// Calls `onChange` whenever one of the directives about the cluster has changed.
     public static void watch(Settings settings, Runnable onChange) {
         settings.onChange(onChange, Directives.ofCluster().toArray(Setting<?>[]::new));
+        settings.onChange(onChange, NetworkDirectives.ofFurtherPorts());
         settings.onChange(
                 onChange,
+                Directives.REPLICA_PRIORITY,
+                Directives.REPLICA_ANNOUNCED,
+                Directives.REPLICA_ANNOUNCE_PORT,
                 Directives.REPL_PING_REPLICA_PERIOD,
                 Directives.AVAILABILITY_ZONE,
                 Directives.PORT,
@@ -112,7 +117,9 @@ public final class BusSettings {
                 settings.get(Directives.CLUSTER_MIGRATION_BARRIER),
                 settings.get(Directives.CLUSTER_ALLOW_REPLICA_MIGRATION),
                 settings.get(Directives.CLUSTER_REQUIRE_FULL_COVERAGE),
-                settings.get(Directives.CLUSTER_REPLICA_NO_FAILOVER),
+                settings.get(Directives.CLUSTER_REPLICA_NO_FAILOVER)
+                        || (NetworkDirectives.hasPrimaryPort(settings)
+                                && settings.get(Directives.REPLICA_PRIORITY) == 0),
                 Math.min(
                         settings.get(Directives.CLUSTER_PING_INTERVAL),
                         settings.get(Directives.CLUSTER_NODE_TIMEOUT) / 2),
@@ -130,16 +137,48 @@ public final class BusSettings {
     }
 
     private static ClientEndpoints endpoints(Settings settings, UUID relayKey) {
+        boolean hasPrimaryPort = NetworkDirectives.hasPrimaryPort(settings);
         return new ClientEndpoints(
                 new PortPair(
-                        settings.get(NetworkDirectives.PRIMARY_PORT),
-                        settings.get(NetworkDirectives.TLS_PRIMARY_PORT)),
+                        mapped(
+                                settings,
+                                NetworkDirectives.PRIMARY_PORT,
+                                NetworkDirectives.PRIMARY_ANNOUNCE_PORT),
+                        mapped(
+                                settings,
+                                NetworkDirectives.TLS_PRIMARY_PORT,
+                                NetworkDirectives.PRIMARY_ANNOUNCE_TLS_PORT)),
                 new PortPair(
-                        settings.get(NetworkDirectives.SENTINEL_PORT),
-                        settings.get(NetworkDirectives.TLS_SENTINEL_PORT)),
+                        mapped(
+                                settings,
+                                NetworkDirectives.SENTINEL_PORT,
+                                NetworkDirectives.SENTINEL_ANNOUNCE_PORT),
+                        mapped(
+                                settings,
+                                NetworkDirectives.TLS_SENTINEL_PORT,
+                                NetworkDirectives.SENTINEL_ANNOUNCE_TLS_PORT)),
+                hasPrimaryPort ? offer(settings) : null,
                 ExternalAddress.parse(settings.get(Directives.CLUSTER_ANNOUNCE_EXTERNAL)),
-                NetworkDirectives.hasPrimaryPort(settings)
-                        ? relayKey
-                        : ClientEndpoints.NONE.relayKey());
+                hasPrimaryPort ? relayKey : ClientEndpoints.NONE.relayKey());
+    }
+
+    private static ReplicaOffer offer(Settings settings) {
+        return new ReplicaOffer(
+                new PortPair(
+                        mapped(
+                                settings,
+                                NetworkDirectives.REPLICA_PORT,
+                                Directives.REPLICA_ANNOUNCE_PORT),
+                        mapped(
+                                settings,
+                                NetworkDirectives.TLS_REPLICA_PORT,
+                                NetworkDirectives.REPLICA_ANNOUNCE_TLS_PORT)),
+                settings.get(Directives.REPLICA_PRIORITY),
+                settings.get(Directives.REPLICA_ANNOUNCED));
+    }
+
+    /// {@return the port at which others reach `own`; 0 if that is not open}
+    private static int mapped(Settings settings, Setting<Integer> own, Setting<Integer> announced) {
+        return settings.get(own) == 0 ? 0 : orElse(settings.get(announced), settings.get(own));
     }
 }

@@ -8,6 +8,7 @@ import dev.dunlin.node.replication.ReplicaProgress;
 import dev.dunlin.node.replication.ReplicaState;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /// How a primary that is shutting down hands its slots to one of its replicas. Rules only, no I/O.
@@ -106,16 +107,23 @@ public final class HandOver {
     private Step choose(ClusterView view, Collection<ReplicaProgress> replicas, long steadyMs) {
         NodeView best = null;
         long bestOffset = offset - 1;
-        boolean hope = false;
-        for (NodeView node : view.nodes().values()) {
-            if (!view.myself().equals(node.primary())
-                    || node.flags().isFailed()
-                    || tried.contains(node.id())) {
-                continue;
-            }
+        List<NodeView> candidates =
+                view.myReplicas().stream()
+                        .filter(node ->
+                                !node.flags().isFailed()
+                                        && !tried.contains(node.id())
+                                        && priority(node) != 0
+                                        && reached(node, replicas) != NO_SYNC)
+                        .toList();
+        boolean hope = !candidates.isEmpty();
+        // The preferred replicas get the first half of the time to catch up.
+        int priorityMax =
+                steadyMs < limitMs - SYNC_MS_MAX / 2
+                        ? candidates.stream().mapToInt(HandOver::priority).min().orElse(0)
+                        : Integer.MAX_VALUE;
+        for (NodeView node : candidates) {
             long reached = reached(node, replicas);
-            hope |= reached != NO_SYNC;
-            if (reached > bestOffset) {
+            if (reached > bestOffset && priority(node) <= priorityMax) {
                 best = node;
                 bestOffset = reached;
             }
@@ -144,6 +152,10 @@ public final class HandOver {
             unmatched |= replica.node() == null && replica.port() != 0;
         }
         return unmatched ? node.offset() : NO_SYNC;
+    }
+
+    private static int priority(NodeView node) {
+        return node.endpoints().offerOrUsual().priority();
     }
 
     private Step giveUp(String reason) {

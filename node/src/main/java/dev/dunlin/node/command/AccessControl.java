@@ -102,10 +102,16 @@ public final class AccessControl {
         return ctx.services().settings().get(NetworkDirectives.SENTINEL_PASSWORD);
     }
 
-    /// The Sentinel port has one user. As in Redis, it accepts any password while it needs none.
+    /// The Sentinel port has one user, which may have a second name. As in Redis, it accepts any password while it needs none.
     private void logInAtSentinel(Args args, String command, String userName, String secret) {
         String password = sentinelPassword();
-        if (!userName.equals(User.DEFAULT)
+        String ownName = ctx.services().settings().get(NetworkDirectives.SENTINEL_USER);
+        boolean exists =
+                userName.equals(User.DEFAULT)
+                        || (!ownName.isEmpty()
+                                && userName.equals(
+                                        new String(ownName.getBytes(UTF_8), ISO_8859_1)));
+        if (!exists
                 || !(password.isEmpty()
                         || MessageDigest.isEqual(
                                 secret.getBytes(ISO_8859_1), password.getBytes(UTF_8)))) {
@@ -116,7 +122,7 @@ public final class AccessControl {
                             context(ctx.client()),
                             shown(args, 0),
                             User.DEFAULT));
-            auditLogin(command, userName, userName.equals(User.DEFAULT));
+            auditLogin(command, userName, exists);
             throw new CommandException(RespError.WRONG_PASS);
         }
         if (!password.isEmpty()) {

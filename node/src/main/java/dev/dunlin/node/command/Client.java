@@ -128,7 +128,11 @@ public final class Client {
 
     /// {@return whether the node presents itself to this client as a server without a cluster}
     public boolean seesStandalone() {
-        return sender().port == PortKind.PRIMARY;
+        return sender().port == PortKind.PRIMARY || usesReplicaPort();
+    }
+
+    public boolean usesReplicaPort() {
+        return sender().port == PortKind.REPLICA;
     }
 
     /// {@return which addresses of nodes are reported to this client}
@@ -156,6 +160,12 @@ public final class Client {
         repliesOff = true;
         closeAfterReply = true;
         link.send(_ -> {});
+    }
+
+    /// Same as [#dismiss], but does not wait until the client has taken its replies.
+    public void disconnect() {
+        dismiss();
+        link.close();
     }
 
     boolean isDismissed() {
@@ -325,7 +335,7 @@ public final class Client {
 
     /// {@return whether the client has sent READONLY, so that it may read from a replica}
     public boolean readOnly() {
-        return readOnly;
+        return readOnly || port == PortKind.REPLICA;
     }
 
     public void readOnly(boolean on) {

@@ -21,6 +21,8 @@ import dev.dunlin.node.tracking.Tracker;
 import dev.dunlin.store.offheap.HashIndex;
 import dev.dunlin.store.offheap.RegionFull;
 import io.netty.buffer.ByteBuf;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -74,6 +76,7 @@ public final class CommandRunner {
     private final Args loggedArgs;
 
     private final HeapWatch heap = new HeapWatch();
+    private final UnitClock unitClock = new UnitClock();
 
     /// How many commands the running transaction or script has called.
     private int commandsInside;
@@ -331,6 +334,12 @@ public final class CommandRunner {
         waitsForRoom = true;
     }
 
+    /// {@return Unix time in microseconds, for TIME} It stands still in a transaction or script.
+    public long timeMicros() {
+        long exact = ChronoUnit.MICROS.between(Instant.EPOCH, ctx.services().exactTime());
+        return inTransaction ? unitClock.micros(ctx.unixMs(), exact) : exact;
+    }
+
     /// {@return how many bytes have been logged so far}
     public long logOffset() {
         return log.offset();
@@ -413,6 +422,10 @@ public final class CommandRunner {
             }
             command.handler().run(ctx, args, reply);
             failure = null;
+            if (reply.errors() != errorsBefore && !command.isExec()) {
+                // Such as a script that returns an error.
+                command.countFailed();
+            }
         } catch (CommandException e) {
             if (e.error() == HeapRoom.FULL
                     && command.has(Flag.WRITE)
@@ -579,6 +592,7 @@ public final class CommandRunner {
                 }
                 messages.clear();
                 commandsInside = 0;
+                unitClock.unitEnded();
                 heapOverfull = false;
                 releaseArguments();
             }

@@ -82,7 +82,7 @@ public final class CommandTable {
         byName.forEach(this::insert);
     }
 
-    Catalog catalog() {
+    public Catalog catalog() {
         return catalog;
     }
 

@@ -99,6 +99,10 @@ public final class KeyRouting {
             sameSlot = true;
             client.crossedSlots();
         }
+        if (client.usesReplicaPort() && !member.isPrimary() && ctx.isUnsharded()) {
+            // A standalone replica serves reads whatever has become of its primary.
+            return null;
+        }
         boolean channels = has(client, command, Flag.PUBSUB);
         NodeView target =
                 client.readOnly() && sameSlot && !channels && !writes(client, command)

@@ -35,6 +35,9 @@ public interface Migrator {
     /// Tries held commands again in the next turn of the loop, because a RESTORE among them has more to do.
     void retryHeldSoon();
 
+    /// {@return how many connections are kept open for the next MIGRATE}
+    int idleConnections();
+
     /// {@return whether any key is being sent}
     boolean isSending();
 

@@ -109,8 +109,13 @@ public interface NodeServices {
     /// @return a timer that can cancel the task
     Timer after(long delayMs, Runnable task);
 
-    /// Says that the node is working, for a command that takes long. Otherwise its cluster would take it for dead.
-    void stillWorking();
+    /// Says that a script is still running. Otherwise the cluster would take the node for dead.
+    ///
+    /// @return whether the script is over `cluster-script-timeout`
+    boolean scriptRuns(long runningMs, boolean hasWritten);
+
+    /// Called when any script has ended.
+    void scriptEnded();
 
     /// Serves other clients in the middle of a script that takes long. They get [BusyScript#error] for most commands.
     void serveOthers();

@@ -47,6 +47,7 @@ final class AcceptedDirectives {
         var ticks = new Topic("periodic work runs ten times a second, and goes on between commands while there is more of it");
         ticks.mutable("hz", SpecialTypes.hertz(), 10);
         ticks.mutable("dynamic-hz", yesNo(), true);
+        ticks.mutable("loading-process-events-interval-bytes", integer(1024, MAX), 512 << 10);
 
         var cores = new Topic("a node is one thread; a machine with many cores runs many nodes (`--nodes`)");
         cores.fixed("io-threads", integer(1, 128), 1);
@@ -72,8 +73,7 @@ final class AcceptedDirectives {
         var order = new Topic("each node has a seed of its own for the order of SCAN");
         order.fixed("hash-seed", text(), "");
 
-        var versions = new Topic("a node reads all that Redis 8.2 and Valkey 9.1 write, and says that it is a Redis");
-        versions.mutable("rdb-version-check", oneOf("strict", "relaxed"), "strict");
+        var versions = new Topic("a node always says that it is a Redis");
         versions.mutable("extended-redis-compatibility", yesNo(), false);
 
         var checks = new Topic("payloads and files are always checked in full");
@@ -87,6 +87,7 @@ final class AcceptedDirectives {
 
         var replication = new Topic("replication decides this itself: a replica loads from a temporary file");
         replication.mutable("repl-diskless-load", oneOf("disabled", "on-empty-db", "swapdb", "flushdb", "flush-before-load"), "disabled");
+        replication.mutable("repl-rdb-channel", yesNo(), true);
         replication.mutable("repl-disable-tcp-nodelay", yesNo(), false);
         replication.mutable("dual-channel-replication-enabled", yesNo(), false);
         replication.mutable("replica-full-sync-buffer-limit", hugeMemory(), 0L);
@@ -120,13 +121,21 @@ final class AcceptedDirectives {
         tests.mutable("key-load-delay", integer(Integer.MIN_VALUE, MAX), 0);
         tests.mutable("enable-debug-assert", yesNo(), false);
 
+        var expiry = new Topic("SCAN and RANDOMKEY delete the expired keys that they find, in transactions and scripts too");
+        expiry.mutable("lazyexpire-nested-arbitrary-keys", yesNo(), true);
+        var lua = new Topic("scripts do not get `getfenv`, `setfenv` and `newproxy`");
+        lua.fixed("lua-enable-deprecated-api", yesNo(), false);
+        var crashes = new Topic("a node logs a stalled loop by itself, and exits after an internal error");
+        crashes.mutable("watchdog-period", integer(0, MAX), 0);
+        crashes.mutable("use-exit-on-panic", yesNo(), false);
+
         var announced = new Topic("all clients are told the same address, so only the default is accepted");
         String instead = "all clients are told the same; use cluster-announce-ip and cluster-announce-port";
         announced.mutable("cluster-announce-client-ipv4", SpecialTypes.only(text(), "", instead), "");
         announced.mutable("cluster-announce-client-ipv6", SpecialTypes.only(text(), "", instead), "");
         announced.mutable("cluster-announce-client-port", SpecialTypes.only(integer(0, 65535), 0, instead), 0);
 
-        List<Topic> others = List.of(forks, pinning, ticks, cores, freeing, slices, secrets, order, versions, checks, disk, lists, replication, cluster, arrays, missing, slowlog, damage, tests, announced);
+        List<Topic> others = List.of(forks, pinning, ticks, cores, freeing, slices, secrets, order, versions, checks, disk, lists, replication, cluster, arrays, missing, slowlog, damage, tests, expiry, lua, crashes, announced);
         return Stream.of(others, AccessDirectives.reasons(), NetworkDirectives.reasons(), ProcessDirectives.reasons()).flatMap(List::stream).toList();
     }
     // spotless:on

@@ -25,6 +25,10 @@ public final class AccessDirectives {
             "entries that ACL LOG keeps, 10,000 at most");
     public static final Setting<String> ACL_PUBSUB_DEFAULT = USERS.mutable("acl-pubsub-default", oneOf("allchannels", "resetchannels"), "resetchannels",
             "the channels that a new user or selector begins with");
+
+    private static final Topic MODULES = new Topic("modules cannot be loaded");
+
+    public static final Setting<String> ENABLE_MODULE_COMMAND = MODULES.fixed("enable-module-command", oneOf("no", "yes", "local"), "no");
     // spotless:on
 
     private AccessDirectives() {}
@@ -36,8 +40,6 @@ public final class AccessDirectives {
 
     /// {@return those that are only accepted, by the reason why they change nothing}
     static List<Topic> reasons() {
-        var modules = new Topic("modules cannot be loaded");
-        modules.fixed("enable-module-command", oneOf("no", "yes", "local"), "no");
-        return List.of(modules);
+        return List.of(MODULES);
     }
 }

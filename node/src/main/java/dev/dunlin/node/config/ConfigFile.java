@@ -3,25 +3,51 @@ package dev.dunlin.node.config;
 
 import dev.dunlin.formats.codec.ConfigWords;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the text of a redis.conf into [Settings].
 ///
 /// Thread: one reader per start of a node.
-final class ConfigFile {
+public final class ConfigFile {
+    public static final int INPUT_BYTES_MAX = 16 << 20;
     private static final int INCLUDE_DEPTH_MAX = 16;
 
     private static final String BAD_DIRECTIVE = "Bad directive or wrong number of arguments";
 
     private final Settings settings;
 
+    /// Gets the wrong lines; null if the first one ends the reading.
+    private @Nullable List<String> problems;
+
     ConfigFile(Settings settings) {
         this.settings = settings;
+    }
+
+    /// Reads all lines that are right into `settings`. {@return what is wrong with the others}
+    ///
+    /// @param name of a file, or `-` for `stdin`
+    public static List<String> problems(String name, InputStream stdin, Settings settings) {
+        List<String> found = new ArrayList<>();
+        var reader = new ConfigFile(settings);
+        reader.problems = found;
+        try {
+            if (name.equals("-")) {
+                reader.load(ConfigText.of(stdin.readNBytes(INPUT_BYTES_MAX)), "");
+            } else {
+                reader.load(read(Path.of(name)), name);
+            }
+            reader.check();
+        } catch (ConfigException | IOException e) {
+            found.add(String.valueOf(e.getMessage()).lines().reduce("", (_, last) -> last));
+        }
+        return found;
     }
 
     /// {@return the text of a file, see [ConfigText]}
@@ -67,8 +93,13 @@ final class ConfigFile {
             try {
                 apply(line, depth);
             } catch (IllegalArgumentException e) {
-                throw ConfigException.inLine(
-                        i + 1, source, withoutPassword(line), String.valueOf(e.getMessage()));
+                String reason = String.valueOf(e.getMessage());
+                if (problems == null) {
+                    throw ConfigException.inLine(i + 1, source, withoutPassword(line), reason);
+                }
+                String place = source.isEmpty() ? "" : source + ":" + (i + 1) + ": ";
+                // An unknown directive may have a password.
+                problems.add(place + line.split("\\s", 2)[0] + ": " + reason);
             }
         }
     }
@@ -103,14 +134,23 @@ final class ConfigFile {
         switch (all.getFirst().toLowerCase(Locale.ROOT)) {
             case "include" -> include(words, depth);
             case "rename-command" -> rename(words);
-            case "loadmodule" -> throw new IllegalArgumentException("modules cannot be loaded");
+            case "loadmodule" -> BundledModules.load(words, settings);
             // Redis has removed these directives, and still ignores them.
             case "list-max-ziplist-entries", "list-max-ziplist-value", "lua-replicate-commands" -> {
                 if (words.size() != 1) {
                     throw new IllegalArgumentException(BAD_DIRECTIVE);
                 }
             }
-            case String name -> settings.parse(name, words);
+            case String name -> set(name, words);
+        }
+    }
+
+    private void set(String name, List<String> words) {
+        String reason = BundledModules.reasonToIgnore(name);
+        if (reason == null) {
+            settings.parse(name, words);
+        } else {
+            settings.addIgnored(name, reason);
         }
     }
 

@@ -91,7 +91,9 @@ public final class ConfigRewrite {
             return null;
         }
         String name = words.get().getFirst().toLowerCase(Locale.ROOT);
-        if (KEPT.contains(name) || name.equals("user")) {
+        if (KEPT.contains(name)
+                || name.equals("user")
+                || BundledModules.reasonToIgnore(name) != null) {
             return name;
         }
         Setting<?> setting = settings.find(name);

@@ -67,6 +67,9 @@ public final class Directives {
     public static final Setting<Long> TRACKING_TABLE_MAX_KEYS = CLIENTS.mutable("tracking-table-max-keys", longInteger(0, Long.MAX_VALUE), 1_000_000L,
             "keys that are tracked for client-side caching; with 0, only the Java heap limits them");
 
+    public static final Setting<String> REDIS_VERSION = CLIENTS.fixed("redis-version", text("like `8.8.0`", SpecialTypes::version), Version.REDIS,
+            "the [version of Redis](compatibility.md#the-reported-version) that INFO, HELLO and scripts report. It changes no command. Not in Redis");
+
     private static final Topic MEMORY = topic("Memory");
 
     public static final Setting<Long> MAX_MEMORY = MEMORY.mutable("maxmemory", hugeMemory(), 0L,
@@ -149,6 +152,8 @@ public final class Directives {
             "refuse writes while the last save has failed");
     public static final Setting<Boolean> RDB_COMPRESSION = DUMP_FILE.mutable("rdbcompression", yesNo(), true,
             "compress strings");
+    public static final Setting<String> RDB_VERSION_CHECK = DUMP_FILE.mutable("rdb-version-check", oneOf("strict", "relaxed"), "strict",
+            "with `relaxed`, files, full syncs and RESTORE payloads of [newer servers](from-redis.md#newer-servers) are loaded if all their records are known. As in Valkey");
     public static final Setting<String> RDB_FORMAT = DUMP_FILE.mutable("rdb-format", oneOf("redis", "valkey", "common", "redis-8.8"), "redis",
             "how dumps, DUMP and `redis-cli --rdb` write field TTLs: for Redis 7.4 and later, for Valkey 9 and later, or not at all (`common`), which also lets older servers be replicas and MIGRATE targets; `redis-8.8` writes everything for Redis 8.8, and lets it be a replica while there are [arrays, idempotent ids or released entries](from-redis.md#data-of-redis-88); Dunlin reads each format");
     public static final Setting<Boolean> RDB_CHECKSUM = DUMP_FILE.fixed("rdbchecksum", yesNo(), true,
@@ -215,13 +220,13 @@ public final class Directives {
     public static final Setting<Boolean> REPLICA_REFUSE_OLDER_PRIMARY = REPLICATION.mutable("replica-refuse-older-primary", yesNo(), false,
             "outside a cluster, a replica keeps its data and stops following a primary that comes back without some of its writes");
     public static final Setting<Integer> REPLICA_PRIORITY = REPLICATION.mutable("replica-priority", integer(0, MAX), 100,
-            "the lower, the sooner Sentinel promotes this replica; 0 for never", "slave-priority");
+            "the lower, the sooner this replica is promoted, by Sentinel or in a [shard with primary ports](one-shard.md#which-replica-takes-over); 0 for never", "slave-priority");
     public static final Setting<Boolean> REPLICA_ANNOUNCED = REPLICATION.mutable("replica-announced", yesNo(), true,
-            "Sentinel lists this replica");
+            "SENTINEL REPLICAS lists this replica");
     public static final Setting<String> REPLICA_ANNOUNCE_IP = REPLICATION.mutable("replica-announce-ip", text(), "",
             "address announced to the primary and to Sentinel; empty for the address of the connection", "slave-announce-ip");
     public static final Setting<Integer> REPLICA_ANNOUNCE_PORT = REPLICATION.mutable("replica-announce-port", integer(0, 65535), 0,
-            "port announced to the primary and to Sentinel; 0 for `port`", "slave-announce-port");
+            "port announced to the primary and to Sentinel; 0 for `port`. With a `replica-port`, the port at which clients reach that", "slave-announce-port");
     public static final Setting<Integer> MIN_REPLICAS_TO_WRITE = REPLICATION.mutable("min-replicas-to-write", integer(0, MAX), 0,
             "replicas that must be connected for writes to be accepted; 0 for none", "min-slaves-to-write");
     public static final Setting<Integer> MIN_REPLICAS_MAX_LAG = REPLICATION.mutable("min-replicas-max-lag", integer(0, MAX), 10,
@@ -257,6 +262,8 @@ public final class Directives {
             "file with the node's identity and what it knows of the cluster; the node alone writes it");
     public static final Setting<Long> CLUSTER_NODE_TIMEOUT = CLUSTER.mutable("cluster-node-timeout", longInteger(0, Long.MAX_VALUE), 15000L,
             "milliseconds without an answer after which a node counts as failed");
+    public static final Setting<Long> CLUSTER_SCRIPT_TIMEOUT = CLUSTER.mutable("cluster-script-timeout", longInteger(-1, Long.MAX_VALUE), 0L,
+            "milliseconds for which a script may run on a primary that has a replica, and at least one node timeout. Then it is stopped or, if it has written, a replica takes over. 0 for two node timeouts, -1 for no limit. Not in Redis");
     public static final Setting<Long> CLUSTER_PING_INTERVAL = CLUSTER.mutable("cluster-ping-interval", longInteger(0, Long.MAX_VALUE), 0L,
             "most milliseconds between two pings to a node; 0, or anything longer, means half the node timeout");
     public static final Setting<Integer> CLUSTER_PORT = CLUSTER.fixed("cluster-port", integer(0, 65535), 0,
@@ -342,6 +349,11 @@ public final class Directives {
                 .toList();
     }
 
+    /// {@return whether data of an RDB version that is newer than all known ones may be loaded}
+    public static boolean acceptsNewerRdb(Settings settings) {
+        return settings.get(RDB_VERSION_CHECK).equals("relaxed");
+    }
+
     /// {@return the directives about the cluster}
     public static List<Setting<?>> ofCluster() {
         return CLUSTER.settings();
@@ -351,6 +363,7 @@ public final class Directives {
     static List<Topic> topics() {
         return Stream.of(
                         TOPICS,
+                        FilterDirectives.topics(),
                         AccessDirectives.topics(),
                         NetworkDirectives.topics(),
                         ProcessDirectives.topics())

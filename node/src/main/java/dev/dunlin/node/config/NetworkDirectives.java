@@ -43,14 +43,32 @@ public final class NetworkDirectives {
             "port that leads to the current primary, for [clients without cluster support](one-shard.md); 0 for none. Not in Redis");
     public static final Setting<Integer> TLS_PRIMARY_PORT = FURTHER_PORTS.fixed("tls-primary-port", integer(0, 65535), 0,
             "`primary-port` with TLS. Not in Redis");
+    public static final Setting<Integer> REPLICA_PORT = FURTHER_PORTS.fixed("replica-port", integer(0, 65535), 0,
+            "port at which the node serves reads as a standalone replica does; 0 for none. It needs a primary port. Not in Redis");
+    public static final Setting<Integer> TLS_REPLICA_PORT = FURTHER_PORTS.fixed("tls-replica-port", integer(0, 65535), 0,
+            "`replica-port` with TLS. Not in Redis");
     public static final Setting<Integer> SENTINEL_PORT = FURTHER_PORTS.fixed("sentinel-port", integer(0, 65535), 0,
             "port that answers as a Sentinel and gives no access to data; 0 for none. It needs a primary port. Not in Redis");
     public static final Setting<Integer> TLS_SENTINEL_PORT = FURTHER_PORTS.fixed("tls-sentinel-port", integer(0, 65535), 0,
             "`sentinel-port` with TLS. Not in Redis");
     public static final Setting<String> SENTINEL_PRIMARY_NAME = FURTHER_PORTS.mutable("sentinel-primary-name", text("name without spaces", SpecialTypes::primaryName), "mymaster",
             "the name under which SENTINEL lists the primary. Not in Redis");
+    public static final Setting<String> SENTINEL_USER = FURTHER_PORTS.mutable("sentinel-user", text(), "",
+            "user name that the Sentinel port accepts besides `default`; empty for none. Not in Redis");
     public static final Setting<String> SENTINEL_PASSWORD = FURTHER_PORTS.mutable("sentinel-password", secret(), "",
             "password of the Sentinel port; empty for none. Not in Redis");
+    public static final Setting<Integer> SENTINEL_MAX_CLIENTS = FURTHER_PORTS.mutable("sentinel-maxclients", integer(1, MAX), 10_000,
+            "connections of the Sentinel port; they do not count towards `maxclients`. Not in Redis");
+    public static final Setting<Integer> PRIMARY_ANNOUNCE_PORT = FURTHER_PORTS.mutable("primary-announce-port", integer(0, 65535), 0,
+            "port at which clients and other nodes reach `primary-port`, if that is mapped; 0 for the same. Not in Redis");
+    public static final Setting<Integer> PRIMARY_ANNOUNCE_TLS_PORT = FURTHER_PORTS.mutable("primary-announce-tls-port", integer(0, 65535), 0,
+            "the same for `tls-primary-port`. Not in Redis");
+    public static final Setting<Integer> SENTINEL_ANNOUNCE_PORT = FURTHER_PORTS.mutable("sentinel-announce-port", integer(0, 65535), 0,
+            "the same for `sentinel-port`. Not in Redis");
+    public static final Setting<Integer> SENTINEL_ANNOUNCE_TLS_PORT = FURTHER_PORTS.mutable("sentinel-announce-tls-port", integer(0, 65535), 0,
+            "the same for `tls-sentinel-port`. Not in Redis");
+    public static final Setting<Integer> REPLICA_ANNOUNCE_TLS_PORT = FURTHER_PORTS.mutable("replica-announce-tls-port", integer(0, 65535), 0,
+            "the same for `tls-replica-port`. For `replica-port` it is `replica-announce-port`. Not in Redis");
     public static final Setting<Integer> EXTERNAL_PORT = FURTHER_PORTS.fixed("external-port", integer(0, 65535), 0,
             "port whose clients get the `cluster-announce-external` address of each node; 0 for none. Not in Redis");
     public static final Setting<Integer> TLS_EXTERNAL_PORT = FURTHER_PORTS.fixed("tls-external-port", integer(0, 65535), 0,
@@ -129,6 +147,11 @@ public final class NetworkDirectives {
     /// {@return the file that a directive names, or null} As in Redis, a relative path starts at `dir`.
     public static @Nullable Path path(Settings settings, Setting<String> directive) {
         return settings.get(directive).isEmpty() ? null : settings.path(directive);
+    }
+
+    /// {@return the directives about the further ports of a cluster node}
+    public static Setting<?>[] ofFurtherPorts() {
+        return FURTHER_PORTS.settings().toArray(Setting<?>[]::new);
     }
 
     /// {@return the directives about TLS}

@@ -31,6 +31,7 @@ public final class Settings {
     private final Map<Setting<?>, List<Runnable>> hooks = new HashMap<>();
     private final List<List<String>> users = new ArrayList<>();
     private final List<Renaming> renamings = new ArrayList<>();
+    private final Map<String, String> ignored = new LinkedHashMap<>();
     private @Nullable Path file;
     private boolean awaitsNews = true;
     private int changes;
@@ -53,6 +54,7 @@ public final class Settings {
         copy.inFile.addAll(inFile);
         copy.users.addAll(users);
         copy.renamings.addAll(renamings);
+        copy.ignored.putAll(ignored);
         copy.file = file;
         copy.awaitsNews = awaitsNews;
         return copy;
@@ -127,6 +129,15 @@ public final class Settings {
 
     void addUser(List<String> declaration) {
         users.add(declaration);
+    }
+
+    /// {@return the lines that are no setting and have no effect, each with the reason}
+    Map<String, String> ignored() {
+        return Collections.unmodifiableMap(ignored);
+    }
+
+    void addIgnored(String name, String reason) {
+        ignored.put(name, reason);
     }
 
     /// A `rename-command` line.

@@ -85,6 +85,13 @@ final class SpecialTypes {
         return text;
     }
 
+    static String version(String text) {
+        if (!text.matches("(0|[1-9][0-9]?)(\\.(0|[1-9][0-9]?)){2}")) {
+            throw new IllegalArgumentException("the version must be three numbers, like 8.8.0");
+        }
+        return text;
+    }
+
     static String primaryName(String text) {
         if (!text.matches("[A-Za-z0-9._-]{1,255}")) {
             throw new IllegalArgumentException(

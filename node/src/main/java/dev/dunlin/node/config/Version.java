@@ -5,7 +5,7 @@ package dev.dunlin.node.config;
 public final class Version {
     public static final String DUNLIN = "0.1.0";
 
-    /// The Redis whose commands and replies clients may expect.
+    /// The default of `redis-version`. From 8 on, clients also expect JSON and search.
     public static final String REDIS = "7.4.2";
 
     private Version() {}

@@ -69,7 +69,7 @@ final class NodeMetrics {
         InfoFacts.Server server = node.server();
         Labels labels = Labels.of(
                 "dunlin_version", Version.DUNLIN,
-                "redis_version", Version.REDIS,
+                "redis_version", server.redisVersion(),
                 "redis_mode", server.cluster() ? "cluster" : "standalone",
                 "role", node.links().replica() ? "slave" : "master",
                 "maxmemory_policy", node.memory().policy(),

@@ -48,6 +48,10 @@ final class IdleLinks {
         idle.put(session, new Idle(link, end));
     }
 
+    int size() {
+        return idle.size();
+    }
+
     private void drop(MigrateRequest.Session session) {
         Idle old = idle.remove(session);
         if (old != null) {

@@ -66,6 +66,11 @@ public final class KeyMigrator implements Migrator {
     }
 
     @Override
+    public int idleConnections() {
+        return links.size();
+    }
+
+    @Override
     public boolean isSending() {
         return !underWay.isEmpty();
     }

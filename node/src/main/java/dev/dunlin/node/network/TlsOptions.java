@@ -29,6 +29,7 @@ record TlsOptions(
     static boolean areNeeded(Settings settings) {
         return settings.get(NetworkDirectives.TLS_PORT) != 0
                 || settings.get(NetworkDirectives.TLS_PRIMARY_PORT) != 0
+                || settings.get(NetworkDirectives.TLS_REPLICA_PORT) != 0
                 || settings.get(NetworkDirectives.TLS_SENTINEL_PORT) != 0
                 || settings.get(NetworkDirectives.TLS_EXTERNAL_PORT) != 0
                 || betweenNodes(settings);

@@ -86,6 +86,7 @@ public interface InfoFacts {
     /// @param unixSocket its path, or empty
     /// @param shutdownMs how long a shutdown that is under way may still wait; null without one
     record Server(
+            String redisVersion,
             boolean cluster,
             String os,
             int archBits,
@@ -120,6 +121,8 @@ public interface InfoFacts {
             int subscribed,
             int withTimeout,
             int onPrimaryPort,
+            int onReplicaPort,
+            int onSentinelPort,
             Awaited awaited) {}
 
     /// Keys that clients wait for or watch. Each counts once.
@@ -252,6 +255,7 @@ public interface InfoFacts {
             long startMs, long unixMs, long totalBytes, long loadedBytes, long usedMemoryThen) {}
 
     record Stats(
+            int migrateConnections,
             long connections,
             long commands,
             double commandsPerSecond,

@@ -112,7 +112,7 @@ public final class InfoSections {
 
     private static void server(InfoText text, InfoFacts.Server server) {
         long uptimeSeconds = (server.unixMs() - server.startMs()) / 1000;
-        text.field("redis_version", Version.REDIS)
+        text.field("redis_version", server.redisVersion())
                 .field("redis_git_sha1", "00000000")
                 .field("redis_git_dirty", 0)
                 .field("redis_build_id", "0")
@@ -172,7 +172,9 @@ public final class InfoSections {
                 .field("total_watched_keys", clients.awaited().watched())
                 .field("total_blocking_keys", clients.awaited().blocking())
                 .field("total_blocking_keys_on_nokey", clients.awaited().blockingUnlessDeleted())
-                .field("primary_port_clients", clients.onPrimaryPort());
+                .field("primary_port_clients", clients.onPrimaryPort())
+                .field("replica_port_clients", clients.onReplicaPort())
+                .field("sentinel_port_clients", clients.onSentinelPort());
     }
 
     private static void memory(InfoText text, InfoFacts.Memory memory) {
@@ -272,7 +274,7 @@ public final class InfoSections {
                 .field("pubsubshard_channels", stats.subscriptions().shardChannels())
                 .field("latest_fork_usec", 0)
                 .field("total_forks", 0)
-                .field("migrate_cached_sockets", 0)
+                .field("migrate_cached_sockets", stats.migrateConnections())
                 .field("slave_expires_tracked_keys", stats.replicaKeysTracked())
                 .field("active_defrag_hits", stats.defrag().hits())
                 .field("active_defrag_misses", stats.defrag().misses())

@@ -64,7 +64,11 @@ public final class AofStart {
                 () -> new KeyspaceLoader(keyspace, values.get()),
                 progress,
                 new AofLoad.Options(
-                        new RdbLimits(RdbLimits.STRING_BYTES_MAX, keyspace.databases(), true),
+                        new RdbLimits(
+                                RdbLimits.STRING_BYTES_MAX,
+                                keyspace.databases(),
+                                true,
+                                Directives.acceptsNewerRdb(settings)),
                         settings.get(Directives.AOF_LOAD_TRUNCATED),
                         settings.get(Directives.CLUSTER_ENABLED)),
                 background,

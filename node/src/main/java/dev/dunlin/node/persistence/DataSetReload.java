@@ -76,7 +76,8 @@ final class DataSetReload {
                 new RdbLimits(
                         RdbLimits.STRING_BYTES_MAX,
                         keyspace.databases(),
-                        settings.get(Directives.RDB_CHECKSUM));
+                        settings.get(Directives.RDB_CHECKSUM),
+                        Directives.acceptsNewerRdb(settings));
         try (InputStream in = Files.newInputStream(file);
                 var reader = new RdbReader(RdbSource.of(in, Files.size(file)), limits)) {
             var batches = new LoadBatches(reader, SLICE_BYTES, BATCH_STEPS);

@@ -131,7 +131,8 @@ public final class StartUp {
                 new RdbLimits(
                         RdbLimits.STRING_BYTES_MAX,
                         keyspace.databases(),
-                        settings.get(Directives.RDB_CHECKSUM)),
+                        settings.get(Directives.RDB_CHECKSUM),
+                        Directives.acceptsNewerRdb(settings)),
                 background,
                 () -> {},
                 result -> {

@@ -42,7 +42,7 @@ final class UnloadedDump {
     }
 
     private static boolean hasKeys(Path dump) throws IOException {
-        var limits = new RdbLimits(RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, false);
+        var limits = new RdbLimits(RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, false, true);
         try (InputStream in = Files.newInputStream(dump);
                 var reader = new RdbReader(RdbSource.of(in, Files.size(dump)), limits)) {
             RdbRecord record;

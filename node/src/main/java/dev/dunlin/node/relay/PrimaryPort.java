@@ -74,6 +74,7 @@ public final class PrimaryPort {
     private final RareWarning failures = new RareWarning("connection of the primary port failed");
     private final Set<PendingConnection> pending = new LinkedHashSet<>();
     private final Set<Relay> relays = new LinkedHashSet<>();
+    private final RelayedClients relayed = new RelayedClients();
     private PrimaryRoute route = PrimaryRoute.NOWHERE;
 
     public PrimaryPort(
@@ -127,6 +128,7 @@ public final class PrimaryPort {
         if (!isOpen || member == null) {
             return;
         }
+        relayed.closeFailed(member.view());
         PrimaryRoute before = route;
         route = PrimaryRoute.of(member.view(), host.isLoadedPrimary(), host.mayWrite());
         if (route.equals(before)) {
@@ -134,7 +136,7 @@ public final class PrimaryPort {
         }
         if (before.leadsHere() && !route.leadsHere()) {
             List.copyOf(clients.all()).stream()
-                    .filter(Client::seesStandalone)
+                    .filter(client -> client.port() == PortKind.PRIMARY)
                     .forEach(Client::dismiss);
         }
         if (!Objects.equals(before.primary(), route.primary())) {
@@ -201,18 +203,18 @@ public final class PrimaryPort {
             return;
         }
         if (connection.isFromRelay()) {
-            answerRelay(connection, member.view().me());
+            answerRelay(connection, member.view());
         } else if (connection.received().isReadable()
                 || loop.steadyMs() - connection.acceptedMs > SILENCE_MS_MAX) {
             if (route.action() == PrimaryRoute.Action.SERVE) {
-                serve(connection, connection.peer);
+                serve(connection, connection.peer, null);
             } else if (route.action() == PrimaryRoute.Action.RELAY && connection.dialer == null) {
                 dial(connection, member.view());
             }
         }
     }
 
-    private void answerRelay(PendingConnection connection, NodeView me) {
+    private void answerRelay(PendingConnection connection, ClusterView view) {
         if (route.leadsElsewhere()) {
             drop(connection);
             return;
@@ -222,11 +224,15 @@ public final class PrimaryPort {
         }
         ByteBuf received = connection.received();
         RelayHandshake handshake = connection.handshake;
-        if (handshake == null && received.readableBytes() >= RelayHandshake.HELLO_BYTES) {
-            connection.handshake = new RelayHandshake(me.endpoints().relayKey());
+        if (handshake == null && RelayHandshake.hasHello(received)) {
+            connection.handshake = new RelayHandshake(view.me().endpoints().relayKey());
             ByteBuf challenge = connection.handshake.challenge(received, random);
+            NodeId relay = connection.handshake.relay();
             if (challenge == null) {
                 fail(connection, "the peer is neither a client nor a relay");
+            } else if (relay != null && !RelayedClients.mayRelay(view, relay)) {
+                challenge.release();
+                fail(connection, "the relay does not answer on the cluster bus");
             } else {
                 connection.channel.writeAndFlush(challenge);
             }
@@ -236,16 +242,23 @@ public final class PrimaryPort {
             if (client == null) {
                 fail(connection, "the relay has not proved that it is a member of the cluster");
             } else {
-                serve(connection, client);
+                serve(connection, client, handshake.relay());
             }
         }
     }
 
-    private void serve(PendingConnection connection, InetSocketAddress client) {
+    private void serve(
+            PendingConnection connection, InetSocketAddress address, @Nullable NodeId relay) {
         forget(connection);
-        connection.handOver(() ->
-                admission.accept(
-                        connection.channel, connection.encrypted, PortKind.PRIMARY, client));
+        connection.handOver(() -> {
+            Client client =
+                    admission.accept(
+                            connection.channel, connection.encrypted, PortKind.PRIMARY, address);
+            if (client != null && relay != null) {
+                relayed.add(relay, client);
+                connection.channel.closeFuture().addListener(_ -> relayed.remove(relay, client));
+            }
+        });
     }
 
     private void dial(PendingConnection connection, ClusterView view) {
@@ -268,7 +281,10 @@ public final class PrimaryPort {
                             failures.about(connection.peer, "cannot relay, retrying: " + reason);
                         });
         connection.dialer = dialer;
-        dialer.connect(sockets, primary.address().ip(), port, random);
+        // A primary that announces no offer is of an earlier release, which knows only the hello
+        // without a name.
+        NodeId myself = primary.endpoints().offer() == null ? null : view.myself();
+        dialer.connect(sockets, primary.address().ip(), port, myself, random);
     }
 
     private void relay(PendingConnection connection, Channel upstream, NodeId primary) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.relay;
 
+import dev.dunlin.base.cluster.NodeId;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -40,12 +41,18 @@ final class RelayDialer extends ChannelInboundHandlerAdapter {
         this.onFailed = onFailed;
     }
 
-    void connect(Bootstrap sockets, String ip, int port, RandomGenerator random) {
+    /// @param myself see [RelayHandshake#hello]
+    void connect(
+            Bootstrap sockets,
+            String ip,
+            int port,
+            @Nullable NodeId myself,
+            RandomGenerator random) {
         ChannelFuture connecting = sockets.clone().handler(this).connect(ip, port);
         channel = connecting.channel();
         connecting.addListener(_ -> {
             if (connecting.isSuccess()) {
-                connecting.channel().writeAndFlush(handshake.hello(random));
+                connecting.channel().writeAndFlush(handshake.hello(myself, random));
             } else {
                 fail(String.valueOf(connecting.cause().getMessage()));
             }

@@ -4,6 +4,7 @@ package dev.dunlin.node.relay;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.base.cluster.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.net.InetAddress;
@@ -22,13 +23,15 @@ import org.jspecify.annotations.Nullable;
 /// The three messages with which a relay introduces its client to the primary. The client's bytes follow the last one.
 ///
 /// ```
-/// relay    hello         0 | "RELAY1" | nonce 16 | CR LF
+/// relay    hello         0 | "RELAY2" | nonce 16 | relay's node id 40 | CR LF
 /// primary  challenge     0 | nonce 16 | signature 32
 /// relay    introduction  client's IP address 16 | port 2 | signature 32
 /// ```
 ///
 /// Each signature is an HMAC with the key that the primary announces on the cluster bus. It covers both nonces, so a recorded message is
 /// of no use on another connection. The key itself is never sent here.
+///
+/// A node of an earlier release sends and expects "RELAY1", without the node id.
 ///
 /// Thread: the node's loop; one object for each end of a connection.
 final class RelayHandshake {
@@ -38,13 +41,15 @@ final class RelayHandshake {
     /// The line end makes a server answer at once if it takes the hello for a command.
     private static final byte[] LINE_END = {'\r', '\n'};
 
-    private static final byte[] VERSION = "\0RELAY1".getBytes(US_ASCII);
+    private static final byte[] ANONYMOUS = "\0RELAY1".getBytes(US_ASCII);
+    private static final byte[] NAMED = "\0RELAY2".getBytes(US_ASCII);
+    private static final int ID_BYTES = 40;
     private static final String MAC = "HmacSHA256";
     private static final int NONCE_BYTES = 16;
     private static final int SIGNATURE_BYTES = 32;
     private static final int IP_BYTES = 16;
     private static final int ADDRESS_BYTES = IP_BYTES + Short.BYTES;
-    static final int HELLO_BYTES = VERSION.length + NONCE_BYTES + LINE_END.length;
+    private static final int SHORT_HELLO_BYTES = NAMED.length + NONCE_BYTES + LINE_END.length;
     static final int CHALLENGE_BYTES = 1 + NONCE_BYTES + SIGNATURE_BYTES;
     static final int INTRODUCTION_BYTES = ADDRESS_BYTES + SIGNATURE_BYTES;
 
@@ -52,29 +57,59 @@ final class RelayHandshake {
     private final byte[] relayNonce = new byte[NONCE_BYTES];
     private final byte[] primaryNonce = new byte[NONCE_BYTES];
 
+    /// The node that relays; null if the hello does not name it.
+    private @Nullable NodeId relay;
+
     RelayHandshake(UUID key) {
         this.key = key;
     }
 
-    ByteBuf hello(RandomGenerator random) {
+    /// @param myself null for a primary of an earlier release
+    ByteBuf hello(@Nullable NodeId myself, RandomGenerator random) {
+        relay = myself;
         random.nextBytes(relayNonce);
-        return Unpooled.copiedBuffer(VERSION, relayNonce, LINE_END);
+        return Unpooled.copiedBuffer(version(), relayNonce, relayId(), LINE_END);
+    }
+
+    /// {@return whether enough has arrived for [#challenge]}
+    static boolean hasHello(ByteBuf received) {
+        return received.readableBytes() >= SHORT_HELLO_BYTES
+                && (received.getByte(received.readerIndex() + NAMED.length - 1) != '2'
+                        || received.readableBytes() >= SHORT_HELLO_BYTES + ID_BYTES);
     }
 
     /// Reads a hello. {@return the challenge, or null if it is no hello}
     @Nullable ByteBuf challenge(ByteBuf hello, RandomGenerator random) {
-        if (!Arrays.equals(take(hello, VERSION.length), VERSION)) {
+        byte[] version = take(hello, NAMED.length);
+        hello.readBytes(relayNonce);
+        if (Arrays.equals(version, NAMED)) {
+            relay = NodeId.parse(new String(take(hello, ID_BYTES), US_ASCII));
+        }
+        if (!Arrays.equals(version, version())) {
             return null;
         }
-        hello.readBytes(relayNonce).skipBytes(LINE_END.length);
+        hello.skipBytes(LINE_END.length);
         random.nextBytes(primaryNonce);
-        return Unpooled.copiedBuffer(new byte[] {MARK}, primaryNonce, sign(VERSION));
+        return Unpooled.copiedBuffer(new byte[] {MARK}, primaryNonce, sign(version));
+    }
+
+    /// {@return the node that the hello names, or null}
+    @Nullable NodeId relay() {
+        return relay;
+    }
+
+    private byte[] version() {
+        return relay == null ? ANONYMOUS : NAMED;
+    }
+
+    private byte[] relayId() {
+        return relay == null ? new byte[0] : relay.toBytes();
     }
 
     /// Reads a challenge. {@return the introduction, or null if the peer does not have the key}
     @Nullable ByteBuf introduce(ByteBuf challenge, InetSocketAddress client) {
         challenge.skipBytes(1).readBytes(primaryNonce);
-        if (!MessageDigest.isEqual(take(challenge, SIGNATURE_BYTES), sign(VERSION))) {
+        if (!MessageDigest.isEqual(take(challenge, SIGNATURE_BYTES), sign(version()))) {
             return null;
         }
         byte[] ip = client.getAddress().getAddress();
@@ -125,6 +160,7 @@ final class RelayHandshake {
             mac.init(new SecretKeySpec(secret, MAC));
             mac.update(relayNonce);
             mac.update(primaryNonce);
+            mac.update(relayId());
             return mac.doFinal(subject);
         } catch (GeneralSecurityException e) {
             throw Invariant.broken("every JDK has " + MAC, e);

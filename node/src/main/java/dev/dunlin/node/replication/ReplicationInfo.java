@@ -18,16 +18,17 @@ public record ReplicationInfo(
         boolean readOnly,
         boolean announced,
         String failoverState,
-        int lagMaxSeconds) {
+        int lagMaxSeconds,
+        PeerAddresses peers) {
     /// Redis's defaults.
     public static final ReplicationInfo DEFAULTS =
-            new ReplicationInfo(100, true, true, "no-failover", 0);
+            new ReplicationInfo(100, true, true, "no-failover", 0, PeerAddresses.OF_LINKS);
 
     /// Appends the lines of the section, without its title.
     public void write(StringBuilder text, Replication replication, long steadyMs) {
         Optional<Replication.Primary> primary = replication.primary();
         field(text, "role", primary.isPresent() ? "slave" : "master");
-        primary.ifPresent(address -> writeLink(text, replication, address, steadyMs));
+        primary.ifPresent(address -> writeLink(text, replication, peers.of(address), steadyMs));
         writeReplicas(text, replication, steadyMs);
         field(text, "master_failover_state", failoverState);
         field(text, "master_replid", replication.history().id());
@@ -65,7 +66,7 @@ public record ReplicationInfo(
     private void writeLink(
             StringBuilder text,
             Replication replication,
-            Replication.Primary address,
+            PeerAddresses.Address address,
             long steadyMs) {
         LinkState state = replication.asReplica().linkState();
         boolean up = state == LinkState.CONNECTED;
@@ -118,13 +119,14 @@ public record ReplicationInfo(
         }
         int index = 0;
         for (ReplicaProgress replica : acks.connections()) {
+            PeerAddresses.Address address = peers.of(replica);
             field(
                     text,
                     "slave" + index++,
                     "ip="
-                            + replica.ip()
+                            + address.host()
                             + ",port="
-                            + replica.port()
+                            + address.port()
                             + ",state="
                             + replica.state().infoName()
                             + ",offset="

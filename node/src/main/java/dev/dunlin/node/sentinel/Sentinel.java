@@ -3,6 +3,7 @@ package dev.dunlin.node.sentinel;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.cluster.ClusterMember;
@@ -14,17 +15,17 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.pubsub.Kind;
 import dev.dunlin.node.pubsub.PubSub;
+import dev.dunlin.node.sentinel.SentinelEventRules.Event;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The node in its part as a Sentinel: it publishes `+switch-master` to its own subscribers, and asks a replica to take over.
+/// The node in its part as a Sentinel: it publishes events to its own subscribers, and asks a replica to take over.
 ///
 /// Thread: owned by the node's loop.
 public final class Sentinel {
-    private static final Bytes SWITCH_CHANNEL = Bytes.wrap("+switch-master".getBytes(UTF_8));
 
     private final NodeLoop loop;
     private final Settings settings;
@@ -38,8 +39,11 @@ public final class Sentinel {
 
     private final boolean hasPrimaryPort;
 
-    /// The primary that subscribers know of.
-    private @Nullable NodeView announced;
+    private final SentinelEventRules plainEvents = new SentinelEventRules();
+    private final SentinelEventRules encryptedEvents = new SentinelEventRules();
+
+    /// What the last events were derived from.
+    private @Nullable SentinelView published;
 
     /// @param ofApplications the subscriptions of the other ports
     /// @param newPubSub creates subscriptions that are separate from those
@@ -74,39 +78,38 @@ public final class Sentinel {
                 tls,
                 ownIp,
                 settings.get(Directives.CLUSTER_NODE_TIMEOUT),
-                settings.get(Directives.CLUSTER_VOTERS).equals("all"));
+                settings.get(Directives.CLUSTER_VOTERS).equals("all"),
+                member.mayServe(),
+                member.status().link() == HostStatus.Link.UP);
     }
 
-    /// Notifies subscribers if the primary is another node than before, or has another address.
+    /// Publishes what has changed since the last call. Subscribers on the other ports get only the change of the primary.
+    @SuppressWarnings("ReferenceEquality") // A view is immutable, and each change is a new one.
     public void update(@Nullable ClusterMember member) {
-        NodeView primary = hasPrimaryPort && member != null ? member.view().servingPrimary() : null;
-        if (member == null
-                || primary == null
-                || primary.address().ip().isEmpty()
-                || !primary.endpoints().primary().isOpen()) {
+        if (!hasPrimaryPort || member == null) {
             return;
         }
-        NodeView former = announced;
-        announced = primary;
-        if (former != null
-                && !(former.address().equals(primary.address())
-                        && former.endpoints().primary().equals(primary.endpoints().primary()))) {
-            publish(plain, view(member, false, ""), former, primary);
-            publish(encrypted, view(member, true, ""), former, primary);
-            publish(ofApplications, view(member, false, ""), former, primary);
+        SentinelView view = view(member, false, "");
+        if (published != null
+                && published.cluster() == view.cluster()
+                && published.hasLease() == view.hasLease()) {
+            return;
         }
+        published = view;
+        for (Event event : plainEvents.next(view)) {
+            publish(plain, event);
+            if (event.channel().equals(SentinelEventRules.SWITCH)) {
+                publish(ofApplications, event);
+            }
+        }
+        encryptedEvents.next(view(member, true, "")).forEach(event -> publish(encrypted, event));
     }
 
-    private static void publish(
-            PubSub subscriptions, SentinelView view, NodeView former, NodeView primary) {
-        String from = view.host(former) + " " + view.port(former);
-        String to = view.host(primary) + " " + view.port(primary);
-        if (!from.equals(to)) {
-            subscriptions.publish(
-                    Kind.CHANNEL,
-                    SWITCH_CHANNEL,
-                    Bytes.wrap((view.name() + " " + from + " " + to).getBytes(UTF_8)));
-        }
+    private static void publish(PubSub subscriptions, Event event) {
+        subscriptions.publish(
+                Kind.CHANNEL,
+                Bytes.wrap(event.channel().getBytes(UTF_8)),
+                Bytes.wrap(event.text().getBytes(UTF_8)));
     }
 
     /// Sends CLUSTER FAILOVER to another node.

@@ -5,16 +5,13 @@ import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.clusterbus.model.ClusterHealth;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.node.cluster.ClusterReplies;
 import dev.dunlin.node.cluster.EndpointType;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The shard in Sentinel's terms, for one client. The fields and their order are those of Redis 8.8.
-///
-/// The primary and its replicas are listed under their primary ports, because the ordinary port of a replica answers with MOVED.
+/// The shard in Sentinel's terms, for one client: which node is the primary, which are its replicas, and which are down.
 ///
 /// Pure.
 ///
@@ -22,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// @param tls whether the client uses TLS; it gets the ports of its own kind where nodes have both
 /// @param ownIp the address at which the client has reached this node, for a node that does not know its own yet
 /// @param allVote whether replicas vote too
+/// @param hasLease false if this node is a primary that may have been replaced
+/// @param replicates whether this node's own replication link is up
 public record SentinelView(
         ClusterView cluster,
         String name,
@@ -29,28 +28,27 @@ public record SentinelView(
         boolean tls,
         String ownIp,
         long nodeTimeoutMs,
-        boolean allVote) {
+        boolean allVote,
+        boolean hasLease,
+        boolean replicates) {
+
     /// With fewer voters, those that remain after a failure are no majority.
     private static final int VOTERS_MIN = 3;
 
-    /// {@return the node that clients should connect to, or null if none is known}
-    ///
-    /// While the primary is out of reach and a failover can follow, that is this node: its primary port holds clients until there is a new
-    /// primary. At the address of the old one they would get errors.
+    /// {@return the primary, or null if none is known} As in Sentinel, a failed primary stays until it is replaced.
     public @Nullable NodeView primary() {
         NodeView primary = cluster.servingPrimary();
-        if (primary == null) {
-            return null;
-        }
-        if ((primary.isDown() || !primary.connected()) && !isInMinority()) {
-            return cluster.me();
-        }
-        return primary.endpoints().primary().isOpen() ? primary : null;
+        return primary != null && primary.endpoints().primary().isOpen() ? primary : null;
     }
 
-    /// {@return whether this node is cut off, so that clients should ask another one}
-    public boolean isInMinority() {
-        return cluster.health().reason() == ClusterHealth.Reason.MINORITY;
+    /// {@return whether a majority may have another primary, so that clients should ask another node}
+    public boolean mayBeOutdated() {
+        return !hasLease || cluster.health().reason() == ClusterHealth.Reason.MINORITY;
+    }
+
+    /// {@return Sentinel's `s_down` for the primary}
+    public boolean isSuspect(NodeView primary) {
+        return primary.isDown() || mayBeOutdated();
     }
 
     public String host(NodeView node) {
@@ -59,36 +57,69 @@ public record SentinelView(
         return host.isEmpty() && node.flags().isMyself() ? ownIp : host;
     }
 
-    /// {@return the node's primary port}
-    public int port(NodeView node) {
+    public int primaryPort(NodeView node) {
         return node.endpoints().primary().preferring(tls);
     }
 
-    /// {@return the replicas that have a primary port}
+    /// {@return the port for readers} Without a replica port it is the primary port, because the ordinary port answers with MOVED.
+    public int replicaPort(NodeView node) {
+        int port = node.endpoints().offerOrUsual().ports().preferring(tls);
+        return port != 0 ? port : primaryPort(node);
+    }
+
+    public int sentinelPort(NodeView node) {
+        return node.endpoints().sentinel().preferring(tls);
+    }
+
+    /// {@return the replicas that have a primary port} A former primary that has not returned yet is one of them.
     public List<NodeView> replicas() {
-        NodeView primary = cluster.servingPrimary();
-        NodeView named = primary();
-        return primary == null || named == null
-                ? List.of()
-                : ClusterReplies.replicasOf(cluster, primary.id()).stream()
-                        .filter(node ->
-                                node.endpoints().primary().isOpen()
-                                        && !node.id().equals(named.id()))
-                        .toList();
+        return followers().filter(node -> node.endpoints().primary().isOpen()).toList();
     }
 
     /// {@return the other nodes of this shard that have a Sentinel port}
     public List<NodeView> otherSentinels() {
+        return Stream.concat(Stream.ofNullable(cluster.servingPrimary()), followers())
+                .filter(node -> node.endpoints().sentinel().isOpen() && !node.flags().isMyself())
+                .toList();
+    }
+
+    private Stream<NodeView> followers() {
         NodeView primary = cluster.servingPrimary();
         return primary == null
-                ? List.of()
-                : cluster.nodes().values().stream()
-                        .filter(node ->
-                                node.id().equals(primary.id())
-                                        || primary.id().equals(node.primary()))
-                        .filter(node ->
-                                node.endpoints().sentinel().isOpen() && !node.flags().isMyself())
-                        .toList();
+                ? Stream.empty()
+                : cluster.nodes().values().stream().filter(node -> follows(node, primary));
+    }
+
+    private static boolean follows(NodeView node, NodeView primary) {
+        return primary.id().equals(node.primary())
+                || (node.slots().isEmpty()
+                        && node.shardId() != null
+                        && node.shardId().equals(primary.shardId())
+                        && !node.id().equals(primary.id()));
+    }
+
+    /// {@return whether the replica's replication link is up}
+    public boolean replicates(NodeView replica) {
+        return replica.flags().isMyself() ? replicates : replica.replicates() && !replica.isDown();
+    }
+
+    /// {@return the replica for SENTINEL FAILOVER, or null} The lowest priority comes first, then this node, then the most data.
+    ///
+    /// @param staying false if this node is shutting down
+    public @Nullable NodeView candidate(boolean staying) {
+        return replicas().stream()
+                .filter(node ->
+                        !node.isPrimary()
+                                && node.connected()
+                                && !node.isDown()
+                                && !node.flags().has(NodeFlags.NO_FAILOVER)
+                                && (staying || !node.flags().isMyself()))
+                .max(
+                        Comparator.comparingInt((NodeView node) ->
+                                        -node.endpoints().offerOrUsual().priority())
+                                .thenComparing(node -> node.flags().isMyself())
+                                .thenComparingLong(NodeView::offset))
+                .orElse(null);
     }
 
     private List<NodeView> voters() {
@@ -97,7 +128,7 @@ public record SentinelView(
                 .toList();
     }
 
-    private int quorum() {
+    public int quorum() {
         return voters().size() / 2 + 1;
     }
 
@@ -107,80 +138,5 @@ public record SentinelView(
 
     public boolean hasQuorum() {
         return voters().size() >= VOTERS_MIN && usableVoters() >= quorum();
-    }
-
-    public Map<String, Object> primaryFields(NodeView primary) {
-        Map<String, Object> fields =
-                commonFields(
-                        primary, name, port(primary), isInMinority() ? "s_down,master" : "master");
-        roleFields(fields, primary, "master");
-        fields.put("config-epoch", primary.configEpoch());
-        fields.put("num-slaves", replicas().size());
-        fields.put("num-other-sentinels", otherSentinels().size());
-        fields.put("quorum", quorum());
-        fields.put("failover-timeout", 2 * nodeTimeoutMs);
-        fields.put("parallel-syncs", 1);
-        return fields;
-    }
-
-    public Map<String, Object> replicaFields(NodeView replica, NodeView primary) {
-        Map<String, Object> fields =
-                commonFields(
-                        replica,
-                        host(replica) + ":" + port(replica),
-                        port(replica),
-                        flags(replica, "slave"));
-        roleFields(fields, replica, "slave");
-        fields.put("master-link-down-time", 0);
-        fields.put("master-link-status", replica.isDown() ? "err" : "ok");
-        fields.put("master-host", host(primary));
-        fields.put("master-port", port(primary));
-        fields.put("slave-priority", replica.flags().has(NodeFlags.NO_FAILOVER) ? 0 : 100);
-        fields.put("slave-repl-offset", replica.offset());
-        fields.put("replica-announced", 1);
-        return fields;
-    }
-
-    public Map<String, Object> sentinelFields(NodeView node) {
-        Map<String, Object> fields =
-                commonFields(
-                        node,
-                        node.id().toString(),
-                        node.endpoints().sentinel().preferring(tls),
-                        flags(node, "sentinel"));
-        fields.put("last-hello-message", sinceMs(node.pongReceivedMs()));
-        fields.put("voted-leader", "?");
-        fields.put("voted-leader-epoch", 0);
-        return fields;
-    }
-
-    private static String flags(NodeView node, String role) {
-        return (node.isDown() ? "s_down," : "") + role + (node.connected() ? "" : ",disconnected");
-    }
-
-    private Map<String, Object> commonFields(NodeView node, String title, int port, String flags) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("name", title);
-        fields.put("ip", host(node));
-        fields.put("port", port);
-        fields.put("runid", node.id());
-        fields.put("flags", flags);
-        fields.put("link-pending-commands", 0);
-        fields.put("link-refcount", 1);
-        fields.put("last-ping-sent", sinceMs(node.pingSentMs()));
-        fields.put("last-ok-ping-reply", sinceMs(node.pongReceivedMs()));
-        fields.put("last-ping-reply", sinceMs(node.pongReceivedMs()));
-        fields.put("down-after-milliseconds", nodeTimeoutMs);
-        return fields;
-    }
-
-    private void roleFields(Map<String, Object> fields, NodeView node, String role) {
-        fields.put("info-refresh", sinceMs(node.pongReceivedMs()));
-        fields.put("role-reported", role);
-        fields.put("role-reported-time", 0);
-    }
-
-    private long sinceMs(long timeMs) {
-        return timeMs == 0 ? 0 : Math.max(0, cluster.asOfMs() - timeMs);
     }
 }

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,7 @@ final class ClusterMembership implements AutoCloseable {
     private final ClusterOrders orders;
     private final Incarnation incarnation;
     private final ConfigurationSync configuration;
+    private final LongSupplier stalledMs;
     private final Executor background;
     private final UUID relayKey = UUID.randomUUID();
     private volatile @Nullable ClusterMember member;
@@ -61,7 +63,9 @@ final class ClusterMembership implements AutoCloseable {
             ClusterOrders orders,
             Incarnation incarnation,
             ConfigurationSync configuration,
+            LongSupplier stalledMs,
             Executor background) {
+        this.stalledMs = stalledMs;
         this.loop = loop;
         this.settings = settings;
         this.network = network;
@@ -113,7 +117,7 @@ final class ClusterMembership implements AutoCloseable {
                         status,
                         dataIncarnation,
                         loop.clock(),
-                        loop::idleMs,
+                        stalledMs,
                         configuration::announced);
         return started;
     }

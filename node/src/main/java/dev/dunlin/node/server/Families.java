@@ -54,6 +54,7 @@ import dev.dunlin.node.command.string.BitmapCommands;
 import dev.dunlin.node.command.string.HyperLogLogCommands;
 import dev.dunlin.node.command.string.StringCommands;
 import dev.dunlin.node.command.vector.VectorSetCommands;
+import java.util.ArrayList;
 import java.util.List;
 
 /// All command families of a node.
@@ -119,12 +120,16 @@ public final class Families {
     /// {@return the commands of the Sentinel port} None of them reads data, or shows or affects other clients.
     static synchronized List<List<Command>> ofSentinelPort() {
         List<Command> ofClient =
-                only(
-                        ClientCommands.table().getFirst().subcommands(),
-                        "getname",
-                        "id",
-                        "setinfo",
-                        "setname");
+                new ArrayList<>(
+                        only(
+                                ClientCommands.table().getFirst().subcommands(),
+                                "getname",
+                                "id",
+                                "info",
+                                "reply",
+                                "setinfo",
+                                "setname"));
+        ofClient.addAll(SentinelPortCommands.clientOptions());
         return List.of(
                 SentinelCommands.table(),
                 SentinelPortCommands.table(),

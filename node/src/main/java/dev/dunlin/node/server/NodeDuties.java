@@ -83,7 +83,7 @@ final class NodeDuties {
     /// Checks the soft limit of every client's output buffer, because a client that stays above it
     /// may never send another command.
     private void dropSlowReaders() {
-        if (parts.hotSettings.outputBuffer().softBytes() > 0) {
+        if (parts.hotSettings.hasSoftLimit()) {
             List.copyOf(parts.clients.all()).forEach(client -> client.link().limitOutput());
         }
     }

@@ -269,7 +269,8 @@ final class NodeGuards implements Guards, PrimaryLease {
             return refusalAtSentinel(ctx, client, command);
         }
         RespError refusal = refusalOfNode(ctx, client, command, args);
-        if (port == PortKind.PRIMARY && mustReconnect(refusal)) {
+        if ((port == PortKind.PRIMARY && mustReconnect(refusal))
+                || (port == PortKind.REPLICA && isClusterDown(refusal))) {
             client.dismiss();
             return RespError.CLUSTER_DOWN;
         }
@@ -278,9 +279,11 @@ final class NodeGuards implements Guards, PrimaryLease {
 
     /// Clients of the primary port do not know the errors of a failover, but all of them reconnect.
     private boolean mustReconnect(@Nullable RespError refusal) {
-        return member == null
-                || !member.leadsSlots()
-                || (refusal != null && refusal.prefix().equals(RespError.CLUSTER_DOWN.prefix()));
+        return member == null || !member.leadsSlots() || isClusterDown(refusal);
+    }
+
+    private static boolean isClusterDown(@Nullable RespError refusal) {
+        return refusal != null && refusal.prefix().equals(RespError.CLUSTER_DOWN.prefix());
     }
 
     /// The Sentinel port has its own table of commands and no users, and does not depend on the data.
@@ -290,7 +293,9 @@ final class NodeGuards implements Guards, PrimaryLease {
             return RespError.NO_AUTH;
         }
         RespError subscribed = refusalOfSubscriber(client, command);
-        return subscribed != null ? subscribed : refusalWhileBusy(ctx, command);
+        return subscribed != null || !command.has(Flag.ADMIN)
+                ? subscribed
+                : refusalWhileBusy(ctx, command);
     }
 
     private static @Nullable RespError refusalOfSubscriber(Client client, Command command) {
@@ -325,6 +330,9 @@ final class NodeGuards implements Guards, PrimaryLease {
         }
         if (client.replica() && command.hasKeys()) {
             return RespError.REPLICA_HAS_NO_KEYSPACE;
+        }
+        if (client.usesReplicaPort() && routing.writes(client, command)) {
+            return RespError.READ_ONLY;
         }
         ClusterMember joined = member;
         if (joined != null && command.concernsKeys()) {
@@ -430,6 +438,9 @@ final class NodeGuards implements Guards, PrimaryLease {
             CommandContext ctx, Client client, Command command, Args args, boolean hasWritten) {
         if (client.fromPrimary()) {
             return null;
+        }
+        if (client.usesReplicaPort() && command.has(Flag.WRITE)) {
+            return RespError.READ_ONLY;
         }
         ClusterMember joined = member;
         if (joined != null && command.concernsKeys()) {

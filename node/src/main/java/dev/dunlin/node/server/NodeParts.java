@@ -105,6 +105,7 @@ final class NodeParts {
     // Keys and commands
     final NodeServices services = new WiredServices(this);
     final NodePolicy policy = new NodePolicy(this);
+    final LongScripts longScripts = new LongScripts(this);
     final KeyspaceStats stats = new KeyspaceStats();
     final HeapAccount heap = HeapAccount.ofNode();
     final CommandTable commands = new CommandTable(Families.all());
@@ -279,6 +280,7 @@ final class NodeParts {
                         clusterOrders,
                         incarnation,
                         configurationSync,
+                        longScripts::stalledMs,
                         background);
         log.onRoom(() -> offer(retries));
         dataSet.watch(appendOnly, inSync);
@@ -316,7 +318,7 @@ final class NodeParts {
         sentinel = new Sentinel(loop, settings, network::toPeer, pubSub, this::newPubSub);
         retries.add(() -> sentinel.update(membership.member()));
         retries.add(held::retry);
-        health = new NodeHealth(loop::idleMs);
+        health = new NodeHealth(longScripts::stalledMs);
         http = Endpoints.open(transport, loop, context, health, network::certificates);
         if (http != null) {
             undo.addFirst(http::close);

@@ -309,7 +309,11 @@ final class ReplicatedDataSet implements ReplicationHost {
     }
 
     private RdbLimits limits() {
-        return new RdbLimits(RdbLimits.STRING_BYTES_MAX, keyspace.databases(), true);
+        return new RdbLimits(
+                RdbLimits.STRING_BYTES_MAX,
+                keyspace.databases(),
+                true,
+                Directives.acceptsNewerRdb(settings));
     }
 
     @Override

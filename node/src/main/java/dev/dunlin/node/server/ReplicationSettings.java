@@ -28,6 +28,7 @@ public final class ReplicationSettings {
         Directives.MASTER_AUTH,
         Directives.REPLICA_ANNOUNCE_IP,
         Directives.REPLICA_ANNOUNCE_PORT,
+        Directives.CLUSTER_ANNOUNCE_PORT,
         Directives.REPLICA_REFUSE_OLDER_PRIMARY,
         Directives.PORT,
         NetworkDirectives.TLS_PORT,
@@ -37,7 +38,12 @@ public final class ReplicationSettings {
     private ReplicationSettings() {}
 
     static ReplicationConfig read(Settings settings) {
-        int announcedPort = settings.get(Directives.REPLICA_ANNOUNCE_PORT);
+        // With a replica port, the directive is about that one.
+        int announcedPort =
+                settings.get(
+                        settings.get(NetworkDirectives.REPLICA_PORT) == 0
+                                ? Directives.REPLICA_ANNOUNCE_PORT
+                                : Directives.CLUSTER_ANNOUNCE_PORT);
         return new ReplicationConfig(
                 ms(settings.get(Directives.REPL_TIMEOUT)),
                 ms(settings.get(Directives.REPL_PING_REPLICA_PERIOD)),

@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.replication.LinkState;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +25,10 @@ final class RoleListener implements ReplicatedDataSet.Listener {
         parts.context.replicaKeys().clear();
         parts.migrator.roleChanged();
         parts.slotMigrator.roleChanged();
+        // As after a failover by Sentinel, readers ask again which nodes are replicas.
+        List.copyOf(parts.clients.all()).stream()
+                .filter(Client::usesReplicaPort)
+                .forEach(Client::dismiss);
         if (!primary) {
             if (parts.clustered) {
                 parts.primaryPort.update();

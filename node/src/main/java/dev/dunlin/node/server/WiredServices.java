@@ -62,8 +62,14 @@ final class WiredServices implements NodeServices {
     }
 
     @Override
-    public void stillWorking() {
+    public boolean scriptRuns(long runningMs, boolean hasWritten) {
         parts.loop.turn();
+        return parts.longScripts.check(runningMs, hasWritten);
+    }
+
+    @Override
+    public void scriptEnded() {
+        parts.longScripts.ended();
     }
 
     @Override
@@ -71,6 +77,7 @@ final class WiredServices implements NodeServices {
         // As in Redis, a script that is over the busy threshold sees changes of the cluster.
         parts.guards.releaseState();
         parts.busyClients.serve();
+        parts.longScripts.releaseClients();
     }
 
     @Override

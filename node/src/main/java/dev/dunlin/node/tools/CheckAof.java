@@ -332,7 +332,7 @@ public final class CheckAof {
                         RdbSource.of(
                                 Channels.newInputStream(channel),
                                 channel.size() - channel.position()),
-                        new RdbLimits(RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, true));
+                        new RdbLimits(RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, true, true));
         long keys = 0;
         try {
             for (RdbRecord record = reader.next();

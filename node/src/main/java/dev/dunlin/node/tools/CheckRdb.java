@@ -17,6 +17,8 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -32,10 +34,11 @@ import org.jspecify.annotations.Nullable;
 public final class CheckRdb {
     static final String USAGE =
             """
-            Usage: dunlin-node check-rdb <file.rdb>
+            Usage: dunlin-node check-rdb [--rdb-version-check relaxed] <file.rdb>
 
             Checks a dump file, written by SAVE or BGSAVE of Dunlin or Redis, from its first byte to its
             checksum. Prints what it finds, and at which offset; the file is never changed.
+            The option tries a file of a newer version, as the directive of that name does.
 
             Exit status: 0 when the file can be loaded, 1 when it cannot.
 
@@ -63,23 +66,33 @@ public final class CheckRdb {
 
     /// Runs the tool.
     ///
-    /// @param words what follows `check-rdb`
+    /// @param all what follows `check-rdb`
     /// @return the exit status
-    public static int run(List<String> words, PrintStream out) {
+    public static int run(List<String> all, PrintStream out) {
+        List<String> words = new ArrayList<>(all);
+        int option = Collections.indexOfSubList(words, List.of("--rdb-version-check", "relaxed"));
+        if (option >= 0) {
+            words.subList(option, option + 2).clear();
+        }
         if (words.size() != 1 || words.getFirst().startsWith("--")) {
             out.print(USAGE);
             return words.equals(List.of("--help")) ? 0 : 1;
         }
-        return new CheckRdb(out, System.currentTimeMillis()).check(Path.of(words.getFirst()));
+        return new CheckRdb(out, System.currentTimeMillis())
+                .check(Path.of(words.getFirst()), option >= 0);
     }
 
-    private int check(Path file) {
+    private int check(Path file, boolean newerVersions) {
         say(0, "Checking RDB file " + file);
         try (InputStream input = Files.newInputStream(file)) {
             var reader =
                     new RdbReader(
                             RdbSource.of(input, Files.size(file)),
-                            new RdbLimits(RdbLimits.STRING_BYTES_MAX, DATABASES_MAX, true));
+                            new RdbLimits(
+                                    RdbLimits.STRING_BYTES_MAX,
+                                    DATABASES_MAX,
+                                    true,
+                                    newerVersions));
             return check(reader);
         } catch (NoSuchFileException e) {
             out.println("Cannot open file " + file + ": No such file or directory");
@@ -141,10 +154,13 @@ public final class CheckRdb {
                             "AUX FIELD " + printable(name) + " = '" + printable(value) + "'");
             case RdbRecord.SelectDb(int db) -> say(reader.offset(), "Selecting DB ID " + db);
             case RdbRecord.Function _ -> functions++;
-            case RdbRecord.ModuleAux(String module) ->
+            case RdbRecord.ModuleAux aux ->
                     say(
                             reader.offset(),
-                            "MODULE AUX for: " + module + ", which Dunlin does not support");
+                            "MODULE AUX for: "
+                                    + aux.module()
+                                    + "; a node does not load the "
+                                    + aux.description());
             case RdbRecord.Entry entry -> {
                 note(entry);
                 if (entry.value() instanceof RdbValue.Opaque(String module) && moduleKeys++ == 0) {

@@ -61,7 +61,8 @@ class FailoverRequestTest {
                         null,
                         ClientEndpoints.NONE,
                         null,
-                        0);
+                        0,
+                        false);
         var answer = new CompletableFuture<String>();
         FailoverRequest.send(
                 loop,

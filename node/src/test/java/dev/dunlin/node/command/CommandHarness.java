@@ -454,7 +454,12 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     }
 
     @Override
-    public void stillWorking() {}
+    public boolean scriptRuns(long runningMs, boolean hasWritten) {
+        return false;
+    }
+
+    @Override
+    public void scriptEnded() {}
 
     @Override
     public void serveOthers() {}

@@ -70,7 +70,8 @@ class ReplicationInfoTest {
                             "connected_slaves:1\r\nslave0:ip=127\\.0\\.0\\.1,port="
                                     + redis.port()
                                     + ",state=online,offset=\\d+,lag=\\d\r\n");
-            var withMinimum = new ReplicationInfo(100, true, true, "no-failover", 10);
+            var withMinimum =
+                    new ReplicationInfo(100, true, true, "no-failover", 10, PeerAddresses.OF_LINKS);
             Await.until(
                     "it counts, once it has acknowledged",
                     () -> info(node, withMinimum).contains("\r\nmin_slaves_good_slaves:1\r\n"));

@@ -50,7 +50,8 @@ class SyncRulesTest {
                 null,
                 ClientEndpoints.NONE,
                 stamp,
-                heardMs);
+                heardMs,
+                false);
     }
 
     private static NodeView heard(int number, ConfigurationStamp stamp) {

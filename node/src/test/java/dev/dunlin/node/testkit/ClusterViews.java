@@ -44,7 +44,8 @@ public final class ClusterViews {
                 null,
                 ClientEndpoints.NONE,
                 null,
-                0);
+                0,
+                false);
     }
 
     public static ClusterView of(

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.failover;
 
-import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
@@ -204,7 +203,7 @@ public final class FailoverElection {
                 && candidate.primary == primary
                 && !request.messageFlags().isForceAck()
                 && mayFailOver(primary, false)
-                && isAhead(core.position(), myself.id(), candidate.position(), candidate.id());
+                && asksBefore(myself, candidate);
     }
 
     /// Another node asks for votes.
@@ -220,8 +219,7 @@ public final class FailoverElection {
             contestedAttempts++;
             voteTimeoutMs = Math.min(voteTimeoutMs, shortTimeoutMs());
         }
-        if (candidate.primary == myself.primary
-                && isAhead(candidate.position(), candidate.id(), core.position(), myself.id())) {
+        if (candidate.primary == myself.primary && asksBefore(candidate, myself)) {
             betterAskedMs = core.nowMs;
         }
     }
@@ -341,7 +339,7 @@ public final class FailoverElection {
                     || (core.records.isLossless() && !sibling.header.isInSync())) {
                 continue;
             }
-            if (isAhead(sibling.position(), sibling.id(), core.position(), myself.id())) {
+            if (asksBefore(sibling, myself)) {
                 ahead++;
             }
             proven &= sibling.header.offsetReceivedMs() >= primary.failure.downSinceMs;
@@ -349,10 +347,26 @@ public final class FailoverElection {
         return new Standing(ahead, proven && ahead == 0);
     }
 
-    /// {@return whether a sibling asks before us: the one with more data does or, with equal data,
-    /// the one with the smaller id, so that two never ask at once}
-    public static boolean isAhead(DataPosition theirs, NodeId id, DataPosition mine, NodeId myId) {
-        return theirs.isAheadOf(mine) || (!mine.isAheadOf(theirs) && id.compareTo(myId) < 0);
+    private boolean asksBefore(Node one, Node other) {
+        boolean byPriority = allAnnouncePriorities();
+        return candidate(one, byPriority).isAheadOf(candidate(other, byPriority));
+    }
+
+    private Candidate candidate(Node node, boolean byPriority) {
+        return new Candidate(
+                node.isMyself() ? core.position() : node.position(),
+                byPriority ? node.details.endpoints().offerOrUsual().priority() : 0,
+                node.id());
+    }
+
+    /// A replica of an earlier release orders the candidates without priorities. If two disagreed, each would refuse the other its vote.
+    private boolean allAnnouncePriorities() {
+        Node primary = core.myself().primary;
+        return primary != null
+                && primary.replicas.stream()
+                        .allMatch(node ->
+                                node.details.endpoints().offer() != null
+                                        || node.has(NodeFlags.PFAIL | NodeFlags.FAIL));
     }
 
     /// {@return how many other failed primaries have replicas that ask before us}

@@ -113,6 +113,7 @@ public final class GossipRules {
     /// If we took that to mean that it has no names, every node would forget the names of all
     /// others whenever it restarts.
     public void extensions(Node sender, Gossip gossip, boolean couldAnnounce) {
+        boolean replicated = sender.details.replicates();
         sender.details.history = null;
         // A Dunlin node sends no extensions until it has heard from us.
         if (!sender.header.isKeeperCapable || !gossip.extensions().isEmpty()) {
@@ -144,6 +145,7 @@ public final class GossipRules {
         names(sender, hostname, nodename);
         if (!Objects.equals(sender.details.internalSecret, secret)
                 || !sender.details.endpoints.equals(endpoints)
+                || sender.details.replicates() != replicated
                 || !Objects.equals(sender.details.configuration, configuration)) {
             sender.details.configuration = configuration;
             sender.details.internalSecret = secret;

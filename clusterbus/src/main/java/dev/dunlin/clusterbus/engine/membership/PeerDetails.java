@@ -58,6 +58,10 @@ public final class PeerDetails {
         return history;
     }
 
+    public boolean replicates() {
+        return history != null && history.linkUp();
+    }
+
     public Location location() {
         return location;
     }

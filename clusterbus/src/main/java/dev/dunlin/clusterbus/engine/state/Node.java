@@ -305,7 +305,8 @@ public final class Node implements Comparable<Node> {
                             details.internalSecret(),
                             details.endpoints(),
                             details.configuration(),
-                            details.announcedMs());
+                            details.announcedMs(),
+                            details.replicates());
         }
         return view;
     }

@@ -15,7 +15,7 @@ public final class Failover {
     private Failover() {}
 
     /// Plans a failover in the shard of `node`. If that is a replica, it is promoted; if it is a
-    /// primary, its most advanced replica is.
+    /// primary, the replica with the lowest `replica-priority` is, and among those the most advanced.
     public static Plan plan(ClusterSnapshot snapshot, ClusterNode node, boolean force)
             throws Refused {
         Topology topology = snapshot.topology();
@@ -94,6 +94,8 @@ public final class Failover {
                                 && snapshot.answered(replica.address()).isPresent())
                 .max(
                         Comparator.<ClusterNode, Boolean>comparing(inSync::contains)
+                                .thenComparingLong(
+                                        replica -> preference(snapshot, primary, replica))
                                 .thenComparingLong(replica -> offset(snapshot, replica))
                                 .thenComparing(ClusterNode::id, Comparator.reverseOrder()))
                 .orElseThrow(() ->
@@ -101,6 +103,20 @@ public final class Failover {
                                 Refused.Code.PRECONDITION,
                                 primary.name() + " has no replica that is up",
                                 "clusterctl add-node --replica --primary " + primary.name()));
+    }
+
+    /// {@return the higher, the sooner `replica-priority` wants the replica promoted} It counts only while the primary is up, because
+    /// the replica then gets all writes first.
+    private static long preference(
+            ClusterSnapshot snapshot, ClusterNode primary, ClusterNode replica) {
+        if (!primary.isUsable() || snapshot.answerOf(primary).isEmpty()) {
+            return 0;
+        }
+        long priority =
+                snapshot.answerOf(replica)
+                        .map(report -> report.number("slave_priority", 0))
+                        .orElse(0L);
+        return priority == 0 ? Long.MIN_VALUE : -priority;
     }
 
     private static long offset(ClusterSnapshot snapshot, ClusterNode replica) {

@@ -3,6 +3,7 @@ package dev.dunlin.formats.aof;
 
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
+import java.util.BitSet;
 
 /// Complete commands and complete transactions of a file, as ranges of the bytes that were read.
 ///
@@ -25,6 +26,11 @@ public final class CommandBlock {
     private int commands;
     private int sealedCommands;
     private long endOffset;
+
+    /// The positions in `words` at which transactions of several commands begin, and after which they end.
+    private final BitSet transactionStarts = new BitSet(0);
+
+    private final BitSet transactionEnds = new BitSet(0);
 
     private int at;
     private int next;
@@ -57,6 +63,10 @@ public final class CommandBlock {
 
     /// All commands so far belong to the block, whatever follows.
     void seal(long fileOffset) {
+        if (commands - sealedCommands > 1) {
+            transactionStarts.set(sealed);
+            transactionEnds.set(used);
+        }
         sealed = used;
         sealedCommands = commands;
         endOffset = fileOffset;
@@ -89,6 +99,16 @@ public final class CommandBlock {
         at = next;
         next = at + 1 + 2 * words[at];
         return true;
+    }
+
+    /// {@return whether the current command is the first of a transaction with several}
+    public boolean beginsTransaction() {
+        return transactionStarts.get(at);
+    }
+
+    /// {@return whether it is the last of such a transaction}
+    public boolean endsTransaction() {
+        return transactionEnds.get(next);
     }
 
     /// {@return arguments of the current command, its name included}

@@ -2,6 +2,7 @@
 package dev.dunlin.formats.rdb;
 
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /// Skips the data that Redis modules put into files. It consists of opcodes with values, which are enough to find its end.
 public final class ModuleData {
@@ -24,8 +25,8 @@ public final class ModuleData {
         skipToEnd(decoder);
     }
 
-    /// Skips data that belongs to no key, and returns the name of its module.
-    static String skipAux(RdbDecoder decoder) throws IOException {
+    /// Skips data that belongs to no key. {@return null if it is only zeros, as a module writes them that is loaded but not used}
+    static RdbRecord.@Nullable ModuleAux skipAux(RdbDecoder decoder) throws IOException {
         String name = name(decoder.readNumber());
         long opcode = decoder.readNumber();
         if (opcode != UNSIGNED) {
@@ -33,8 +34,7 @@ public final class ModuleData {
                     "module data: moment expected, found opcode " + Long.toUnsignedString(opcode));
         }
         decoder.readNumber();
-        skipToEnd(decoder);
-        return name;
+        return skipToEnd(decoder) ? new RdbRecord.ModuleAux(name) : null;
     }
 
     /// Skips the metadata of a key: a count, then four bytes of name and the data for each module.
@@ -45,16 +45,20 @@ public final class ModuleData {
         }
     }
 
-    private static void skipToEnd(RdbDecoder decoder) throws IOException {
+    /// {@return whether there was anything but integers that are 0}
+    private static boolean skipToEnd(RdbDecoder decoder) throws IOException {
+        boolean hasData = false;
         for (int opcode = opcode(decoder); opcode != END; opcode = opcode(decoder)) {
+            hasData |= opcode != SIGNED && opcode != UNSIGNED;
             switch (opcode) {
-                case SIGNED, UNSIGNED -> decoder.readNumber();
+                case SIGNED, UNSIGNED -> hasData |= decoder.readNumber() != 0;
                 case FLOAT -> decoder.input().skip(Float.BYTES);
                 case DOUBLE -> decoder.input().skip(Double.BYTES);
                 case STRING -> decoder.readStringValue().drain();
                 default -> throw decoder.corrupt("module data: unknown opcode " + opcode);
             }
         }
+        return hasData;
     }
 
     private static int opcode(RdbDecoder decoder) throws IOException {

@@ -14,13 +14,16 @@ public final class PayloadReader implements RdbSource {
     private static final int COPIED_BYTES_MAX = 4096;
 
     private final int bytes;
+    private final boolean newerVersions;
     private long address;
     private int summed;
     private long crc = Crc64.START;
     private int position;
     private @Nullable RdbDecoder decoder;
 
-    public PayloadReader(long address, int bytes) {
+    /// @param newerVersions see [RdbLimits]
+    public PayloadReader(long address, int bytes, boolean newerVersions) {
+        this.newerVersions = newerVersions;
         this.address = address;
         this.bytes = bytes;
     }
@@ -44,7 +47,7 @@ public final class PayloadReader implements RdbSource {
     /// {@return whether version and checksum are right, once [#sum] has all}
     public boolean isIntact() {
         return bytes >= DumpPayload.FOOTER_BYTES
-                && RdbReader.reads(version())
+                && (newerVersions || RdbReader.reads(version()))
                 && Memory.getLong(address + summed) == crc;
     }
 
@@ -52,7 +55,7 @@ public final class PayloadReader implements RdbSource {
     /// migrates whole slots, and passes those payloads on to its replicas and its append-only file.
     public boolean hasNoChecksum() {
         return bytes >= DumpPayload.FOOTER_BYTES
-                && RdbReader.reads(version())
+                && (newerVersions || RdbReader.reads(version()))
                 && Memory.getLong(address + summed) == 0;
     }
 
@@ -82,7 +85,7 @@ public final class PayloadReader implements RdbSource {
             input = new RdbInput(this, false);
         }
         decoder = new RdbDecoder(input, limits);
-        RdbType type = DumpPayload.readType(decoder, version());
+        RdbType type = DumpPayload.readType(decoder, RdbReader.layoutOf(version()));
         return type == RdbType.STRING
                 ? decoder.readStringValue()
                 : new ValueParser(decoder).parse(type);

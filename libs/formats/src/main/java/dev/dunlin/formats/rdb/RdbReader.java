@@ -35,7 +35,12 @@ public final class RdbReader implements AutoCloseable {
 
     static final String MAGIC_VALKEY = "VALKEY0" + VERSION_VALKEY;
     private static final String FOR_NEWER_VERSION =
-            "use a newer Dunlin, or copy the keys with a tool that sends ordinary commands";
+            "rdb-version-check relaxed loads it if all its records are known: set it on the node, or give it as an option to clusterctl import or check-rdb";
+    private static final String FOR_NEWER_RECORD =
+            "remove that data on the source, use a newer Dunlin, or copy the keys with a tool that sends ordinary commands";
+
+    /// Types count up from 0, and opcodes down from 255. A type is followed by a key.
+    private static final int TYPE_CODE_MAX = 127;
 
     /// Size of the name and version that a file begins with.
     public static final int MAGIC_BYTES = 9;
@@ -51,6 +56,10 @@ public final class RdbReader implements AutoCloseable {
     private final RdbLimits limits;
 
     private int version;
+
+    /// The known version whose records the file has.
+    private int layout;
+
     private int db;
     private long emptyKeysSkipped;
     private boolean ended;
@@ -81,9 +90,23 @@ public final class RdbReader implements AutoCloseable {
         return magic.startsWith("REDIS") || magic.startsWith("VALKEY");
     }
 
+    /// {@return whether a file that begins like this has a version that is newer than all known ones}
+    public static boolean isNewer(byte[] first) {
+        String magic = new String(first, ISO_8859_1);
+        return (magic.matches("REDIS\\d{4}")
+                        && Integer.parseInt(magic.substring("REDIS".length())) > VERSION_MAX)
+                || (magic.matches("VALKEY\\d{3}")
+                        && Integer.parseInt(magic.substring("VALKEY".length())) > VERSION_VALKEY);
+    }
+
     /// {@return whether payloads and files of this version can be read}
     static boolean reads(int version) {
         return version <= VERSION_MAX || version == VERSION_VALKEY;
+    }
+
+    /// {@return the known version as which a payload of this version is read} Valkey counts from 80 on.
+    static int layoutOf(int version) {
+        return version >= VERSION_VALKEY ? VERSION_VALKEY : Math.min(version, VERSION_MAX);
     }
 
     /// {@return the version of the file, or 0 before the first record was read}
@@ -200,9 +223,12 @@ public final class RdbReader implements AutoCloseable {
     }
 
     private int readMagic() throws IOException {
-        String magic = new String(input.readBytes(MAGIC_BYTES), ISO_8859_1);
-        if (magic.equals(MAGIC_VALKEY)) {
-            return VERSION_VALKEY;
+        byte[] first = input.readBytes(MAGIC_BYTES);
+        String magic = new String(first, ISO_8859_1);
+        if (magic.equals(MAGIC_VALKEY)
+                || (limits.newerVersions() && magic.startsWith("VALKEY") && isNewer(first))) {
+            layout = VERSION_VALKEY;
+            return Integer.parseInt(magic.substring("VALKEY".length()));
         }
         if (magic.startsWith("VALKEY")) {
             String version = magic.substring("VALKEY".length()).replaceAll("[^0-9]", "?");
@@ -219,7 +245,7 @@ public final class RdbReader implements AutoCloseable {
         for (char c : magic.substring("REDIS".length()).toCharArray()) {
             number = c >= '0' && c <= '9' && number >= 0 ? number * 10 + c - '0' : -1;
         }
-        if (number > VERSION_MAX) {
+        if (number > VERSION_MAX && !limits.newerVersions()) {
             throw new RdbFormatException(
                     input.offset(),
                     "RDB version "
@@ -236,6 +262,7 @@ public final class RdbReader implements AutoCloseable {
                             + " cannot be read, only 1 to "
                             + VERSION_MAX);
         }
+        layout = Math.min(number, VERSION_MAX);
         return number;
     }
 
@@ -260,7 +287,7 @@ public final class RdbReader implements AutoCloseable {
             }
             case RdbOpcode.FUNCTION -> new RdbRecord.Function(decoder.readString());
             case RdbOpcode.FUNCTION_PRE_GA -> readFunctionPreGa();
-            case RdbOpcode.MODULE_AUX -> new RdbRecord.ModuleAux(ModuleData.skipAux(decoder));
+            case RdbOpcode.MODULE_AUX -> ModuleData.skipAux(decoder);
             case RdbOpcode.EOF -> readEnd();
             default -> readEntry(opcode);
         };
@@ -288,7 +315,7 @@ public final class RdbReader implements AutoCloseable {
         boolean hasMetadata = false;
         int opcode = first;
         while (true) {
-            if (isKeyMetadata(opcode, version)) {
+            if (isKeyMetadata(opcode, layout)) {
                 ModuleData.skipKeyMetadata(decoder);
                 hasMetadata = true;
                 opcode = input.readByte();
@@ -329,12 +356,29 @@ public final class RdbReader implements AutoCloseable {
                 && version != VERSION_VALKEY;
     }
 
-    private RdbType type(int code) throws RdbFormatException {
-        RdbType type = RdbType.ofCode(code, version);
+    private RdbType type(int code) throws IOException {
+        RdbType type = RdbType.ofCode(code, layout);
         if (type == null) {
-            throw input.corrupt("unknown type or opcode " + code);
+            throw version == layout
+                    ? input.corrupt("unknown type or opcode " + code)
+                    : newerRecord(code);
         }
         return type;
+    }
+
+    /// The length of an unknown record is unknown too, so nothing after it can be read.
+    private RdbFormatException newerRecord(int code) throws IOException {
+        String what = code + " of RDB version " + version;
+        if (code > TYPE_CODE_MAX) {
+            return new RdbFormatException(
+                    input.offset(),
+                    "the data has a record with the opcode "
+                            + what
+                            + ", which Dunlin does not support",
+                    FOR_NEWER_RECORD);
+        }
+        decoder.key(decoder.readString());
+        return decoder.unsupported(new Unsupported("has the type " + what, FOR_NEWER_RECORD));
     }
 
     /// As in Redis, -1 stands for "no expiry". All other times before 1970 become 1, because 0 means something else here.

@@ -18,7 +18,14 @@ public sealed interface RdbRecord {
     record Function(byte[] source) implements RdbRecord {}
 
     /// Data of a module outside the keyspace. It was skipped, because only that module can understand it.
-    record ModuleAux(String module) implements RdbRecord {}
+    record ModuleAux(String module) implements RdbRecord {
+        /// {@return what it holds, for a message}
+        public String description() {
+            return module.equals("ft_index0")
+                    ? "search indexes"
+                    : "data outside the keys of the module " + module;
+        }
+    }
 
     /// A key with its value.
     ///

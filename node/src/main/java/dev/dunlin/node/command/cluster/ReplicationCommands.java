@@ -11,12 +11,14 @@ import static dev.dunlin.node.command.args.Flag.NO_ASYNC_LOADING;
 import static dev.dunlin.node.command.args.Flag.NO_MULTI;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
+import dev.dunlin.node.command.ClientPerspective;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.replication.Failover;
 import dev.dunlin.node.replication.LinkState;
+import dev.dunlin.node.replication.PeerAddresses;
 import dev.dunlin.node.replication.PsyncHandshake;
 import dev.dunlin.node.replication.ReplicaProgress;
 import dev.dunlin.node.replication.ReplicaSession;
@@ -166,7 +168,8 @@ public final class ReplicationCommands {
 
     private static void role(CommandContext ctx, Args args, ReplyWriter reply) {
         Replication replication = ctx.services().replication();
-        Optional<Replication.Primary> primary = replication.primary();
+        PeerAddresses peers = ClientPerspective.peers(ctx);
+        Optional<PeerAddresses.Address> primary = replication.primary().map(peers::of);
         if (primary.isPresent()) {
             reply.array(5);
             reply.bulk("slave");
@@ -189,8 +192,9 @@ public final class ReplicationCommands {
         reply.array(online.size());
         for (ReplicaProgress replica : online) {
             reply.array(3);
-            reply.bulk(replica.ip());
-            reply.bulk(Integer.toString(replica.port()));
+            PeerAddresses.Address address = peers.of(replica);
+            reply.bulk(address.host());
+            reply.bulk(Integer.toString(address.port()));
             reply.bulk(Long.toString(replica.ackOffset()));
         }
     }

@@ -44,6 +44,9 @@ public final class WaitCommands {
             RespError.of("ERR timeout is not an integer or out of range");
     private static final RespError NEGATIVE_TIMEOUT = RespError.of("ERR timeout is negative");
 
+    private static final RespError TIMEOUT_OUT_OF_RANGE =
+            RespError.of("ERR timeout is out of range");
+
     private WaitCommands() {}
 
     /// {@return the family's rows, fresh for each node because a row counts its calls}
@@ -76,17 +79,26 @@ public final class WaitCommands {
     /// At least `replicas` replicas, and this node too if `local`, have the log up to `offset` on disk.
     private record OnDisks(NodeServices services, long offset, boolean local, long replicas)
             implements Wanted {
+        private boolean hasLostItsFile() {
+            return local && !services.appendOnly().isOn();
+        }
+
         private boolean isHere() {
             return services.appendOnly().syncedOffset() >= offset;
         }
 
         @Override
         public boolean isReached(ReplicaAcks acks) {
-            return (!local || isHere()) && acks.countFsynced(offset) >= replicas;
+            return hasLostItsFile()
+                    || ((!local || isHere()) && acks.countFsynced(offset) >= replicas);
         }
 
         @Override
         public void reply(ReplyWriter reply) {
+            if (hasLostItsFile()) {
+                reply.error(WITHOUT_FILE);
+                return;
+            }
             reply.array(2);
             reply.integer(isHere() ? 1 : 0);
             reply.integer(services.replication().asPrimary().acks().countFsynced(offset));
@@ -118,7 +130,7 @@ public final class WaitCommands {
             throw new CommandException(WAIT_ON_REPLICA);
         }
         long replicas = args.longAt(1);
-        long timeoutMs = timeoutMs(args, 2);
+        long timeoutMs = timeoutMs(ctx, args, 2);
         await(
                 ctx,
                 new InReplicas(replication, ctx.client().logOffset(), replicas),
@@ -135,7 +147,7 @@ public final class WaitCommands {
         if (replicas < 0) {
             throw new CommandException(RespError.POSITIVE_RANGE);
         }
-        long timeoutMs = timeoutMs(args, 3);
+        long timeoutMs = timeoutMs(ctx, args, 3);
         NodeServices services = ctx.services();
         if (services.replication().isReplica()) {
             throw new CommandException(WAITAOF_ON_REPLICA);
@@ -150,11 +162,12 @@ public final class WaitCommands {
                 reply);
     }
 
-    private static long timeoutMs(Args args, int argument) {
+    private static long timeoutMs(CommandContext ctx, Args args, int argument) {
         long timeoutMs = args.longAt(argument, BAD_TIMEOUT);
         if (timeoutMs < 0) {
             throw new CommandException(NEGATIVE_TIMEOUT);
         }
+        CommandException.check(timeoutMs <= Long.MAX_VALUE - ctx.steadyMs(), TIMEOUT_OUT_OF_RANGE);
         return timeoutMs;
     }
 
@@ -168,10 +181,7 @@ public final class WaitCommands {
             wanted.reply(reply);
             return;
         }
-        long deadlineMs =
-                timeoutMs == 0 || timeoutMs > Long.MAX_VALUE - ctx.steadyMs()
-                        ? AckWaits.NEVER
-                        : ctx.steadyMs() + timeoutMs;
+        long deadlineMs = timeoutMs == 0 ? AckWaits.NEVER : ctx.steadyMs() + timeoutMs;
         Client client = ctx.client();
         Optional<AckWaits.Wait> wait =
                 replication

@@ -20,7 +20,6 @@ import dev.dunlin.node.command.args.Secrets;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.command.support.ModuleList;
 import dev.dunlin.node.config.Directives;
-import dev.dunlin.node.config.Version;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.List;
@@ -122,7 +121,7 @@ public final class ConnectionCommands {
         reply.bulk("server");
         reply.bulk("redis");
         reply.bulk("version");
-        reply.bulk(Version.REDIS);
+        reply.bulk(ctx.services().settings().get(Directives.REDIS_VERSION));
         reply.bulk("proto");
         reply.integer(client.resp3() ? RESP3 : RESP2);
         reply.bulk("id");

@@ -61,7 +61,12 @@ final class Restoration implements UnfinishedWork {
     /// @param expireAtMs Unix time, or [Database#NO_EXPIRY]
     Restoration(CommandContext ctx, Args args, long expireAtMs) {
         this.ctx = ctx;
-        this.reader = new PayloadReader(args.address(PAYLOAD), args.bytes(PAYLOAD));
+        this.reader =
+                new PayloadReader(
+                        args.address(PAYLOAD),
+                        args.bytes(PAYLOAD),
+                        ctx.client().fromPrimary()
+                                || Directives.acceptsNewerRdb(ctx.services().settings()));
         this.expireAtMs = expireAtMs;
     }
 

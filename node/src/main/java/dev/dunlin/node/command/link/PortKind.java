@@ -7,6 +7,9 @@ public enum PortKind {
     ORDINARY,
     /// Leads to the current primary, which looks like a standalone server there.
     PRIMARY,
+    /// Serves reads from this node, which looks like a standalone server there.
+    REPLICA,
+
     /// Answers as a Sentinel, and gives no access to data.
     SENTINEL,
     /// Like [#ORDINARY], but nodes are named by their external addresses.

@@ -59,6 +59,13 @@ public final class Effects {
         }
     }
 
+    /// Logs `command` as a part of the command that ran, before it.
+    public void first(byte[]... command) {
+        if (listening && !withheld) {
+            add(OF_CLIENT, command);
+        }
+    }
+
     /// Logs the command that ran with other arguments, which may be too long for the Java heap; see `CommandRunner.keepArguments`.
     public void inFormOf(Args other) {
         form = other;

@@ -12,7 +12,7 @@ import dev.dunlin.lua.LuaString;
 import dev.dunlin.lua.LuaTable;
 import dev.dunlin.lua.Ops;
 import dev.dunlin.lua.library.Libraries;
-import dev.dunlin.node.config.Version;
+import dev.dunlin.node.command.Command;
 import dev.dunlin.node.resp.RespError;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -51,13 +51,13 @@ final class RedisLibrary {
                 : Ops.rawText(value);
     }
 
-    static void open(LuaState state, ScriptCalls calls) {
+    static void open(LuaState state, ScriptCalls calls, String version) {
         Libraries.open(state);
         var redis = new LuaTable(state);
         state.globals.set(LuaString.of("redis"), redis);
         // Valkey's name for the same table.
         state.globals.set(LuaString.of("server"), redis);
-        addConstants(redis);
+        addConstants(redis, version);
         addForCaller(state, redis, calls, "call", arguments -> call(state, calls, arguments, true));
         addForCaller(
                 state, redis, calls, "pcall", arguments -> call(state, calls, arguments, false));
@@ -110,7 +110,7 @@ final class RedisLibrary {
                 });
     }
 
-    private static void addConstants(LuaTable redis) {
+    private static void addConstants(LuaTable redis, String version) {
         List<String> levels = List.of("LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING");
         for (int i = 0; i < levels.size(); i++) {
             redis.set(LuaString.of(levels.get(i)), (double) i);
@@ -119,9 +119,9 @@ final class RedisLibrary {
             redis.set(LuaString.of("REPL_" + targets), (double) targets.flags);
         }
         redis.set(LuaString.of("REPL_SLAVE"), (double) ReplicationTargets.REPLICA.flags);
-        redis.set(LuaString.of("REDIS_VERSION"), LuaString.of(Version.REDIS));
+        redis.set(LuaString.of("REDIS_VERSION"), LuaString.of(version));
         int number = 0;
-        for (String part : Version.REDIS.split("\\.", -1)) {
+        for (String part : version.split("\\.", -1)) {
             number = (number << 8) + Integer.parseInt(part);
         }
         redis.set(LuaString.of("REDIS_VERSION_NUM"), (double) number);
@@ -274,11 +274,14 @@ final class RedisLibrary {
         if (arguments.count() == 0) {
             throw failure("Please specify at least one argument for this redis lib call", state);
         }
-        Object allowed = calls.isAllowed(arguments.all());
-        if (allowed == null) {
+        Command command = calls.find(arguments.all());
+        if (command == null) {
             throw failure("Invalid command passed to redis.acl_check_cmd()", state);
         }
-        return allowed;
+        if (!calls.fitsArity(command)) {
+            throw failure("Wrong number of args for redis.acl_check_cmd()", state);
+        }
+        return calls.isAllowed(command);
     }
 
     /// Redis's own `pcall` returns the text of an error that is a table with a text.

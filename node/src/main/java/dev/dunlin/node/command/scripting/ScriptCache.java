@@ -192,7 +192,10 @@ final class ScriptCache {
         return textBytes;
     }
 
-    long evicted() {
-        return evicted;
+    /// {@return how many scripts were evicted since the last call}
+    long takeEvicted() {
+        long count = evicted;
+        evicted = 0;
+        return count;
     }
 }

@@ -285,9 +285,17 @@ final class ScriptCalls {
         }
     }
 
-    /// {@return whether the script's user may run a command, for `redis.acl_check_cmd`; null when there is no such command}
-    @Nullable Boolean isAllowed(Object[] words) {
-        Command command = bind(words) == null ? ctx.services().commands().find(args) : null;
-        return command == null ? null : ctx.access().allows(client, command, args);
+    /// {@return the command that these words call, or null} They stay bound for [#fitsArity] and [#isAllowed].
+    @Nullable Command find(Object[] words) {
+        return bind(words) == null ? ctx.services().commands().find(args) : null;
+    }
+
+    boolean fitsArity(Command command) {
+        return command.acceptsArity(args.count());
+    }
+
+    /// {@return whether the script's user may run the command, for `redis.acl_check_cmd`}
+    boolean isAllowed(Command command) {
+        return ctx.access().allows(client, command, args);
     }
 }

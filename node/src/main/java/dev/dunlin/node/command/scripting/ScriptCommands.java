@@ -212,7 +212,7 @@ public final class ScriptCommands {
         KeyspaceStats stats = ctx.services().stats();
         stats.scripts = cache.size();
         stats.scriptBytes = cache.textBytes();
-        stats.evictedScripts = cache.evicted();
+        stats.evictedScripts += cache.takeEvicted();
     }
 
     private void exists(CommandContext ctx, Args args, ReplyWriter reply) {

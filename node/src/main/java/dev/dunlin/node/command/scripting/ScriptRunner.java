@@ -72,7 +72,7 @@ final class ScriptRunner {
     /// {@return an environment for scripts or functions, with all libraries}
     LuaState createState() {
         var state = new LuaState(this::check);
-        RedisLibrary.open(state, calls);
+        RedisLibrary.open(state, calls, ctx.services().settings().get(Directives.REDIS_VERSION));
         return state;
     }
 
@@ -158,6 +158,7 @@ final class ScriptRunner {
         } finally {
             running = null;
             state.endScript();
+            ctx.services().scriptEnded();
             if (ctx.busyScript().isRunning()) {
                 ctx.busyScript().ended();
                 ctx.services().othersServed();
@@ -220,12 +221,21 @@ final class ScriptRunner {
             // Arguments are being copied, or a state is being set up.
             return;
         }
-        ctx.services().stillWorking();
+        long nowNs = System.nanoTime();
+        boolean overLimit =
+                ctx.services()
+                        .scriptRuns(
+                                TimeUnit.NANOSECONDS.toMillis(nowNs - run.startedNs),
+                                run.hasWritten);
         if (loadDeadline != null) {
             loadDeadline.run();
         }
-        long nowNs = System.nanoTime();
-        if (nowNs - run.startedNs >= thresholdNs) {
+        // A library from a file or a primary must be loaded, however long that takes.
+        if (overLimit && !run.hasWritten && !run.isStoredLibrary) {
+            LOG.warn("script stopped by cluster-script-timeout name={}", run.name);
+            throw new LuaAbort("Script stopped because it ran longer than cluster-script-timeout.");
+        }
+        if (overLimit || nowNs - run.startedNs >= thresholdNs) {
             serveOthers(run, nowNs);
         }
         if (run.killed) {

@@ -9,24 +9,22 @@ import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.args.Flag.NO_MULTI;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
-import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Client;
+import dev.dunlin.node.command.ClientPerspective;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.docs.HelpText;
-import dev.dunlin.node.command.link.ClientLink;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.node.sentinel.SentinelFields;
 import dev.dunlin.node.sentinel.SentinelView;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -71,16 +69,15 @@ public final class SentinelCommands {
     static @Nullable SentinelView view(CommandContext ctx) {
         CommandException.check(
                 NetworkDirectives.hasPrimaryPort(ctx.services().settings()), NO_PRIMARY_PORT);
-        ClusterMember member = ctx.services().cluster();
-        ClientLink link = ctx.client().link();
-        String ownIp = link.localAddress().replaceAll(":[0-9]+$|[\\[\\]]", "");
-        return member == null
-                ? null
-                : ctx.services().sentinel().view(member, link.usesTls(), ownIp);
+        return ClientPerspective.shard(ctx);
     }
 
     /// A shard and the node that is listed as its primary.
-    record Listed(SentinelView view, NodeView primary) {}
+    record Listed(SentinelView view, NodeView primary) {
+        SentinelFields fields() {
+            return new SentinelFields(view, primary);
+        }
+    }
 
     /// {@return null while no primary is known, so that clients ask the next Sentinel}
     static @Nullable Listed listed(CommandContext ctx) {
@@ -106,39 +103,40 @@ public final class SentinelCommands {
 
     private static void address(CommandContext ctx, Args args, ReplyWriter reply) {
         Listed listed = find(ctx, args);
-        if (listed == null || listed.view.isInMinority()) {
+        if (listed == null || listed.view.mayBeOutdated()) {
             reply.nilArray();
             return;
         }
         reply.array(2);
         reply.bulk(listed.view.host(listed.primary));
-        reply.bulkLong(listed.view.port(listed.primary));
+        reply.bulkLong(listed.view.primaryPort(listed.primary));
     }
 
     private static void primaries(CommandContext ctx, Args args, ReplyWriter reply) {
         Listed listed = listed(ctx);
-        writeAll(
-                listed == null ? List.of() : List.of(listed.view.primaryFields(listed.primary)),
-                reply);
+        writeAll(listed == null ? List.of() : List.of(listed.fields().ofPrimary()), reply);
     }
 
     private static void primary(CommandContext ctx, Args args, ReplyWriter reply) {
         Listed listed = named(ctx, args);
-        write(listed.view.primaryFields(listed.primary), reply);
+        write(listed.fields().ofPrimary(), reply);
     }
 
     private static void replicas(CommandContext ctx, Args args, ReplyWriter reply) {
         Listed listed = named(ctx, args);
         writeAll(
                 listed.view.replicas().stream()
-                        .map(node -> listed.view.replicaFields(node, listed.primary))
+                        .filter(node -> node.endpoints().offerOrUsual().listed())
+                        .map(listed.fields()::ofReplica)
                         .toList(),
                 reply);
     }
 
     private static void sentinels(CommandContext ctx, Args args, ReplyWriter reply) {
-        SentinelView view = named(ctx, args).view;
-        writeAll(view.otherSentinels().stream().map(view::sentinelFields).toList(), reply);
+        Listed listed = named(ctx, args);
+        writeAll(
+                listed.view.otherSentinels().stream().map(listed.fields()::ofSentinel).toList(),
+                reply);
     }
 
     private static void writeAll(List<Map<String, Object>> nodes, ReplyWriter reply) {
@@ -175,7 +173,7 @@ public final class SentinelCommands {
         reply.simple("OK " + usable + "Quorum and failover authorization can be reached");
     }
 
-    /// Starts the failover of CLUSTER FAILOVER, which loses no write. A replica takes over itself; any other node asks the one with the most data.
+    /// Starts the failover of CLUSTER FAILOVER, which loses no write.
     private static void failover(CommandContext ctx, Args args, ReplyWriter reply) {
         Client client = ctx.client();
         CommandException.check(
@@ -183,19 +181,10 @@ public final class SentinelCommands {
                         || client.authenticated()
                         || !ctx.access().users().requiresAuthentication(),
                 NEEDS_PASSWORD);
-        Listed listed = named(ctx, args);
-        boolean staying = !ctx.services().shutdown().isUnderWay();
-        NodeView replica =
-                listed.view.replicas().stream()
-                        .filter(node ->
-                                node.connected()
-                                        && !node.isDown()
-                                        && !node.flags().has(NodeFlags.NO_FAILOVER)
-                                        && (staying || !node.flags().isMyself()))
-                        .max(
-                                Comparator.comparing((NodeView node) -> node.flags().isMyself())
-                                        .thenComparingLong(NodeView::offset))
-                        .orElseThrow(() -> new CommandException(NO_REPLICA));
+        NodeView replica = named(ctx, args).view.candidate(!ctx.services().shutdown().isUnderWay());
+        if (replica == null) {
+            throw new CommandException(NO_REPLICA);
+        }
         if (replica.flags().isMyself()) {
             var command = new ClusterCommand.Failover(ClusterCommand.FailoverMode.COORDINATED);
             CommandResult result =

@@ -8,7 +8,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.Handler;
 import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Version;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -28,6 +30,16 @@ public final class SentinelPortCommands {
         return List.of(
                 command("info", -1, SentinelPortCommands::info, "", LOADING, STALE),
                 command("role", 1, SentinelPortCommands::role, "", LOADING, STALE));
+    }
+
+    /// {@return the subcommands of CLIENT that libraries send on every connection} They have no effect here: with real tracking, a client
+    /// would learn the names of keys.
+    public static List<Command> clientOptions() {
+        Handler accept = (_, _, reply) -> reply.ok();
+        return List.of(
+                command("client|tracking", -3, accept, "", LOADING, STALE),
+                command("client|caching", 3, accept, "", LOADING, STALE),
+                command("client|no-evict", 3, accept, "", LOADING, STALE));
     }
 
     private static void role(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -63,7 +75,7 @@ public final class SentinelPortCommands {
     private static String server(CommandContext ctx) {
         return lines(
                 "# Server",
-                "redis_version:" + Version.REDIS,
+                "redis_version:" + ctx.services().settings().get(Directives.REDIS_VERSION),
                 "redis_mode:sentinel",
                 "run_id:" + ctx.services().observation().runId(),
                 "tcp_port:" + ctx.services().settings().get(NetworkDirectives.SENTINEL_PORT),
@@ -90,15 +102,22 @@ public final class SentinelPortCommands {
                         "master0:name="
                                 + view.name()
                                 + ",status="
-                                + (view.isInMinority() ? "sdown" : "ok")
+                                + status(listed)
                                 + ",address="
                                 + view.host(listed.primary())
                                 + ":"
-                                + view.port(listed.primary())
+                                + view.primaryPort(listed.primary())
                                 + ",slaves="
                                 + view.replicas().size()
                                 + ",sentinels="
                                 + (view.otherSentinels().size() + 1));
+    }
+
+    private static String status(SentinelCommands.Listed listed) {
+        if (listed.primary().flags().isFailed()) {
+            return "odown";
+        }
+        return listed.view().isSuspect(listed.primary()) ? "sdown" : "ok";
     }
 
     private static String lines(String... lines) {

@@ -15,6 +15,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.docs.HelpText;
 import dev.dunlin.node.command.support.ModuleList;
+import dev.dunlin.node.config.AccessDirectives;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.List;
@@ -28,6 +29,10 @@ public final class ModuleCommands {
                     "ERR MODULE command not allowed. If the enable-module-command option is set to"
                             + " \"local\", you can run it from a local connection, otherwise you need to set"
                             + " this option in the configuration file, and then restart the server.");
+
+    private static final RespError NO_MODULES =
+            RespError.of(
+                    "ERR Dunlin cannot load or unload modules; MODULE LIST shows those that are built in");
 
     private ModuleCommands() {}
 
@@ -48,7 +53,10 @@ public final class ModuleCommands {
     }
 
     private static void refuse(CommandContext ctx, Args args, ReplyWriter reply) {
-        throw new CommandException(NOT_ALLOWED);
+        throw new CommandException(
+                Protection.allows(ctx, AccessDirectives.ENABLE_MODULE_COMMAND)
+                        ? NO_MODULES
+                        : NOT_ALLOWED);
     }
 
     private static void help(CommandContext ctx, Args args, ReplyWriter reply) {

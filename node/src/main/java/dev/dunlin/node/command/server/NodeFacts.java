@@ -5,10 +5,12 @@ import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.node.acl.Denial;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Client;
+import dev.dunlin.node.command.ClientPerspective;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.NodeServices;
 import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.command.stats.LeaseWaits;
 import dev.dunlin.node.config.Directives;
@@ -23,6 +25,7 @@ import dev.dunlin.node.observe.SizeHistograms;
 import dev.dunlin.node.process.Supervisor;
 import dev.dunlin.node.pubsub.Kind;
 import dev.dunlin.node.pubsub.PubSub;
+import dev.dunlin.node.replication.PeerAddresses;
 import dev.dunlin.node.replication.ReplicationInfo;
 import dev.dunlin.node.replication.ReplicationStats;
 import dev.dunlin.node.resp.RespError;
@@ -32,6 +35,7 @@ import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.offheap.Entry;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,6 +57,7 @@ public final class NodeFacts implements InfoFacts {
     private final Observation observation;
 
     private final boolean showsCluster;
+    private final PeerAddresses peers;
 
     public NodeFacts(CommandContext ctx) {
         this(ctx, false);
@@ -61,6 +66,7 @@ public final class NodeFacts implements InfoFacts {
     /// @param standalone whether to hide that the node is in a cluster
     NodeFacts(CommandContext ctx, boolean standalone) {
         this.showsCluster = ctx.services().clusterEnabled() && !standalone;
+        this.peers = standalone ? ClientPerspective.peers(ctx) : PeerAddresses.OF_LINKS;
         this.ctx = ctx;
         this.services = ctx.services();
         this.settings = services.settings();
@@ -81,6 +87,7 @@ public final class NodeFacts implements InfoFacts {
     public Server server() {
         Path file = settings.file();
         return new Server(
+                settings.get(Directives.REDIS_VERSION),
                 showsCluster,
                 System.getProperty("os.name")
                         + " "
@@ -124,16 +131,16 @@ public final class NodeFacts implements InfoFacts {
         int blocked = 0;
         int withTimeout = 0;
         int subscribed = 0;
-        int onPrimaryPort = 0;
+        Map<PortKind, Integer> byPort = new EnumMap<>(PortKind.class);
         long inputMax = 0;
         long outputMax = 0;
         for (Client client : services.clients()) {
-            connected += client.replica() ? 0 : 1;
+            connected += client.replica() || client.port() == PortKind.SENTINEL ? 0 : 1;
             ClientWait wait = client.blocked();
             blocked += wait == null ? 0 : 1;
             withTimeout += wait != null && wait.hasTimeout() ? 1 : 0;
             subscribed += client.isSubscribed() ? 1 : 0;
-            onPrimaryPort += client.seesStandalone() ? 1 : 0;
+            byPort.merge(client.port(), 1, Integer::sum);
             inputMax = Math.max(inputMax, client.link().queryBufferBytes());
             outputMax = Math.max(outputMax, client.link().outputBufferBytes());
         }
@@ -149,7 +156,9 @@ public final class NodeFacts implements InfoFacts {
                 services.tracking().clients(),
                 subscribed,
                 withTimeout,
-                onPrimaryPort,
+                byPort.getOrDefault(PortKind.PRIMARY, 0),
+                byPort.getOrDefault(PortKind.REPLICA, 0),
+                byPort.getOrDefault(PortKind.SENTINEL, 0),
                 new Awaited(
                         ctx.listeners().watches().clients(),
                         ctx.listeners().watches().keys(),
@@ -221,6 +230,7 @@ public final class NodeFacts implements InfoFacts {
         KeyspaceStats stats = services.stats();
         ReplicationStats replication = services.replication().stats();
         return new Stats(
+                services.migrator().idleConnections(),
                 stats.connectionsReceived,
                 stats.commandsProcessed,
                 observation.commandsPerSecond(),
@@ -308,7 +318,8 @@ public final class NodeFacts implements InfoFacts {
                         services.replication().failoverState().infoName(),
                         settings.get(Directives.MIN_REPLICAS_TO_WRITE) == 0
                                 ? 0
-                                : settings.get(Directives.MIN_REPLICAS_MAX_LAG))
+                                : settings.get(Directives.MIN_REPLICAS_MAX_LAG),
+                        peers)
                 .write(text, services.replication(), ctx.steadyMs());
         ReplicationInfo.writeSyncStatus(text, services.replication());
         return text.toString();

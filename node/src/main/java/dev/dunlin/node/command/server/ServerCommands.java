@@ -14,10 +14,9 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.config.Version;
+import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import java.time.Instant;
 import java.util.List;
 
 /// TIME, LOLWUT and MONITOR: small commands about the server as a whole.
@@ -39,11 +38,10 @@ public final class ServerCommands {
     // spotless:on
 
     private static void time(CommandContext ctx, Args args, ReplyWriter reply) {
-        // The only reply that needs the exact time, not the time at which the turn began.
-        Instant now = ctx.services().exactTime();
+        long micros = ctx.runner().timeMicros();
         reply.array(2);
-        reply.bulkLong(now.getEpochSecond());
-        reply.bulkLong(now.getNano() / 1000);
+        reply.bulkLong(micros / 1_000_000);
+        reply.bulkLong(micros % 1_000_000);
     }
 
     /// Prints only the version, without the picture that Redis draws above it.
@@ -51,7 +49,10 @@ public final class ServerCommands {
         if (args.count() > 2 && args.is(1, "version")) {
             args.intAt(2);
         }
-        reply.verbatim("txt", ("Redis ver. " + Version.REDIS + "\n").getBytes(UTF_8));
+        reply.verbatim(
+                "txt",
+                ("Redis ver. " + ctx.services().settings().get(Directives.REDIS_VERSION) + "\n")
+                        .getBytes(UTF_8));
     }
 
     private static void monitor(CommandContext ctx, Args args, ReplyWriter reply) {

@@ -48,29 +48,36 @@ public final class BloomFilterCommands {
 
     private BloomFilterCommands() {}
 
+    private static BloomFilterOptions defaults(CommandContext ctx) {
+        return BloomFilterOptions.defaults(ctx.services().settings());
+    }
+
     private static void reserve(CommandContext ctx, Args args, ReplyWriter reply) {
-        BloomFilterOptions options = BloomFilterOptions.ofReserve(args);
+        BloomFilterOptions options = BloomFilterOptions.ofReserve(args, defaults(ctx));
         int ref = ctx.write(args, 1);
         if (Sketches.open(ctx, args, 1, ref, ctx.values().bloomFilters())) {
             throw new CommandException(EXISTS);
         }
         create(ctx, args, options);
         ctx.changed(args, 1);
+        if (ctx.effects().listening()) {
+            ctx.effects().instead(Sketches.reserve("BF.RESERVE", args, options.reserveArguments()));
+        }
         reply.ok();
     }
 
     private static void add(CommandContext ctx, Args args, ReplyWriter reply) {
         Sketches.requireCount(args, 3, 3);
-        add(ctx, args, 2, BloomFilterOptions.DEFAULT, false, reply);
+        add(ctx, args, 2, defaults(ctx), false, reply);
     }
 
     private static void madd(CommandContext ctx, Args args, ReplyWriter reply) {
         Sketches.requireCount(args, 3, Integer.MAX_VALUE);
-        add(ctx, args, 2, BloomFilterOptions.DEFAULT, true, reply);
+        add(ctx, args, 2, defaults(ctx), true, reply);
     }
 
     private static void insert(CommandContext ctx, Args args, ReplyWriter reply) {
-        BloomFilterOptions options = BloomFilterOptions.ofInsert(args);
+        BloomFilterOptions options = BloomFilterOptions.ofInsert(args, defaults(ctx));
         add(ctx, args, options.firstItem(), options, true, reply);
     }
 
@@ -89,6 +96,10 @@ public final class BloomFilterCommands {
                 throw new CommandException(NOT_FOUND);
             }
             create(ctx, args, options);
+            if (ctx.effects().listening() && options.isReservable()) {
+                ctx.effects()
+                        .first(Sketches.reserve("BF.RESERVE", args, options.reserveArguments()));
+            }
         }
         int[] results = new int[args.count() - first];
         int done = 0;

@@ -14,6 +14,7 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.config.FilterDirectives;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.value.sketch.CuckooFilter;
@@ -25,9 +26,6 @@ import java.util.List;
 public final class CuckooFilterCommands {
     static final RespError NOT_FOUND = RespError.of("ERR not found");
     static final RespError EXISTS = RespError.of("ERR item exists");
-
-    /// A longer chain takes nothing more, because every lookup would have to go through all of it.
-    private static final int FILTERS_MAX = 32;
 
     private static final RespError CANNOT_CREATE = RespError.of("Could not create filter");
     private static final RespError TOO_MANY_FILTERS = RespError.of("Maximum expansions reached");
@@ -58,13 +56,20 @@ public final class CuckooFilterCommands {
 
     private CuckooFilterCommands() {}
 
+    private static CuckooFilterOptions defaults(CommandContext ctx) {
+        return CuckooFilterOptions.defaults(ctx.services().settings());
+    }
+
     private static void reserve(CommandContext ctx, Args args, ReplyWriter reply) {
-        CuckooFilterOptions options = CuckooFilterOptions.ofReserve(args);
+        CuckooFilterOptions options = CuckooFilterOptions.ofReserve(args, defaults(ctx));
         if (Sketches.open(ctx, args, 1, ctx.write(args, 1), ctx.values().cuckooFilters())) {
             throw new CommandException(EXISTS);
         }
         create(ctx, args, options);
         ctx.changed(args, 1);
+        if (ctx.effects().listening()) {
+            ctx.effects().instead(Sketches.reserve("CF.RESERVE", args, options.reserveArguments()));
+        }
         reply.ok();
     }
 
@@ -90,7 +95,7 @@ public final class CuckooFilterCommands {
     }
 
     private static void addOne(CommandContext ctx, Args args, boolean onlyNew, ReplyWriter reply) {
-        boolean existed = openOrCreate(ctx, args, CuckooFilterOptions.DEFAULT);
+        boolean existed = openOrCreate(ctx, args, defaults(ctx));
         int result = add(ctx, args, 2, onlyNew);
         if (result == CuckooFilter.ADDED || !existed) {
             ctx.changed(args, 1);
@@ -111,7 +116,8 @@ public final class CuckooFilterCommands {
     }
 
     private static void insert(CommandContext ctx, Args args, boolean onlyNew, ReplyWriter reply) {
-        CuckooFilterOptions options = CuckooFilterOptions.ofInsert(args);
+        CuckooFilterOptions options =
+                CuckooFilterOptions.ofInsert(args, defaults(ctx), ctx.client().fromPrimary());
         boolean changed = !openOrCreate(ctx, args, options);
         reply.array(args.count() - options.firstItem());
         for (int i = options.firstItem(); i < args.count(); i++) {
@@ -136,7 +142,8 @@ public final class CuckooFilterCommands {
             CommandContext ctx, Args args, CuckooFilterOptions options) {
         CuckooFilter filter = ctx.values().cuckooFilters();
         if (Sketches.open(ctx, args, 1, ctx.write(args, 1), filter)) {
-            if (filter.filters() >= FILTERS_MAX) {
+            if (filter.filters() >= ctx.services().settings().get(FilterDirectives.CUCKOO_PARTS_MAX)
+                    && !ctx.client().fromPrimary()) {
                 throw new CommandException(TOO_MANY_FILTERS);
             }
             return true;
@@ -145,6 +152,9 @@ public final class CuckooFilterCommands {
             throw new CommandException(NOT_FOUND);
         }
         create(ctx, args, options);
+        if (ctx.effects().listening()) {
+            ctx.effects().first(Sketches.reserve("CF.RESERVE", args, options.reserveArguments()));
+        }
         return false;
     }
 

@@ -4,7 +4,10 @@ package dev.dunlin.node.command.sketch;
 import dev.dunlin.formats.sketch.CuckooFilterLayout;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.config.FilterDirectives;
+import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.resp.RespError;
+import java.util.List;
 import java.util.Locale;
 
 /// The options of CF.RESERVE and CF.INSERT: what a filter is like if it has to be created.
@@ -21,7 +24,6 @@ record CuckooFilterOptions(
         int expansion,
         boolean create,
         int firstItem) {
-    static final CuckooFilterOptions DEFAULT = new CuckooFilterOptions(1024, 2, 20, 1, true, 2);
 
     private static final int EXPANSION_MAX = 32768;
 
@@ -30,22 +32,46 @@ record CuckooFilterOptions(
             RespError.of("Capacity must be at least (BucketSize * 2)");
     private static final RespError UNKNOWN_ARGUMENT = RespError.of("Unknown argument received");
 
+    /// {@return the options of a command that has none}
+    static CuckooFilterOptions defaults(Settings settings) {
+        int bucketSize = settings.get(FilterDirectives.CUCKOO_BUCKET_SIZE);
+        return new CuckooFilterOptions(
+                Math.max(settings.get(FilterDirectives.CUCKOO_CAPACITY), 2 * bucketSize),
+                bucketSize,
+                settings.get(FilterDirectives.CUCKOO_ITERATIONS),
+                settings.get(FilterDirectives.CUCKOO_EXPANSION),
+                true,
+                2);
+    }
+
+    /// {@return the words behind the key of a CF.RESERVE that creates the same filter under any directives}
+    List<String> reserveArguments() {
+        return List.of(
+                Long.toString(capacity),
+                "BUCKETSIZE",
+                Integer.toString(bucketSize),
+                "MAXITERATIONS",
+                Integer.toString(iterations),
+                "EXPANSION",
+                Integer.toString(expansion));
+    }
+
     /// CF.RESERVE key capacity \[BUCKETSIZE size\] \[MAXITERATIONS iterations\] \[EXPANSION expansion\]
-    static CuckooFilterOptions ofReserve(Args args) {
+    static CuckooFilterOptions ofReserve(Args args, CuckooFilterOptions defaults) {
         if (args.count() < 3 || args.count() % 2 == 0) {
             throw Sketches.wrongCount(args);
         }
         long capacity = args.longAt(2, BAD_CAPACITY);
         int iterations =
-                option(args, "MAXITERATIONS", DEFAULT.iterations, 1, CuckooFilterLayout.U16_MAX);
+                option(args, "MAXITERATIONS", defaults.iterations, 1, CuckooFilterLayout.U16_MAX);
         int bucketSize =
                 option(
                         args,
                         "BUCKETSIZE",
-                        DEFAULT.bucketSize,
+                        defaults.bucketSize,
                         1,
                         CuckooFilterLayout.BUCKET_SIZE_MAX);
-        int expansion = option(args, "EXPANSION", DEFAULT.expansion, 0, EXPANSION_MAX);
+        int expansion = option(args, "EXPANSION", defaults.expansion, 0, EXPANSION_MAX);
         if (capacity < bucketSize * 2L) {
             throw new CommandException(CAPACITY_RANGE);
         }
@@ -73,9 +99,11 @@ record CuckooFilterOptions(
     /// CF.INSERT key \[CAPACITY capacity\] \[NOCREATE\] ITEMS item...
     ///
     /// As in RedisBloom, only the first letter of a word counts.
-    static CuckooFilterOptions ofInsert(Args args) {
+    ///
+    /// @param logged whether it comes from a log, whose writer may have had other directives
+    static CuckooFilterOptions ofInsert(Args args, CuckooFilterOptions defaults, boolean logged) {
         Sketches.requireCount(args, 4, Integer.MAX_VALUE);
-        long capacity = DEFAULT.capacity;
+        long capacity = defaults.capacity;
         boolean create = true;
         int at = 2;
         while (at < args.count() && Sketches.letter(args, at, 0) != 'i') {
@@ -85,7 +113,7 @@ record CuckooFilterOptions(
                         throw Sketches.wrongCount(args);
                     }
                     capacity = args.longAt(at + 1, BAD_CAPACITY);
-                    if (capacity < DEFAULT.bucketSize * 2L) {
+                    if (capacity < defaults.bucketSize * 2L && !logged) {
                         throw new CommandException(CAPACITY_RANGE);
                     }
                     at += 2;
@@ -101,10 +129,10 @@ record CuckooFilterOptions(
             throw Sketches.wrongCount(args);
         }
         return new CuckooFilterOptions(
-                capacity,
-                DEFAULT.bucketSize,
-                DEFAULT.iterations,
-                DEFAULT.expansion,
+                Math.max(capacity, defaults.bucketSize * 2L),
+                defaults.bucketSize,
+                defaults.iterations,
+                defaults.expansion,
                 create,
                 at + 1);
     }

@@ -2,6 +2,7 @@
 package dev.dunlin.node.command.sketch;
 
 import static dev.dunlin.node.command.args.CommandException.check;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.number.DoubleParser;
@@ -21,8 +22,10 @@ import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.value.sketch.SketchValue;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.DoublePredicate;
+import java.util.stream.Stream;
 
 /// What all families of this package share: rows, keys and arguments.
 final class Sketches {
@@ -114,6 +117,14 @@ final class Sketches {
                 args.bytes(1),
                 args.hash(1),
                 (int) bytes);
+    }
+
+    /// {@return a command for the log that creates a filter under the key in argument 1} The directives of its reader may differ.
+    static byte[][] reserve(String name, Args args, List<String> arguments) {
+        return Stream.concat(
+                        Stream.of(name.getBytes(US_ASCII), args.copy(1)),
+                        arguments.stream().map(word -> word.getBytes(US_ASCII)))
+                .toArray(byte[][]::new);
     }
 
     /// Refuses a value that is longer than any may be, or than all memory that may be used.

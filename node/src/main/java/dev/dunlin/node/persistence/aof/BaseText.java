@@ -59,7 +59,7 @@ public final class BaseText {
                                 StandardOpenOption.WRITE)) {
             var out = new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
             out.write(annotation.getBytes(US_ASCII));
-            var limits = new RdbLimits(RdbLimits.STRING_BYTES_MAX, databases, true);
+            var limits = new RdbLimits(RdbLimits.STRING_BYTES_MAX, databases, true, true);
             try (var reader = new RdbReader(RdbSource.of(input, Files.size(rdb)), limits)) {
                 new BaseText(rdb, out).write(reader);
             }

@@ -178,8 +178,9 @@ public final class KeyspaceLoader {
                     keyspace.database(db).expect(expected);
             case LoadStep.ModuleDataSkipped(String module) ->
                     LOG.warn(
-                            "module data outside the keys, such as a search index, is not loaded module={}",
-                            module);
+                            "module data is not loaded module={} data=\"{}\"",
+                            module,
+                            new RdbRecord.ModuleAux(module).description());
             case LoadStep.PutStrings(StringRun run) -> strings.load(run);
             case LoadStep.PutString(LoadStep.Key key, byte[] value) ->
                     put(key, ValueKind.STRING, Blob.of(value));

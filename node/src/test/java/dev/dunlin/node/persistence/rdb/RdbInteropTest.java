@@ -142,7 +142,7 @@ class RdbInteropTest {
                     byte[] hash = redis().dump(bytes("h"));
                     assertThat(decoded(hash)).isEqualTo("hash " + text(pairs));
                     ByteBuf memory = memory(hash);
-                    var reader = new PayloadReader(memory.memoryAddress(), hash.length);
+                    var reader = new PayloadReader(memory.memoryAddress(), hash.length, false);
                     assertThat(reader.sum(hash.length) && reader.isIntact()).isTrue();
                     memory.release();
                 });

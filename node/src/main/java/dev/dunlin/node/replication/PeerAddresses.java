@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.replication;
+
+/// The addresses under which INFO and ROLE list a node's primary and its replicas.
+public interface PeerAddresses {
+    /// The addresses of the replication links.
+    PeerAddresses OF_LINKS =
+            new PeerAddresses() {
+                @Override
+                public Address of(Replication.Primary primary) {
+                    return new Address(primary.host(), primary.port());
+                }
+
+                @Override
+                public Address of(ReplicaProgress replica) {
+                    return new Address(replica.ip(), replica.port());
+                }
+            };
+
+    record Address(String host, int port) {}
+
+    Address of(Replication.Primary primary);
+
+    Address of(ReplicaProgress replica);
+}

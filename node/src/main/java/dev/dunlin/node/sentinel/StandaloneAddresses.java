@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.sentinel;
+
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.clusterbus.model.NodeView;
+import dev.dunlin.node.replication.PeerAddresses;
+import dev.dunlin.node.replication.ReplicaProgress;
+import dev.dunlin.node.replication.Replication;
+
+/// For clients that take the node for a standalone server: the addresses that the Sentinel port names too. Libraries connect to them,
+/// and would get MOVED at the ordinary ports.
+///
+/// Pure.
+public record StandaloneAddresses(SentinelView view) implements PeerAddresses {
+    @Override
+    public Address of(Replication.Primary primary) {
+        NodeView node = view.primary();
+        return node == null
+                ? OF_LINKS.of(primary)
+                : new Address(view.host(node), view.primaryPort(node));
+    }
+
+    @Override
+    public Address of(ReplicaProgress replica) {
+        NodeId id = replica.node();
+        NodeView node = id == null ? null : view.cluster().node(id);
+        return node == null || view.replicaPort(node) == 0
+                ? OF_LINKS.of(replica)
+                : new Address(view.host(node), view.replicaPort(node));
+    }
+}

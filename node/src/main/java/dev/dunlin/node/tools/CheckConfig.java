@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.tools;
+
+import dev.dunlin.node.acl.Catalog;
+import dev.dunlin.node.acl.UserSources;
+import dev.dunlin.node.acl.Users;
+import dev.dunlin.node.config.ConfigFile;
+import dev.dunlin.node.config.IgnoredDirectives;
+import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.heap.HeapAccount;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+
+/// `dunlin-node check-config`: reads a configuration and its users as a start does, but lists all problems and starts nothing.
+///
+/// Thread: one.
+public final class CheckConfig {
+    static final String USAGE =
+            """
+            Usage: dunlin-node check-config <redis.conf|->
+
+            Checks a configuration file, the files that it includes, and its ACL file. Nothing is changed.
+            Prints "error: ..." for each line that would keep a node from starting, and "warning: ..."
+            for each directive or ACL rule that has no effect. "-" reads the standard input.
+
+            Exit status: 0 without errors, 1 with errors.
+
+            Example:
+              dunlin-node check-config /etc/redis/redis.conf
+            """;
+
+    private CheckConfig() {}
+
+    /// Runs the tool.
+    ///
+    /// @param words what follows `check-config`
+    /// @param commands the names that ACL rules can use
+    /// @return the exit status
+    public static int run(List<String> words, Catalog commands, InputStream in, PrintStream out) {
+        if (words.size() != 1 || words.getFirst().startsWith("--")) {
+            out.print(USAGE);
+            return words.equals(List.of("--help")) ? 0 : 1;
+        }
+        var settings = new Settings();
+        List<String> errors = new ArrayList<>(ConfigFile.problems(words.getFirst(), in, settings));
+        List<String> warnings = new ArrayList<>();
+        IgnoredDirectives.of(settings)
+                .forEach((name, reason) -> warnings.add(name + " has no effect: " + reason));
+        var users =
+                new UserSources(new Users(commands, () -> false, HeapAccount.ofNode()), settings);
+        try {
+            users.check(errors::add, warnings::add);
+        } catch (IOException e) {
+            errors.add("cannot read the ACL file " + e.getMessage());
+        }
+        errors.forEach(text -> out.println("error: " + printable(text)));
+        warnings.forEach(text -> out.println("warning: " + printable(text)));
+        if (errors.isEmpty()) {
+            out.println("A node accepts this configuration.");
+        }
+        return errors.isEmpty() ? 0 : 1;
+    }
+
+    private static String printable(String text) {
+        return text.replaceAll("\\p{Cc}", "?");
+    }
+}
