@@ -6,13 +6,18 @@ import dev.dunlin.backup.load.FileInput;
 import dev.dunlin.backup.load.LiveImport;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.LoadCounts;
+import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.options.DataOptions;
+import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.command.options.SourceOptions;
 import dev.dunlin.cli.command.options.TargetOptions;
 import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.data.CheckReport;
 import dev.dunlin.cli.data.DataRun;
+import dev.dunlin.cli.data.ImportCheck;
 import dev.dunlin.cli.data.Results;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,6 +39,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
+            "  clusterctl import --check --from 10.0.0.9:6379",
+            "  clusterctl import --check dump.rdb --config redis.conf",
             "  clusterctl import dump.rdb",
             "  clusterctl import a/appendonlydir b/appendonlydir c/appendonlydir",
             "  clusterctl import --from 10.0.0.9:6379 --follow"
@@ -46,6 +54,19 @@ final class ImportCommand implements Callable<Integer> {
                     "An RDB file, an append-only file or its directory. For a cluster, give one per shard.")
     List<Path> files = new ArrayList<>();
 
+    @Option(
+            names = "--check",
+            description =
+                    "List what would not carry over, and the memory needed. Needs no target, and changes nothing. Exits with 5 if there is an obstacle.")
+    boolean check;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "With --check: the source's redis.conf.")
+    @Nullable Path configuration;
+
+    @Mixin NodeOptions node = new NodeOptions();
     @Mixin SourceOptions source = new SourceOptions();
 
     @Mixin TargetOptions target = new TargetOptions();
@@ -63,6 +84,14 @@ final class ImportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (check) {
+            return check();
+        }
+        if (configuration != null) {
+            throw CliException.usage(
+                    "--config is only checked, not imported",
+                    "clusterctl import --check --config FILE");
+        }
         if (Collections.frequency(
                         List.of(!files.isEmpty(), source.address != null, releaseTimes), true)
                 != 1) {
@@ -82,22 +111,68 @@ final class ImportCommand implements Callable<Integer> {
         return new DataRun(session.terminal()).run(cluster.output, this::work);
     }
 
+    private int check() {
+        boolean hasData = !files.isEmpty() || source.address != null;
+        if (releaseTimes
+                || (!files.isEmpty() && source.address != null)
+                || (!hasData && configuration == null)) {
+            throw CliException.usage(
+                    "name either files or --from HOST:PORT, or at least --config FILE",
+                    "clusterctl import --check --from HOST:PORT");
+        }
+        List<CheckReport> reports = new ArrayList<>();
+        int status =
+                new DataRun(session.terminal())
+                        .run(
+                                cluster.output,
+                                run -> {
+                                    reports.add(check(run));
+                                    return reports.getFirst().result();
+                                });
+        return status == 0 && !reports.getFirst().obstacles().isEmpty()
+                ? ExitCode.FINDINGS.status()
+                : status;
+    }
+
+    private CheckReport check(DataRun run) throws IOException {
+        var environment = session.environment();
+        var checker =
+                new ImportCheck(
+                        node.launcher(environment).binary(),
+                        environment.workingDirectory(),
+                        DataOptions.scratch(environment),
+                        target.acceptsNewerVersions(),
+                        run);
+        List<String> checked = new ArrayList<>(sources());
+        if (configuration != null) {
+            checker.configurationFile(environment.workingDirectory().resolve(configuration));
+            checked.add(configuration.toString());
+        }
+        if (source.address != null) {
+            checker.server(sourceServers(run));
+        } else if (!files.isEmpty()) {
+            checker.files(open(run));
+        }
+        return checker.report(checked);
+    }
+
+    private List<String> sources() {
+        return source.address != null
+                ? List.of(source.address)
+                : files.stream().map(Path::toString).toList();
+    }
+
     private Results.Result work(DataRun run) throws IOException {
         Load load = target.load(session, cluster, run);
         if (releaseTimes) {
             load.releaseTimes();
             return Results.timesReleased();
         }
-        List<String> sources =
-                source.address != null
-                        ? List.of(source.address)
-                        : files.stream().map(Path::toString).toList();
-        LoadCounts tally =
-                source.address != null ? fromServer(sources, load, run) : fromFiles(load, run);
-        return Results.loaded("Import", sources, target.dryRun, tally, run.seconds());
+        LoadCounts tally = source.address != null ? fromServer(load, run) : load.run(open(run));
+        return Results.loaded("Import", sources(), target.dryRun, tally, run.seconds());
     }
 
-    private LoadCounts fromFiles(Load load, DataRun run) throws IOException {
+    private List<FileInput> open(DataRun run) throws IOException {
         List<FileInput> inputs = new ArrayList<>();
         for (Path file : files) {
             inputs.add(
@@ -106,18 +181,21 @@ final class ImportCommand implements Callable<Integer> {
                             run.open(),
                             run.progress()));
         }
-        return load.run(inputs);
+        return inputs;
     }
 
-    private LoadCounts fromServer(List<String> seeds, Load load, DataRun run) throws IOException {
-        var environment = session.environment();
-        NodeLogin login = source.login(environment);
+    private Servers sourceServers(DataRun run) throws IOException {
+        NodeLogin login = source.login(session.environment());
         login.warning().ifPresent(text -> run.progress().note("warning: " + text));
+        return cluster.servers(sources(), login, run);
+    }
+
+    private LoadCounts fromServer(Load load, DataRun run) throws IOException {
         var live =
                 new LiveImport(
-                        cluster.servers(seeds, login, run),
+                        sourceServers(run),
                         load,
-                        DataOptions.scratch(environment),
+                        DataOptions.scratch(session.environment()),
                         run.progress());
         if (!source.follows() || target.dryRun) {
             return live.copy();

@@ -5,6 +5,7 @@ import dev.dunlin.backup.Backup;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.LoadCounts;
+import dev.dunlin.backup.load.Omissions;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
@@ -137,6 +138,10 @@ public final class Results {
                                 expired,
                                 "skipped",
                                 skipped,
+                                "leftOut",
+                                tally.omissions().all().stream()
+                                        .map(Omissions.Omission::text)
+                                        .toList(),
                                 "seconds",
                                 seconds)));
         return new Result(text, document);

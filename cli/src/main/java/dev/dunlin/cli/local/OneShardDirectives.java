@@ -10,9 +10,11 @@ import java.util.TreeMap;
 ///
 /// They are stored with those of `up --set`. A stored port is that of the first node, and the other nodes have the ports that follow.
 final class OneShardDirectives {
-    private static final List<String> PORTS = List.of("primary-port", "sentinel-port");
+    private static final List<String> PORTS =
+            List.of("primary-port", "replica-port", "sentinel-port");
     private static final int PRIMARY_PORT_OFFSET = 1_000;
     private static final int SENTINEL_PORT_OFFSET = 2_000;
+    private static final int REPLICA_PORT_OFFSET = 3_000;
     private static final int VOTERS_MIN = 3;
 
     private OneShardDirectives() {}
@@ -21,13 +23,14 @@ final class OneShardDirectives {
         var directives = new TreeMap<String, String>();
         directives.put("primary-port", Integer.toString(portBase + PRIMARY_PORT_OFFSET));
         directives.put("sentinel-port", Integer.toString(portBase + SENTINEL_PORT_OFFSET));
+        directives.put("replica-port", Integer.toString(portBase + REPLICA_PORT_OFFSET));
         if (nodes >= VOTERS_MIN) {
             directives.put("cluster-voters", "all");
         }
         return directives;
     }
 
-    /// {@return the primary port and the Sentinel port of the node at `port`, by directive}
+    /// {@return the primary port, the replica port and the Sentinel port of the node at `port`, by directive}
     static Map<String, Integer> ports(ClusterState state, int port) {
         var ports = new TreeMap<String, Integer>();
         for (String name : PORTS) {

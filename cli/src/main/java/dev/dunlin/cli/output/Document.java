@@ -111,6 +111,8 @@ public final class Document {
                     map(
                             "urls",
                             List.copyOf(endpoints.getUrlsList()),
+                            "replicaUrls",
+                            List.copyOf(endpoints.getReplicaUrlsList()),
                             "sentinels",
                             List.copyOf(endpoints.getSentinelsList()),
                             "sentinelPrimaryName",

@@ -6,8 +6,10 @@ import dev.dunlin.base.cluster.Info;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.Voting;
 import dev.dunlin.controlplane.v1.Endpoints;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Lists the addresses for applications without a cluster client.
 final class EndpointsMapper {
@@ -18,12 +20,10 @@ final class EndpointsMapper {
         var endpoints = Endpoints.newBuilder();
         for (HostPort node : snapshot.answering(_ -> true)) {
             Map<String, String> settings = snapshot.answered(node).orElseThrow().settings();
-            address(node, settings, "primary-port")
-                    .ifPresent(address -> endpoints.addUrls("redis://" + address));
-            address(node, settings, "tls-primary-port")
-                    .ifPresent(address -> endpoints.addUrls("rediss://" + address));
-            address(node, settings, "sentinel-port")
-                    .or(() -> address(node, settings, "tls-sentinel-port"))
+            endpoints.addAllUrls(urls(node, settings, "primary"));
+            endpoints.addAllReplicaUrls(urls(node, settings, "replica"));
+            address(node, settings, "sentinel", false)
+                    .or(() -> address(node, settings, "sentinel", true))
                     .ifPresent(address ->
                             endpoints
                                     .addSentinels(address)
@@ -35,10 +35,23 @@ final class EndpointsMapper {
                 : Optional.empty();
     }
 
+    private static List<String> urls(HostPort node, Map<String, String> settings, String use) {
+        return Stream.of(
+                        address(node, settings, use, false).map(address -> "redis://" + address),
+                        address(node, settings, use, true).map(address -> "rediss://" + address))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    /// @param use the first word of the port's directives
     private static Optional<String> address(
-            HostPort node, Map<String, String> settings, String directive) {
+            HostPort node, Map<String, String> settings, String use, boolean tls) {
         String host = node.host().contains(":") ? "[" + node.host() + "]" : node.host();
-        long port = Info.number(settings, directive, 0);
-        return port == 0 ? Optional.empty() : Optional.of(host + ":" + port);
+        String kind = tls ? "tls-" : "";
+        long port = Info.number(settings, kind + use + "-port", 0);
+        long announced = Info.number(settings, use + "-announce-" + kind + "port", 0);
+        return port == 0
+                ? Optional.empty()
+                : Optional.of(host + ":" + (announced == 0 ? port : announced));
     }
 }

@@ -50,7 +50,7 @@ public record ConfigurationCommands(NodeClient client) {
         return settings;
     }
 
-    /// {@return `cluster-voters`, and the directives of the primary port and the Sentinel port; empty if the node denies CONFIG GET}
+    /// {@return `cluster-voters`, and the directives of the primary port, the replica port and the Sentinel port; empty if the node denies CONFIG GET}
     ///
     /// @param info the node's `INFO`
     public Map<String, String> votersAndPorts(HostPort node, Map<String, String> info)
@@ -64,7 +64,9 @@ public record ConfigurationCommands(NodeClient client) {
                             "GET",
                             Voting.DIRECTIVE,
                             "*primary-port",
+                            "*replica-port",
                             "*sentinel-port",
+                            "*-announce-*port",
                             "sentinel-primary-name");
             Reply reply = client.pipeline(node, 0, List.of(command)).getFirst();
             if (reply instanceof Reply.Failed) {

@@ -137,7 +137,7 @@ public final class Backup {
                         each ->
                                 file(
                                         each.getValue().file(),
-                                        out -> each.getKey().copy(out, phase)));
+                                        out -> each.getKey().copy(out, phase, false)));
         var lines = new StringBuilder();
         sums.forEach((name, sum) -> lines.append(sum).append("  ").append(name).append('\n'));
         put(StoredBackup.SUMS, lines.toString().getBytes(UTF_8));

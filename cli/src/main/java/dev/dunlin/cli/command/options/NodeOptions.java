@@ -32,7 +32,7 @@ public final class NodeOptions {
                     ExitCode.FAILED,
                     "there is no node program at " + file,
                     "nothing was started",
-                    "clusterctl up --node-binary FILE");
+                    "add --node-binary FILE");
         }
         return new NodeLauncher(file);
     }

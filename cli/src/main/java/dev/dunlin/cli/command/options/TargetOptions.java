@@ -51,6 +51,13 @@ public final class TargetOptions {
             description = "Write even if the data seems not to fit under the target's maxmemory.")
     boolean skipMemoryCheck;
 
+    @Option(
+            names = "--rdb-version-check",
+            paramLabel = "relaxed",
+            description =
+                    "Try data of a newer Redis or Valkey. Default: the directive of the target.")
+    @Nullable String versionCheck;
+
     /// What an error leaves behind while no data has been written.
     public String stateBefore = "nothing was changed";
 
@@ -69,10 +76,19 @@ public final class TargetOptions {
                         skipModules,
                         skipMemoryCheck,
                         dryRun,
+                        acceptsNewerVersions(),
                         keys -> approve(session.terminal(), run, keys));
         var load = new Load(cluster.servers(session, run), options, run.progress());
         run.stateNow(() -> Results.stateOf(load, stateBefore));
         return load;
+    }
+
+    public boolean acceptsNewerVersions() {
+        if (versionCheck != null && !versionCheck.equals("relaxed")) {
+            throw CliException.usage(
+                    "--rdb-version-check can only be relaxed", "--rdb-version-check relaxed");
+        }
+        return "relaxed".equals(versionCheck);
     }
 
     private void approve(Terminal terminal, DataRun run, long keys) {

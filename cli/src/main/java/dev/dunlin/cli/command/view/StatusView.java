@@ -55,6 +55,11 @@ public final class StatusView {
                     .append(Words.printable(String.join("  ", endpoints.getUrlsList())))
                     .append('\n');
         }
+        if (endpoints.getReplicaUrlsCount() > 0) {
+            text.append("Reads    ")
+                    .append(Words.printable(String.join("  ", endpoints.getReplicaUrlsList())))
+                    .append('\n');
+        }
         if (endpoints.getSentinelsCount() > 0) {
             text.append("Sentinel ")
                     .append(

@@ -3,7 +3,9 @@ package dev.dunlin.backup.load;
 
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /// The output of the check that precedes a load. It writes nothing, and throws where it can tell
 /// that the target would refuse.
@@ -13,6 +15,7 @@ final class DryRunOutput implements Output {
     private final Target target;
     private final SlotSet.Builder slots = SlotSet.builder();
 
+    private final Set<Integer> databases = new HashSet<>();
     private final List<Footprint> footprints;
     private final LoadedLibraries libraries = new LoadedLibraries();
 
@@ -29,6 +32,10 @@ final class DryRunOutput implements Output {
     /// {@return the slots that would have been written to}
     SlotSet slots() {
         return slots.build();
+    }
+
+    Set<Integer> databases() {
+        return databases;
     }
 
     LoadedLibraries libraries() {
@@ -51,7 +58,9 @@ final class DryRunOutput implements Output {
 
     @Override
     public void sendToAll(int database, List<byte[]> command) throws IOException {
-        target.requireDatabase(database);
+        if (databases.add(database)) {
+            target.requireDatabase(database);
+        }
         String name = CommandText.name(command);
         target.requireCommand(name);
         if (name.equals("FUNCTION")) {

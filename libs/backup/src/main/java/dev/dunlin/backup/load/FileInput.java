@@ -177,10 +177,16 @@ public final class FileInput implements Input {
             for (CommandBlock block = reader.next(); block != null; block = reader.next()) {
                 try {
                     while (block.nextCommand()) {
+                        if (block.beginsTransaction()) {
+                            log.beginTransaction();
+                        }
                         log.accept(
                                 IntStream.range(0, block.argumentCount())
                                         .mapToObj(block::copy)
                                         .toList());
+                        if (block.endsTransaction()) {
+                            log.endTransaction();
+                        }
                     }
                 } finally {
                     block.release();

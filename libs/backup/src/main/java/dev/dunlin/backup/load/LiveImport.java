@@ -19,7 +19,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.Consumer;
 
 /// Imports from a running server or cluster, to which it looks like one more replica of each
 /// primary.
@@ -57,7 +56,7 @@ public final class LiveImport {
             List<ServerInput> inputs;
             try (ClusterSnapshot clusterSnapshot =
                     ClusterSnapshot.take(source, ClusterSnapshot.Content.DATA, progress)) {
-                inputs = download(clusterSnapshot, open, _ -> {});
+                inputs = ServerInput.download(clusterSnapshot, scratch, open, progress, _ -> {});
             }
             return load.run(inputs);
         }
@@ -76,9 +75,11 @@ public final class LiveImport {
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             try {
                 List<ServerInput> inputs =
-                        download(
+                        ServerInput.download(
                                 clusterSnapshot,
+                                scratch,
                                 open,
+                                progress,
                                 input -> {
                                     start(threads, input::receiveWrites);
                                     start(threads, input::acknowledge);
@@ -127,21 +128,6 @@ public final class LiveImport {
                 }
             }
         }
-    }
-
-    private List<ServerInput> download(
-            ClusterSnapshot clusterSnapshot, Resources open, Consumer<ServerInput> then)
-            throws IOException {
-        var phase = progress.begin("fetching", clusterSnapshot.keys());
-        return Parallel.map(
-                clusterSnapshot.snapshots(),
-                clusterSnapshot.snapshots().size(),
-                snapshot -> {
-                    var input = new ServerInput(snapshot, scratch, open);
-                    input.download(phase);
-                    then.accept(input);
-                    return input;
-                });
     }
 
     private void keepUp(List<ServerInput> inputs, Pass pass, Cutover end) throws IOException {

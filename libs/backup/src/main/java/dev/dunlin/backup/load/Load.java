@@ -104,7 +104,7 @@ public final class Load {
                         options,
                         inputs.size() == 1 && options.existing() != LoadOptions.Existing.MERGE,
                         null,
-                        new LoadCounts());
+                        new LoadCounts(_ -> {}));
         var phase = begin("checking", inputs);
         List<DryRunOutput> dryRuns =
                 Parallel.map(
@@ -115,6 +115,7 @@ public final class Load {
                             input.read(new Replay(trial, input, dryRun), phase);
                             return dryRun;
                         });
+        trial.tally().omissions().all().forEach(omission -> warnOfOmission(omission.text()));
         long inexact = trial.tally().inexactStreams().sum();
         if (inexact > 0) {
             progress.note(
@@ -145,6 +146,10 @@ public final class Load {
         return trial;
     }
 
+    private void warnOfOmission(String what) {
+        progress.note("warning: this leaves out " + what);
+    }
+
     /// Makes the target ready to be written to. Its state is read again, because the check may have
     /// taken long.
     Pass prepare(Pass trial, boolean withLog) throws IOException {
@@ -167,7 +172,11 @@ public final class Load {
                 options,
                 trial.alone(),
                 withLog ? new DeferredExpiry() : null,
-                new LoadCounts());
+                new LoadCounts(what -> {
+                    if (!trial.tally().omissions().has(what)) {
+                        warnOfOmission(what);
+                    }
+                }));
     }
 
     /// Throws if the target may have lost what it has acknowledged.

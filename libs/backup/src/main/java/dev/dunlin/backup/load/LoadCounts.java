@@ -2,6 +2,7 @@
 package dev.dunlin.backup.load;
 
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 
 /// What a restore or an import has read.
 ///
@@ -11,20 +12,26 @@ import java.util.concurrent.atomic.LongAdder;
 /// @param expired keys that were left out because they had expired
 /// @param skipped keys and commands that the options leave out
 /// @param inexactStreams streams that were rebuilt by commands, and may lack pending entries
+/// @param crossSlot commands and transactions with keys in several slots
 public record LoadCounts(
         LongAdder keys,
         LongAdder commands,
         LongAdder ofClients,
         LongAdder expired,
         LongAdder skipped,
-        LongAdder inexactStreams) {
-    LoadCounts() {
+        LongAdder inexactStreams,
+        LongAdder crossSlot,
+        Omissions omissions) {
+    /// @param onOmission gets each kind of omission when it first occurs
+    LoadCounts(Consumer<String> onOmission) {
         this(
                 new LongAdder(),
                 new LongAdder(),
                 new LongAdder(),
                 new LongAdder(),
                 new LongAdder(),
-                new LongAdder());
+                new LongAdder(),
+                new LongAdder(),
+                new Omissions(onOmission));
     }
 }

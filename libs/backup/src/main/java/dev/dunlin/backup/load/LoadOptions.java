@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///     of refused
 /// @param skipMemoryCheck whether data that seems too large for the target gets a warning instead
 ///     of a refusal
+/// @param newerVersions whether RDB versions that are newer than all known ones are tried, whatever the target says
 /// @param approveFlush is told how many keys are about to be deleted, and throws to prevent it
 public record LoadOptions(
         Existing existing,
@@ -18,6 +19,7 @@ public record LoadOptions(
         boolean skipModules,
         boolean skipMemoryCheck,
         boolean dryRun,
+        boolean newerVersions,
         LongConsumer approveFlush) {
     /// What to do when the target has keys.
     public enum Existing {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.formats.rdb.ValueCommands;
@@ -14,20 +16,36 @@ import java.util.Set;
 final class LogReplay {
     private static final Set<String> SENT_BY_EXPIRY = Set.of("DEL", "UNLINK", "HDEL");
 
+    private static final String SNAPSHOT_INSTEAD =
+            "import a snapshot instead: an RDB file, the append-only file right after BGREWRITEAOF, or --from without --follow";
+
+    /// The commands that may become several.
+    private static final Set<String> SPLIT = Set.of("DEL", "UNLINK", "XADD", "MSET", "MSETNX");
+
     private final Pass pass;
     private final Input input;
     private final Output out;
+    private final Transaction transaction;
     private int database;
 
     LogReplay(Pass pass, Input input, Output out) {
         this.pass = pass;
         this.input = input;
         this.out = out;
+        this.transaction = new Transaction(pass, out);
         this.database = pass.database(0);
     }
 
     void select(int ofSource) {
         database = pass.database(ofSource);
+    }
+
+    void beginTransaction() {
+        transaction.begin();
+    }
+
+    void endTransaction() throws IOException {
+        transaction.end();
     }
 
     void accept(List<byte[]> command) throws IOException {
@@ -57,21 +75,34 @@ final class LogReplay {
         switch (name) {
             case "SCRIPT" -> {
                 if (CommandText.word(command, 1).equals("LOAD")) {
-                    out.sendToAll(0, command);
+                    sendToAll(0, command);
                 }
             }
-            case "FUNCTION" -> out.sendToAll(0, repeatable(command));
+            case "FUNCTION" -> sendToAll(0, repeatable(command));
             case "FLUSHALL", "SWAPDB" -> wholeDatabase(0, command);
             case "RESTORE-ASKING" ->
                     write(
                             "RESTORE",
                             ValueCommands.words("RESTORE", command.subList(1, command.size())));
             default -> {
-                if (database == Pass.LEFT_OUT
-                        || (pass.options().skipModules()
-                                && name.contains(".")
-                                && !pass.target().hasCommand(name))) {
+                if (database == Pass.LEFT_OUT) {
                     pass.tally().skipped().increment();
+                } else if (pass.options().skipModules()
+                        && name.contains(".")
+                        && !pass.target().hasCommand(name)) {
+                    pass.tally().skipped().increment();
+                    pass.tally()
+                            .omissions()
+                            .add(
+                                    "commands that begin with "
+                                            + CommandText.shown(
+                                                    name.substring(0, name.indexOf('.') + 1)
+                                                            .getBytes(ISO_8859_1)),
+                                    CommandText.shown(command));
+                } else if (SPLIT.contains(name)) {
+                    transaction.begin();
+                    inDatabase(name, command);
+                    transaction.end();
                 } else {
                     inDatabase(name, command);
                 }
@@ -105,20 +136,37 @@ final class LogReplay {
                 if (keys.isEmpty()) {
                     throw refused(command, "names no key");
                 }
-                if (keys.size() > 1
-                        && pass.target().isCluster()
-                        && keys.stream().mapToInt(Slot::ofKey).distinct().count() > 1) {
-                    throw refused(command, "has keys in different slots, which no cluster allows");
+                if (keys.size() > 1 && keys.stream().mapToInt(Slot::ofKey).distinct().count() > 1) {
+                    requireCrossSlot(command);
                 }
                 send(keys.getFirst(), command);
             }
         }
     }
 
+    private void requireCrossSlot(List<byte[]> command) throws IOException {
+        pass.tally().crossSlot().increment();
+        if (!pass.target().allowsCrossSlot()) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    CommandText.shown(command)
+                            + " of "
+                            + input.name()
+                            + " has keys in different slots, which the target does not allow",
+                    "import into one shard with a primary port (clusterctl up --shards 1), or "
+                            + SNAPSHOT_INSTEAD);
+        }
+    }
+
+    private void sendToAll(int selected, List<byte[]> command) throws IOException {
+        transaction.flush();
+        out.sendToAll(selected, command);
+    }
+
     private void send(byte[] key, List<byte[]> command) throws IOException {
         int slot = Slot.ofKey(key);
         if (input.slots().contains(slot)) {
-            out.send(database, slot, pass.timed(command));
+            transaction.add(new Output.Write(database, slot, pass.timed(command)));
         }
     }
 
@@ -126,7 +174,11 @@ final class LogReplay {
         if (!pass.alone()) {
             throw refused(command, "would also affect keys that did not come from this source");
         }
-        out.sendToAll(selected, command);
+        if (transaction.isOpen() && pass.target().allowsCrossSlot()) {
+            transaction.add(new Output.Write(selected, 0, command));
+        } else {
+            sendToAll(selected, command);
+        }
     }
 
     private static boolean crossesDatabases(String name, List<byte[]> command) {
@@ -151,6 +203,6 @@ final class LogReplay {
         return new BackupException(
                 BackupException.Kind.PRECONDITION,
                 CommandText.shown(command) + " of " + input.name() + " " + why,
-                "import a snapshot instead: an RDB file, the append-only file right after BGREWRITEAOF, or --from without --follow");
+                SNAPSHOT_INSTEAD);
     }
 }

@@ -6,6 +6,15 @@ import java.util.List;
 
 /// Where a [Replay] sends its commands.
 interface Output {
+    record Write(int database, int slot, List<byte[]> command) {}
+
+    /// Sends commands for one shard, which take effect together.
+    default void sendTogether(List<Write> writes) throws IOException {
+        for (Write write : writes) {
+            send(write.database, write.slot, write.command);
+        }
+    }
+
     void send(int database, int slot, List<byte[]> command) throws IOException;
 
     /// Sends a command that rebuilds a part of a snapshot's key.

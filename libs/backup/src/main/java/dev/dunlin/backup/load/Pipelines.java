@@ -38,6 +38,18 @@ final class Pipelines implements Output, Closeable {
     }
 
     @Override
+    public void sendTogether(List<Write> writes) throws IOException {
+        if (writes.size() == 1) {
+            Output.super.sendTogether(writes);
+            return;
+        }
+        Write first = writes.getFirst();
+        send(first.database(), first.slot(), ValueCommands.words("MULTI"));
+        Output.super.sendTogether(writes);
+        send(writes.getLast().database(), first.slot(), ValueCommands.words("EXEC"));
+    }
+
+    @Override
     public void sendToAll(int database, List<byte[]> command) throws IOException {
         for (Pipeline pipeline : pipelines) {
             if (target.takesLibraries(pipeline.shard)) {
@@ -112,10 +124,18 @@ final class Pipelines implements Output, Closeable {
             link.flush();
             while (unanswered.size() > count) {
                 List<byte[]> command = unanswered.remove();
+                Object reply = link.reply();
                 // Each shard of a source deletes the same library, and only the first finds it.
-                if (link.reply() instanceof Link.Refusal refusal
+                if (reply instanceof Link.Refusal refusal
                         && !refusal.text().equals("ERR Library not found")) {
                     throw link.error(CommandText.shown(command), refusal);
+                }
+                if (reply instanceof List<?> results && CommandText.name(command).equals("EXEC")) {
+                    for (Object result : results) {
+                        if (result instanceof Link.Refusal refusal) {
+                            throw link.error("a command of a transaction", refusal);
+                        }
+                    }
                 }
             }
             answeredNs = System.nanoTime();

@@ -18,6 +18,7 @@ import dev.dunlin.formats.rdb.ValueCommands;
 import dev.dunlin.formats.rdb.VectorElements;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PushbackInputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -65,10 +66,17 @@ public final class Replay {
     /// @param verify whether to verify the file's own checksum
     /// @return the length of the file; more may have been taken from the stream
     public long snapshot(InputStream file, long bytes, boolean verify) throws IOException {
+        var whole = new PushbackInputStream(file, RdbReader.MAGIC_BYTES);
+        byte[] first = whole.readNBytes(RdbReader.MAGIC_BYTES);
+        whole.unread(first);
+        boolean newer =
+                RdbReader.isNewer(first)
+                        && (pass.options().newerVersions() || pass.target().acceptsNewerRdb());
         var reader =
                 new RdbReader(
-                        RdbSource.of(file, bytes),
-                        new RdbLimits(RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, verify));
+                        RdbSource.of(whole, bytes),
+                        new RdbLimits(
+                                RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, verify, newer));
         reader.keepPayloads(PAYLOAD_BYTES_MAX);
         while (true) {
             switch (reader.next()) {
@@ -85,10 +93,8 @@ public final class Replay {
                 case RdbRecord.End _ -> {
                     return reader.offset();
                 }
-                case RdbRecord.Aux _,
-                        RdbRecord.SelectDb _,
-                        RdbRecord.ResizeDb _,
-                        RdbRecord.ModuleAux _ -> {}
+                case RdbRecord.ModuleAux aux -> pass.tally().omissions().add(aux.description(), "");
+                case RdbRecord.Aux _, RdbRecord.SelectDb _, RdbRecord.ResizeDb _ -> {}
             }
         }
     }
@@ -101,9 +107,16 @@ public final class Replay {
         if (!input.slots().contains(slot) || !pass.target().takesKeys(slot)) {
             return;
         }
-        if (database == Pass.LEFT_OUT
-                || (entry.value() instanceof RdbValue.Opaque && pass.options().skipModules())) {
+        if (database == Pass.LEFT_OUT) {
             pass.tally().skipped().increment();
+            return;
+        }
+        if (entry.value() instanceof RdbValue.Opaque(String module)
+                && pass.options().skipModules()) {
+            pass.tally().skipped().increment();
+            pass.tally()
+                    .omissions()
+                    .add("keys of the module type " + module, CommandText.shown(key));
             return;
         }
         if (expires && pass.held() == null && entry.expireAtMs() < System.currentTimeMillis()) {

@@ -6,6 +6,7 @@ import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.run.ScratchFile;
+import dev.dunlin.backup.server.ClusterSnapshot;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.backup.server.Snapshot;
 import dev.dunlin.base.cluster.SlotSet;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /// The data of one running primary. Its snapshot is kept on disk, so that it can be checked first
@@ -40,19 +42,43 @@ final class ServerInput implements Input {
     private long bytes;
     private volatile long applied = NOT_LOADED;
 
-    ServerInput(Snapshot snapshot, Path scratch, Resources open) throws IOException {
+    private ServerInput(Snapshot snapshot, Path scratch, Resources open) throws IOException {
         this.snapshot = snapshot;
         this.file = open.add(new ScratchFile(scratch));
         this.spool = new Spool(open.add(new ScratchFile(scratch)), SPOOL_BYTES);
     }
 
-    void download(Progress.Phase phase) throws IOException {
+    /// {@return an input for each shard, once its snapshot is on disk}
+    ///
+    /// @param then gets each input as soon as it has its snapshot
+    static List<ServerInput> download(
+            ClusterSnapshot cluster,
+            Path scratch,
+            Resources open,
+            Progress progress,
+            Consumer<ServerInput> then)
+            throws IOException {
+        var phase = progress.begin("fetching", cluster.keys());
+        return Parallel.map(
+                cluster.snapshots(),
+                cluster.snapshots().size(),
+                snapshot -> {
+                    var input = new ServerInput(snapshot, scratch, open);
+                    input.download(phase);
+                    then.accept(input);
+                    return input;
+                });
+    }
+
+    /// [Replay] decides whether a newer version is accepted.
+    private void download(Progress.Phase phase) throws IOException {
         snapshot.copy(
                 (piece, index, count) -> {
                     file.write(bytes, piece, index, count);
                     bytes += count;
                 },
-                phase);
+                phase,
+                true);
     }
 
     Shard shard() {
@@ -121,8 +147,8 @@ final class ServerInput implements Input {
                 out.drain();
                 applied = parser.appliedOffset();
                 parser.feed(Unpooled.wrappedBuffer(piece, 0, spool.take(piece)));
-                while (!batch.commands.isEmpty()) {
-                    replay.log().accept(batch.commands.remove());
+                while (!batch.steps.isEmpty()) {
+                    batch.steps.remove().run(replay.log());
                 }
             }
         } catch (ProtocolViolation e) {
@@ -132,12 +158,27 @@ final class ServerInput implements Input {
 
     /// The commands that one piece of the stream completes.
     private static final class Batch implements ReplicaStreamParser.Handler {
-        final Queue<List<byte[]>> commands = new ArrayDeque<>();
+        private interface Step {
+            void run(LogReplay log) throws IOException;
+        }
+
+        final Queue<Step> steps = new ArrayDeque<>();
 
         @Override
         public void onCommand(ReplicatedCommand command) {
-            commands.add(
-                    IntStream.range(0, command.argumentCount()).mapToObj(command::bytes).toList());
+            List<byte[]> words =
+                    IntStream.range(0, command.argumentCount()).mapToObj(command::bytes).toList();
+            steps.add(log -> log.accept(words));
+        }
+
+        @Override
+        public void onTransactionStart() {
+            steps.add(LogReplay::beginTransaction);
+        }
+
+        @Override
+        public void onTransactionEnd() {
+            steps.add(LogReplay::endTransaction);
         }
 
         @Override

@@ -39,7 +39,13 @@ public final class SlotLoad {
         this.progress = progress;
         options =
                 new LoadOptions(
-                        LoadOptions.Existing.MERGE, null, false, skipMemoryCheck, false, _ -> {});
+                        LoadOptions.Existing.MERGE,
+                        null,
+                        false,
+                        skipMemoryCheck,
+                        false,
+                        false,
+                        _ -> {});
         load = new Load(servers, options, progress);
         slotsByNode.forEach((node, slots) ->
                 planned.add(
@@ -74,7 +80,7 @@ public final class SlotLoad {
         List<Shard> shards = servers.withRetries(progress, this::owners);
         var target = new Target(servers, shards, hold);
         long evictedBefore = Load.evicted(target);
-        var pass = new Pass(target, options, false, null, new LoadCounts());
+        var pass = new Pass(target, options, false, null, new LoadCounts(_ -> {}));
         load.write(pass, needed(inputs));
         if (!servers.withRetries(progress, this::owners).equals(shards)) {
             throw new BackupException(

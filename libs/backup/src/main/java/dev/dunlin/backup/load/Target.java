@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// The cluster that is written to: who owns a slot, and which commands and databases it has.
 ///
@@ -34,6 +35,7 @@ final class Target {
     private final int[] owners = new int[Slot.COUNT];
     private final Map<String, Optional<KeyPlaces>> commands = new ConcurrentHashMap<>();
     private final Set<Integer> databases = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable Boolean crossSlot;
 
     Target(Servers servers) throws IOException {
         this(servers, servers.shards(), SlotHold.NONE);
@@ -90,6 +92,37 @@ final class Target {
 
     boolean isCluster() {
         return cluster;
+    }
+
+    /// {@return whether one command may have keys of several slots} A standalone server allows that, and one shard with a primary port.
+    boolean allowsCrossSlot() throws IOException {
+        Boolean allowed = crossSlot;
+        if (allowed == null) {
+            allowed =
+                    !cluster
+                            || (shards.size() == 1
+                                    && !(servers.ask(
+                                                    shards.getFirst().address(),
+                                                    link -> link.attempt("EXISTS", "a", "b"))
+                                            instanceof Link.Refusal));
+            crossSlot = allowed;
+        }
+        return allowed;
+    }
+
+    /// {@return whether it has `rdb-version-check relaxed`}
+    boolean acceptsNewerRdb() throws IOException {
+        return servers.ask(
+                                shards.getFirst().address(),
+                                link -> link.attempt("CONFIG", "GET", "rdb-version-check"))
+                        instanceof List<?> pair
+                && pair.contains("relaxed");
+    }
+
+    boolean takesSeveralKeys(String name) throws IOException {
+        return places(name)
+                .filter(keys -> keys.movable() || keys.last() != keys.first())
+                .isPresent();
     }
 
     /// {@return the index of the shard that owns a slot}

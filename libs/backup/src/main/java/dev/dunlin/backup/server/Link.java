@@ -84,6 +84,10 @@ public final class Link implements Closeable {
         return ServerInfo.parse(call("INFO").toString());
     }
 
+    public ServerInfo info(String section) throws IOException {
+        return ServerInfo.parse(call("INFO", section).toString());
+    }
+
     /// {@return the error for the user when the server has refused `what`}
     public BackupException error(String what, Refusal refusal) {
         String text = address + " refuses " + what + ": " + refusal.text();

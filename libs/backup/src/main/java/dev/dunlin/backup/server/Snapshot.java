@@ -31,8 +31,6 @@ import java.util.regex.Pattern;
 /// Thread: one reader; another thread may acknowledge.
 public final class Snapshot {
     private static final Pattern FULL_SYNC = Pattern.compile("FULLRESYNC \\w+ (\\d{1,18})");
-    private static final RdbLimits LIMITS =
-            new RdbLimits(RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, false);
 
     /// The reader takes long strings in pieces only from a source that names its length.
     private static final long BYTES_MAX = 1L << 50;
@@ -99,8 +97,10 @@ public final class Snapshot {
     /// taken for a backup.
     ///
     /// @param phase counts keys
+    /// @param newerVersions see [RdbLimits]
     /// @return how many keys of the shard's own slots it has
-    public long copy(BlockInput.Tap out, Progress.Phase phase) throws IOException {
+    public long copy(BlockInput.Tap out, Progress.Phase phase, boolean newerVersions)
+            throws IOException {
         InputStream file =
                 BlockInput.tapped(
                         new Transfer(),
@@ -108,7 +108,14 @@ public final class Snapshot {
                             out.accept(bytes, index, count);
                             phase.bytes().add(count);
                         });
-        var reader = new RdbReader(RdbSource.of(file, BYTES_MAX), LIMITS);
+        var reader =
+                new RdbReader(
+                        RdbSource.of(file, BYTES_MAX),
+                        new RdbLimits(
+                                RdbLimits.STRING_BYTES_MAX,
+                                Integer.MAX_VALUE,
+                                false,
+                                newerVersions));
         long own = 0;
         try {
             for (RdbRecord next = reader.next();

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.data;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.secrets.NodeLogin;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+
+/// An empty node on loopback, which `import --check` asks for its commands. It has a random password and saves nothing.
+///
+/// Thread: the command's.
+final class ScratchNode implements Closeable {
+    private static final Duration START_MAX = Duration.ofMinutes(2);
+    private static final Duration POLL_PERIOD = Duration.ofMillis(100);
+
+    /// The most that a cluster can have.
+    private static final int DATABASES = 1024;
+
+    private final Path directory;
+    private final Path log;
+    private final Process process;
+    private final Servers servers;
+
+    ScratchNode(Path program, Path scratch) throws IOException {
+        int port;
+        try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = probe.getLocalPort();
+        }
+        String password = UUID.randomUUID().toString();
+        servers =
+                new Servers(
+                        List.of("127.0.0.1:" + port),
+                        new NodeLogin("", password, null, null),
+                        Duration.ZERO);
+        directory = Files.createTempDirectory(scratch, "dunlin-check");
+        log = directory.resolve("log");
+        var builder =
+                new ProcessBuilder(program.toAbsolutePath().toString(), "-")
+                        .directory(directory.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(log.toFile());
+        builder.environment().put("DUNLIN_WARM_UP_MS", "0");
+        process = builder.start();
+        try (OutputStream configuration = process.getOutputStream()) {
+            String lines =
+                    String.join(
+                            "\n",
+                            "bind 127.0.0.1",
+                            "port " + port,
+                            "save \"\"",
+                            "databases " + DATABASES,
+                            "requirepass " + password);
+            configuration.write(lines.getBytes(UTF_8));
+        }
+    }
+
+    /// {@return the node, once it answers}
+    Servers await() throws IOException {
+        long beganNs = System.nanoTime();
+        while (true) {
+            try {
+                servers.shards();
+                return servers;
+            } catch (BackupException e) {
+                if (!process.isAlive() || System.nanoTime() - beganNs > START_MAX.toNanos()) {
+                    throw new BackupException(
+                            BackupException.Kind.FAILED,
+                            "cannot start a node for the check: "
+                                    + Files.readString(log)
+                                            .lines()
+                                            .reduce(
+                                                    String.valueOf(e.getMessage()),
+                                                    (_, last) -> last),
+                            "try dunlin-node alone, or name another with --node-binary FILE");
+                }
+            }
+            Parallel.pause(POLL_PERIOD);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        servers.close();
+        process.destroyForcibly().onExit().join();
+        Files.deleteIfExists(log);
+        Files.delete(directory);
+    }
+}

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load;
+
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.run.Resources;
+import dev.dunlin.backup.server.ClusterSnapshot;
+import dev.dunlin.backup.server.Link;
+import dev.dunlin.backup.server.ServerInfo;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.backup.server.Shard;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/// Finds what of a source's data and commands would not carry over, for `clusterctl import --check`. It runs the check of an import
+/// against an empty node, but goes on after each obstacle.
+///
+/// Thread: the caller's.
+public final class Survey {
+    /// @param crossSlotWrites commands and transactions of append-only files with keys in several slots
+    /// @param multiKeyCommands those that a running server has been asked for
+    public record Facts(
+            long keys,
+            long memoryBytes,
+            long logBytes,
+            SortedSet<Integer> databases,
+            long crossSlotWrites,
+            SortedSet<String> multiKeyCommands) {}
+
+    /// The survey sends it itself.
+    private static final String LIST_INDEXES = "FT._LIST";
+
+    private static final String CALLS = "cmdstat_";
+
+    private final Target target;
+    private final Pass pass;
+    private final Progress progress;
+    private final List<DryRunOutput> dryRuns = new ArrayList<>();
+    private final List<String> obstacles = new ArrayList<>();
+    private final SortedSet<String> multiKeyCommands = new TreeSet<>();
+    private final SortedSet<String> missingCommands = new TreeSet<>();
+    private final SortedSet<String> indexes = new TreeSet<>();
+
+    /// @param node a standalone Dunlin node; nothing is written to it
+    public Survey(Servers node, boolean newerVersions, Progress progress) throws IOException {
+        this.target = new Target(node);
+        this.progress = progress;
+        var options =
+                new LoadOptions(
+                        LoadOptions.Existing.REFUSE,
+                        null,
+                        true,
+                        true,
+                        true,
+                        newerVersions,
+                        _ -> {});
+        this.pass = new Pass(target, options, true, null, new LoadCounts(_ -> {}));
+    }
+
+    /// Reads files to their end, or to the first thing that cannot be read.
+    public void read(List<? extends Input> inputs) throws IOException {
+        var phase = progress.begin("checking", inputs.stream().mapToLong(Input::bytes).sum());
+        for (Input input : inputs) {
+            var dryRun = new DryRunOutput(target);
+            dryRuns.add(dryRun);
+            try {
+                input.read(new Replay(pass, input, dryRun), phase);
+            } catch (BackupException e) {
+                note(e);
+            }
+        }
+    }
+
+    /// Reads the statistics of a running server's commands, its search indexes, and a snapshot of its data.
+    ///
+    /// @param scratch the folder for temporary files
+    public void read(Servers source, Path scratch) throws IOException {
+        for (Shard shard : source.withRetries(progress, source::shards)) {
+            readCommands(source, shard);
+        }
+        try (var open = new Resources()) {
+            List<ServerInput> inputs;
+            try (var snapshot =
+                    ClusterSnapshot.take(source, ClusterSnapshot.Content.DATA, progress)) {
+                inputs = ServerInput.download(snapshot, scratch, open, progress, _ -> {});
+            }
+            read(inputs);
+        } catch (BackupException e) {
+            note(e);
+        }
+    }
+
+    private void readCommands(Servers source, Shard shard) throws IOException {
+        ServerInfo info = source.ask(shard.address(), link -> link.info("commandstats"));
+        for (var field : info.fields().entrySet()) {
+            if (field.getKey().startsWith(CALLS) && !field.getValue().startsWith("calls=0,")) {
+                noteUse(field.getKey().substring(CALLS.length()).toUpperCase(Locale.ROOT));
+            }
+        }
+        if (hasSearch(source, shard)
+                && source.ask(shard.address(), link -> link.attempt(LIST_INDEXES))
+                        instanceof List<?> names) {
+            names.forEach(name -> indexes.add(name.toString()));
+        }
+    }
+
+    private static boolean hasSearch(Servers source, Shard shard) throws IOException {
+        Object modules = source.ask(shard.address(), link -> link.attempt("INFO", "modules"));
+        return !(modules instanceof Link.Refusal) && modules.toString().contains("name=search,");
+    }
+
+    private void noteUse(String command) throws IOException {
+        if (!target.hasCommand(command)) {
+            if (!command.equals(LIST_INDEXES)) {
+                missingCommands.add(command.replace('|', ' '));
+            }
+        } else if (command.equals("EXEC") || target.takesSeveralKeys(command)) {
+            multiKeyCommands.add(command);
+        }
+    }
+
+    private void note(BackupException e) {
+        obstacles.add("the data was not read to its end: " + e.getMessage() + "; " + e.next());
+    }
+
+    /// {@return what would be refused or lost, each with the next step}
+    public List<String> obstacles() {
+        List<String> all = new ArrayList<>(obstacles);
+        for (Omissions.Omission omission : pass.tally().omissions().all()) {
+            all.add(
+                    "Dunlin cannot store "
+                            + omission.text()
+                            + (omission.example().isEmpty()
+                                    ? "; an import leaves them out"
+                                    : "; import --skip-modules leaves them out"));
+        }
+        if (!indexes.isEmpty()) {
+            all.add(
+                    "the source has the search indexes "
+                            + String.join(", ", indexes)
+                            + "; save their definitions, because a rollback does not bring them back");
+        }
+        if (!missingCommands.isEmpty()) {
+            all.add(
+                    "clients have used commands that Dunlin does not have: "
+                            + String.join(", ", missingCommands)
+                            + "; after they have stopped, CONFIG RESETSTAT clears this list");
+        }
+        return all;
+    }
+
+    public Facts facts() {
+        SortedSet<Integer> databases = new TreeSet<>();
+        dryRuns.forEach(dryRun -> databases.addAll(dryRun.databases()));
+        return new Facts(
+                pass.tally().keys().sum(),
+                dryRuns.stream().mapToLong(dryRun -> dryRun.footprint(0).snapshotBytes()).sum(),
+                dryRuns.stream().mapToLong(dryRun -> dryRun.footprint(0).logBytes()).sum(),
+                databases,
+                pass.tally().crossSlot().sum(),
+                multiKeyCommands);
+    }
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load;
+
+import dev.dunlin.backup.load.Output.Write;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Collects the writes of one transaction of the source, and passes them on as one. A target with several shards takes only those of
+/// one slot together.
+///
+/// Thread: that of its input.
+final class Transaction {
+    private final Pass pass;
+    private final Output out;
+    private final List<Write> writes = new ArrayList<>();
+
+    /// A command that is split into several is a transaction too, so they nest.
+    private int depth;
+
+    Transaction(Pass pass, Output out) {
+        this.pass = pass;
+        this.out = out;
+    }
+
+    void begin() {
+        depth++;
+    }
+
+    boolean isOpen() {
+        return depth > 0;
+    }
+
+    void add(Write write) throws IOException {
+        if (depth == 0) {
+            out.send(write.database(), write.slot(), write.command());
+        } else {
+            writes.add(write);
+        }
+    }
+
+    void end() throws IOException {
+        if (--depth == 0) {
+            flush();
+        }
+    }
+
+    /// Passes on what has been collected, because a command follows that cannot be a part of it.
+    void flush() throws IOException {
+        Map<Integer, List<Write>> bySlot = new LinkedHashMap<>();
+        writes.forEach(
+                write -> bySlot.computeIfAbsent(write.slot(), _ -> new ArrayList<>()).add(write));
+        if (bySlot.size() > 1) {
+            pass.tally().crossSlot().increment();
+        }
+        if (bySlot.size() > 1 && pass.target().allowsCrossSlot()) {
+            out.sendTogether(writes);
+        } else {
+            if (bySlot.size() > 1) {
+                pass.tally()
+                        .omissions()
+                        .add(
+                                "the atomicity of writes to several slots, which the target gets slot by slot",
+                                CommandText.shown(writes.getFirst().command()));
+            }
+            for (List<Write> ofSlot : bySlot.values()) {
+                out.sendTogether(ofSlot);
+            }
+        }
+        writes.clear();
+    }
+}
