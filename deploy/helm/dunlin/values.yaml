@@ -47,7 +47,7 @@ cluster:
   # -- Those that hold secrets, such as `user`, go into a Secret instead of the ConfigMap.
   config: {}
 
-# -- Client port of a node; the cluster bus listens 10,000 above it. The primary port of one shard is 1 above it, the external port 2.
+# -- Client port of a node; the cluster bus listens 10,000 above it. The primary port of one shard is 1 above it, the external port 2, the replica port 3.
 port: 6379
 
 # Pods notice a changed Secret without a restart. Turning `auth` or `tls` on or off in a running cluster needs a restart of all nodes at once.

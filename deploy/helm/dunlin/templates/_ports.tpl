@@ -29,6 +29,7 @@
 {{- $ports := dict -}}
 {{- if include "dunlin.oneShard" . -}}
 {{- $_ := set $ports "primary" (add1 .Values.port) -}}
+{{- $_ = set $ports "replica" (add .Values.port 3) -}}
 {{- $_ = set $ports "sentinel" (include "dunlin.sentinelPort" . | int) -}}
 {{- end -}}
 {{- if include "dunlin.externalType" . -}}

@@ -50,6 +50,8 @@ spec:
         - protocol: TCP
           port: primary
         - protocol: TCP
+          port: replica
+        - protocol: TCP
           port: sentinel
         {{- end }}
     {{- if include "dunlin.externalType" . }}

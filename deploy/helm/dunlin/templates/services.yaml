@@ -41,6 +41,23 @@ spec:
     - name: sentinel
       port: {{ include "dunlin.sentinelPort" . }}
       targetPort: sentinel
+---
+# For reads. Pods change their roles, so the primary is one of the endpoints; its replica port refuses writes too.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "dunlin.fullname" . }}-replicas
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "dunlin.labels" . | nindent 4 }}
+spec:
+  selector:
+    {{- include "dunlin.selector" . | nindent 4 }}
+    app.kubernetes.io/component: node
+  ports:
+    - name: redis
+      port: {{ .Values.port }}
+      targetPort: replica
 {{- end }}
 ---
 # StatefulSets need a headless Service; clients can use it to look up all pods.

@@ -31,16 +31,18 @@ class ChartPortsTest {
         Chart chart = oneShard(2).set("networkPolicy.enabled", true).render();
 
         assertThat(arguments(chart, 0))
-                .contains("--primary-port 6380 --sentinel-port 26379 --cluster-voters all");
+                .contains(
+                        "--primary-port 6380 --replica-port 6382 --sentinel-port 26379 --cluster-voters all");
         assertThat(port(chart, "").getTargetPort().getStrVal()).isEqualTo("primary");
+        assertThat(port(chart, "-replicas").getTargetPort().getStrVal()).isEqualTo("replica");
         assertThat(port(chart, "-sentinel").getPort()).isEqualTo(26379);
         assertThat(chart.named(Service.class, NAME + "-shard-0-2").getSpec().getPorts())
                 .extracting(ServicePort::getPort)
-                .contains(6380, 26379);
+                .contains(6380, 6382, 26379);
         assertThat(oneShard(2).notes())
                 .contains("redis://" + NAME + ".shop.svc.cluster.local:6379", "name mymaster");
         assertThat(oneShard(2).set("tls.enabled", true).set("tls.existingSecret", "tls").call())
-                .contains("--tls-primary-port", "--tls-sentinel-port")
+                .contains("--tls-primary-port", "--tls-replica-port", "--tls-sentinel-port")
                 .doesNotContain("--primary-port");
     }
 

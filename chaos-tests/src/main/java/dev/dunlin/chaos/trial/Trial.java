@@ -149,21 +149,20 @@ final class Trial implements AutoCloseable {
         return usual;
     }
 
-    /// Waits until a client without cluster support writes keys of two slots through the Service of a one-shard cluster.
+    /// Waits until a client without cluster support writes keys of two slots through the Service of a one-shard cluster, and reads them
+    /// through the Service for reads.
     private void awaitPrimaryPort() {
+        awaitReply("", "OK", "MSET", "trial:a", "1", "trial:b", "2");
+        tell("the Service leads to the primary");
+        awaitReply("-replicas", "1\n2", "MGET", "trial:a", "trial:b");
+        tell("the Service for reads has the keys");
+    }
+
+    private void awaitReply(String suffix, String reply, String... command) {
+        String service = service(settings, suffix);
         List<String> words = new ArrayList<>(settings.clientPrefix());
-        words.addAll(
-                List.of(
-                        "timeout",
-                        "2",
-                        "redis-cli",
-                        "-h",
-                        service(settings, ""),
-                        "MSET",
-                        "trial:a",
-                        "1",
-                        "trial:b",
-                        "2"));
+        words.addAll(List.of("timeout", "2", "redis-cli", "-h", service));
+        words.addAll(List.of(command));
         Map<String, String> password =
                 login.password().map(text -> Map.of("REDISCLI_AUTH", text)).orElse(Map.of());
         if (!Cluster.await(
@@ -173,10 +172,9 @@ final class Trial implements AutoCloseable {
                         Shell.attempt(Namespace.SHORT, password, words)
                                 .output()
                                 .strip()
-                                .equals("OK"))) {
-            throw new NotHealedException("the Service does not lead to the primary");
+                                .equals(reply))) {
+            throw new NotHealedException(service + " does not answer " + command[0]);
         }
-        tell("the Service leads to the primary");
     }
 
     TrialSettings settings() {
