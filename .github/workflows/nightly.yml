@@ -110,6 +110,21 @@ jobs:
         with:
           name: planted-bugs
 
+  clients:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/toolchain
+      - run: sudo bin/dev setup && sudo apt-get install -y php-cli php-redis ruby-sidekiq
+      - run: sudo env "PATH=$PATH" bin/dev clients --sentinel
+      - if: success() || failure()
+        run: sudo env "PATH=$PATH" bin/dev clients --one-shard
+      - if: success() || failure()
+        run: sudo bin/dev adoption
+
   examples:
     runs-on: ubuntu-24.04
     timeout-minutes: 60

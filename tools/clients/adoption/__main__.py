@@ -27,7 +27,7 @@ def run_inside(way, options):
     os.environ.update(PATH=f"{folder}/bin:{ROOT}:{os.environ['PATH']}", DUNLIN_NO_BUILD="1")
     os.chdir(folder)
     there, back = WAYS[way](Shell(), options.keys)
-    print(f"{way:16} nothing lost; longest pause {there:.2f} s there, {back:.2f} s back")
+    print(f"{way:16} nothing lost; longest pause {there:.2f} s there" + ("" if back is None else f", {back:.2f} s back"))
 
 
 def main():

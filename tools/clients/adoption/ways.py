@@ -5,6 +5,7 @@ from functools import partial
 from pathlib import Path
 
 from application import Application
+from job_queue import JobQueue
 
 HOST = "127.0.0.1"
 DUNLIN, REDIS = "dunlin-node", "redis-server"
@@ -20,7 +21,7 @@ def start(shell, program, nodes, password=None, replicas=0):
     lines = ["appendonly yes", f"cluster-enabled {'yes' if len(nodes) > 1 else 'no'}"]
     if password:
         lines += [f"requirepass {password}", f"masterauth {password}"]
-        shell.run(f"export REDISCLI_AUTH={password}")
+        shell.run(f"export REDISCLI_AUTH={password} DUNLIN_FROM_PASSWORD={password}")
     Path("redis.conf").write_text("\n".join(lines) + "\n")
     for node in nodes:
         shell.paste("start", NEW=node, PROGRAM=program)
@@ -34,7 +35,7 @@ def replication(shell, keys):
     old, new = addresses(6379, 2)
     start(shell, REDIS, [old], PASSWORD)
     application = Application(old, keys, PASSWORD)
-    shell.paste("addresses", "start", "follow")
+    shell.paste("addresses", "check-replication", "start", "follow")
     for program in (DUNLIN, REDIS):
         shell.paste("swap", OLD=old, NEW=new)
         application.address = new
@@ -42,19 +43,37 @@ def replication(shell, keys):
         old, new = new, old
 
 
-def sentinel(shell, keys):
-    old, new, replica = addresses(6379, 3)
-    start(shell, REDIS, [old], PASSWORD)
+def start_with_sentinels(shell, password=None):
+    """Starts a primary, a replica and three Sentinels. Returns the ports of the Sentinels."""
+    old, _, replica = addresses(6379, 3)
+    start(shell, REDIS, [old], password)
     shell.paste("start", "follow", NEW=replica)
     ports = range(26379, 26382)
+    secrets = f"requirepass {password}\nsentinel auth-pass mymaster {password}\n" if password else ""
     for port in ports:
-        Path(f"{port}.conf").write_text(f"requirepass {PASSWORD}\nsentinel monitor mymaster {HOST} 6379 2\nsentinel auth-pass mymaster {PASSWORD}\n")
+        Path(f"{port}.conf").write_text(f"sentinel monitor mymaster {HOST} 6379 2\n{secrets}")
         shell.run(f"redis-server {port}.conf --sentinel --port {port} --logfile {port}.log --daemonize yes")
     for port in ports:
         shell.run(f"await sentinels=3 {HOST}:{port} info")
+    return ports
+
+
+def queue(shell, keys):
+    jobs = JobQueue([(HOST, port) for port in start_with_sentinels(shell)])
+    shell.paste("addresses", "check-one-shard", "one-shard", "import")
+    jobs.await_jobs()
+    shell.paste("refuse", "finish")
+    jobs.connect([(HOST, port) for port in range(9001, 9004)])
+    shell.paste("release")
+    return jobs.check(), None
+
+
+def sentinel(shell, keys):
+    old, new = addresses(6379, 2)
+    ports = start_with_sentinels(shell, PASSWORD)
     # The client asks another Sentinel than the one that leads the failover.
     application = Application(old, keys, PASSWORD, sentinel=(HOST, ports[-1]))
-    shell.paste("addresses", "start", "follow")
+    shell.paste("addresses", "check-sentinel", "start", "follow")
     for program in (DUNLIN, REDIS):
         shell.paste("prefer", "sentinel", OLD=old, NEW=new)
         yield application.check(program)
@@ -65,6 +84,7 @@ def mixing(shell, keys):
     olds = addresses(7001, 6)
     start(shell, REDIS, olds, PASSWORD, replicas=1)
     application = Application(olds[0], keys, PASSWORD)
+    shell.paste("check-mixing", OLD=olds[0])
     for program, news in ((DUNLIN, addresses(7011, 6)), (REDIS, addresses(7021, 6))):
         for old, new in zip(olds, news):
             shell.paste("start", "join", OLD=old, NEW=new, PROGRAM=program)
@@ -83,6 +103,8 @@ def files(shards, shell, keys):
     application = Application(nodes[0], keys, PASSWORD)
     for program in (DUNLIN, REDIS):
         for node in nodes:
+            if program == DUNLIN:
+                shell.paste("check-files", OLD=node)
             shell.paste("files", OLD=node, PROGRAM=program)
             application.await_writes()
         yield application.check(program)
@@ -92,6 +114,7 @@ def new_cluster(shards, blocks, shell, keys):
     olds = addresses(6379, shards)
     start(shell, REDIS, olds)
     application = Application(olds[0], keys)
+    shell.paste("check-import" if "import" in blocks else "check-dumps", OLD=olds[0])
     for program, news in ((DUNLIN, addresses(7001, 4)), (REDIS, addresses(6389, shards))):
         start(shell, program, news)
         shell.paste(*blocks, OLD=olds[0], NEW=news[0], PRIMARIES=" ".join(olds))
@@ -105,6 +128,7 @@ def new_cluster(shards, blocks, shell, keys):
 WAYS = {
     "replication": replication,
     "sentinel": sentinel,
+    "queue": queue,
     "mixing": mixing,
     "files": partial(files, 1),
     "cluster-files": partial(files, 3),

@@ -190,7 +190,7 @@ func rates() {
 }
 
 func main() {
-	check(len(os.Args) == 2, "one argument: asynq, redsync, redis_rate or sentinel")
+	check(len(os.Args) == 2, "one argument: asynq, redsync, redis_rate, go-redis or rueidis")
 	switch os.Args[1] {
 	case "asynq":
 		jobs()
@@ -198,9 +198,11 @@ func main() {
 		locks()
 	case "redis_rate":
 		rates()
-	case "sentinel":
-		sentinel()
+	case "go-redis":
+		goRedisSentinel()
+	case "rueidis":
+		rueidisSentinel()
 	default:
-		check(false, "one argument: asynq, redsync, redis_rate or sentinel")
+		check(false, "one argument: asynq, redsync, redis_rate, go-redis or rueidis")
 	}
 }

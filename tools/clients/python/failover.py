@@ -15,7 +15,7 @@ def produce(send: Callable[[int], object]) -> None:
             print("accepted", number, flush=True)
         except Exception as error:
             print("error", repr(error), flush=True)
-        time.sleep(0.01)
+        time.sleep(int(os.environ["PAUSE_MS"]) / 1000)
 
 
 def queue_of(number: int) -> str:

@@ -4,16 +4,22 @@
 import argparse
 import os
 import signal
+import subprocess
 import sys
+from pathlib import Path
 
 import one_shard
 import page
-from install import install
+import sentinels
+from install import ROOT, install
 from programs import PROGRAMS
 from servers import Cluster, OneNode
 from trial import Trial
 
 COLUMNS = "{:<22} {:<52} {:<18} {:<18} {:<18} {}"
+# With a network of its own, links can be cut. With process ids of its own, every process ends with the run.
+ISOLATED = ["unshare", "--map-root-user", "--net", "--pid", "--mount-proc", "--kill-child"]
+REDIS = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "dunlin/tools/redis-server-8.8.0/bin/redis-server"
 
 
 def options():
@@ -30,6 +36,12 @@ def options():
         "--one-shard", metavar="NAME", nargs="*", choices=[application.name for application in one_shard.APPLICATIONS],
         help="instead, try all applications without a cluster client on one shard, or those that are named: %(choices)s",
     )
+    parser.add_argument(
+        "--sentinel", metavar="NAME", nargs="*", choices=[application.name for application in one_shard.SENTINEL_CLIENTS],
+        help="instead, try all Sentinel clients through faults, beside Redis with Sentinels, or those that are named: %(choices)s",
+    )
+    parser.add_argument("--redis", type=Path, default=REDIS, metavar="PROGRAM", help="with --sentinel: the redis-server (default: that of bin/dev setup)")
+    parser.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
     parser.add_argument("--tls", action="store_true", help="run only the programs of redis-py, on one node with mutual TLS")
     return parser.parse_args()
 
@@ -55,12 +67,29 @@ def over_tls(chosen):
     return passed
 
 
+def through_sentinels(chosen: argparse.Namespace) -> bool:
+    applications = [each for each in one_shard.SENTINEL_CLIENTS if not chosen.sentinel or each.name in chosen.sentinel]
+    if chosen.inside:
+        rows, passed = sentinels.try_all(applications, chosen.redis.absolute())
+        page.update_sentinels(rows)
+        return passed
+    if not os.access(chosen.redis, os.X_OK):
+        sys.exit(f"bin/dev clients: there is no {chosen.redis}; run bin/dev setup, or give --redis")
+    # Installing and building need the real network.
+    for language in {application.language for application in applications}:
+        install(language)
+    subprocess.run([ROOT / "dunlin-node", "--version"], check=True, stdout=subprocess.DEVNULL)
+    return subprocess.run([*ISOLATED, sys.executable, "-B", *sys.argv, "--inside"], env=os.environ | {"DUNLIN_NO_BUILD": "1"}).returncode == 0
+
+
 def main():
     chosen = options()
     # Being ended ends the servers as well.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     if chosen.tls:
         sys.exit(0 if over_tls(chosen) else 1)
+    if chosen.sentinel is not None:
+        sys.exit(0 if through_sentinels(chosen) else 1)
     if chosen.one_shard is not None:
         applications = [each for each in one_shard.APPLICATIONS if not chosen.one_shard or each.name in chosen.one_shard]
         rows, passed = one_shard.try_all(applications, chosen.port + 11)

@@ -35,20 +35,47 @@ class Application:
     worker: str = ""
     # Queues the failed jobs again, if the library keeps them without a retry.
     requeue: str = ""
+    # How many pops of one worker can be under way at once. With default settings, that is one for each thread that fetches.
+    pops: int = 0
 
 
+SENTINEL_CLIENTS = (
+    Application("Predis", "php", "php-predis", "php -d include_path=unpacked/usr/share/php failover-sentinel.php predis"),
+    Application("phpredis", "php", "redis", "php failover-sentinel.php phpredis"),
+    Application("rueidis", "go", "github.com/redis/rueidis", "./clients rueidis"),
+    Application("go-redis", "go", "github.com/redis/go-redis/v9", "./clients go-redis"),
+    Application("ioredis", "js", "ioredis", "node failover-sentinel.js ioredis"),
+    Application("node-redis", "js", "redis", "node failover-sentinel.js node-redis"),
+    Application("Jedis", "java", "jedis", "./run jedis"),
+    Application("Lettuce", "java", "lettuce", "./run lettuce"),
+    Application("Redisson", "java", "redisson", "./run redisson"),
+    Application("Spring Data Redis", "java", "spring-data-redis", "./run spring"),
+    Application("redis-py", "python", "redis", "venv/bin/python failover_sentinel.py"),
+    Application("redis-client", "ruby", "ruby-redis-client", "ruby -I unpacked/usr/share/*/all/gems/*/lib failover_sentinel.rb"),
+)
 APPLICATIONS = (
-    Application("Celery", "python", "celery", "venv/bin/python failover_celery.py", "venv/bin/celery -A failover_celery worker -Q"),
+    Application("Celery", "python", "celery", "venv/bin/python failover_celery.py", "venv/bin/celery -A failover_celery worker -Q", pops=1),
     Application(
         "RQ", "python", "rq", "venv/bin/python failover_rq.py", "venv/bin/rq worker --url $REDIS_URL",
-        requeue="venv/bin/rq requeue --url $REDIS_URL --queue now --all",
+        requeue="venv/bin/rq requeue --url $REDIS_URL --queue now --all", pops=1,
     ),
-    Application("Sidekiq", "ruby", "sidekiq", "ruby failover_sidekiq.rb", "sidekiq -r ./failover_sidekiq.rb -q"),
-    Application("redis-py", "python", "redis", "venv/bin/python failover_sentinel.py"),
-    Application("ioredis", "js", "ioredis", "node failover-sentinel.js"),
-    Application("Lettuce", "java", "lettuce", "./failover-sentinel"),
-    Application("go-redis", "go", "github.com/redis/go-redis/v9", "./clients sentinel"),
+    Application("Sidekiq", "ruby", "sidekiq", "ruby failover_sidekiq.rb", "sidekiq -r ./failover_sidekiq.rb -q", pops=10),
+    *(each for each in SENTINEL_CLIENTS if each.name in ("redis-py", "ioredis", "Lettuce", "go-redis")),
 )
+
+
+def keeps_promise(missing: set[int], killed: bool, durability: str, pops: int) -> bool:
+    """A planned failover loses nothing. Lossless mode keeps every job that is in a queue, so only the pops under way can be lost.
+
+    >>> keeps_promise({2}, False, "async", 1), keeps_promise({1, 2, 3}, True, "async", 1)
+    (False, True)
+    >>> [keeps_promise(missing, True, "lossless", 1) for missing in ({2}, {2, 4}, {3})]
+    [True, False, False]
+    """
+    if not killed:
+        return not missing
+    # Odd numbers wait in a queue that has no worker during the failover.
+    return durability == "async" or (len(missing) <= pops and not any(number % 2 for number in missing))
 
 
 class TrialError(Exception):
@@ -110,6 +137,9 @@ class Trial:
         self.environment = os.environ | {
             "REDIS_URL": f"redis://127.0.0.1:{cluster.setting(entry, 'primary-port')}/1",
             "SENTINELS": ",".join(f"127.0.0.1:{cluster.setting(port, 'sentinel-port')}" for port in sentinels),
+            "READS": "default",
+            "KEY": "read",
+            "PAUSE_MS": "10",
             "DONE": str(self.files / "done"),
             "DUNLIN_ROOT": str(ROOT),
         }
@@ -170,6 +200,7 @@ class Trial:
     def run(self) -> str:
         """Returns the cell of the table."""
         lines_of(self.old, "FLUSHALL")
+        lines_of(self.old, "SET", "read", "1")
         with self.worker("now"):
             with self.running("producer.log", self.application.producer):
                 self.await_progress("before the failover")
@@ -181,9 +212,8 @@ class Trial:
                 if undone and self.application.requeue:
                     with self.running("requeue.log", self.application.requeue):
                         missing = self.missing()
-        may_lose = self.killed and self.cluster.durability == "async"
         counts = {"not done": len(missing), "requeued": len(undone - missing), "failed": len(self.printed("error ")), "restarted": self.restarts()}
-        verdict = "FAILED" if missing and not may_lose else "ok"
+        verdict = "ok" if keeps_promise(missing, self.killed, self.cluster.durability, self.application.pops) else "FAILED"
         return ", ".join([verdict, *(f"{count} {word}" for word, count in counts.items() if count)])
 
 

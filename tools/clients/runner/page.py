@@ -29,38 +29,70 @@ ONE_SHARD = """
 ## Without a cluster client
 
 These applications use [a cluster with one shard](one-shard.md), with their default settings. A producer sends jobs or writes while the primary
-changes. Afterwards, everything that the library had accepted must be done. `failed` counts the calls that raised an error in the producer.
-`not done` is allowed only when an asynchronous primary is killed. RQ marks a job as failed if its connection closes; `requeued` counts
-the jobs that ran after `rq requeue`. Its worker can also end then; `restarted` counts the workers that were started again.
+changes. Afterwards, the trial checks [this promise](one-shard.md#jobs-in-delivery):
 
-All three job queues can [miss the job that a worker is just taking](one-shard.md#jobs-in-delivery), so their results vary between runs.
-`bin/dev clients --one-shard` writes this table.
+- A planned failover loses no job and no write.
+- Lossless mode keeps every job that is in a queue. Only pops whose replies are under way when a connection breaks can be lost: one for each
+  thread of a worker that fetches jobs. A second queue has no worker during the failover, and must keep all its jobs.
+- When an asynchronous primary is killed, its last writes can be lost.
+
+`not done` counts the accepted jobs that never ran, and `failed` the calls that raised an error in the producer. Both vary between runs. RQ marks a
+job as failed if its connection closes; `requeued` counts the jobs that ran after `rq requeue`. Its worker can also end then; `restarted` counts the
+workers that were started again. `bin/dev clients --one-shard` writes this table.
 
 | Library | Version | Connects by | Planned failover | Primary killed | Planned failover, lossless | Primary killed, lossless |
 |---|---|---|---|---|---|---|
 """
+SENTINELS = """
+## Sentinel clients
+
+Each library reads and writes through the Sentinel ports of three nodes, once with its default settings and once with reads from replicas. The
+same programs run on Redis 8.8 with three Sentinels. The node timeout and `down-after-milliseconds` are 5 s.
+
+- **Replica killed:** each replica in turn is killed with its Sentinel.
+- **Primary killed:** the primary is killed with its Sentinel.
+- **Link cut:** the primary and one replica cannot reach each other. That replica is the first Sentinel of every program.
+
+`ok` means 20 rounds in a row without an error while the fault lasts, within 40 s. Jedis and phpredis route no reads themselves, so their programs
+ask SENTINEL REPLICAS. `bin/dev clients --sentinel` writes this table. CI runs it every night.
+
+| Library | Version | Settings | Reads from | Replica killed | Primary killed | Link cut | Started during the cut |
+|---|---|---|---|---|---|---|---|
+"""
 
 
-def sections() -> tuple[str, str]:
-    """The page before the second table's heading, and that table's rows."""
-    first, _, second = (PAGE.read_text() if PAGE.exists() else "").partition(ONE_SHARD.partition("\n\n")[0])
-    return first, second.partition("---|\n")[2]
+def rows_below(head: str) -> list[str]:
+    """The rows of the table under this text's heading."""
+    section = (PAGE.read_text() if PAGE.exists() else "").partition(head.partition("\n\n")[0])[2].partition("\n## ")[0]
+    return section.partition("---|\n")[2].splitlines()
+
+
+def table(head: str, new_rows: list[str]) -> str:
+    """A new row replaces that of the same library and the same third cell."""
+    rows = {tuple(line.split("|")[1:4:2]): line for line in rows_below(head) + new_rows}
+    return head + "\n".join(rows.values()) + "\n"
+
+
+def first_section() -> str:
+    return PAGE.read_text().partition("\n## ")[0]
 
 
 def update_one_shard(new_rows: list[str]) -> None:
-    first, second = sections()
-    rows = {line.split("|")[1]: line for line in second.splitlines() + new_rows}
-    PAGE.write_text(first + ONE_SHARD + "\n".join(rows.values()) + "\n")
+    PAGE.write_text(first_section() + table(ONE_SHARD, new_rows) + table(SENTINELS, []))
+
+
+def update_sentinels(new_rows: list[str]) -> None:
+    PAGE.write_text(first_section() + table(ONE_SHARD, []) + table(SENTINELS, new_rows))
 
 
 def update(program, words, note):
     """Puts a program's four results and a note into its row; the rows of others stay."""
     rows = {row(other): f"{row(other)} not tried yet | | | | |" for other in PROGRAMS}
     if PAGE.exists():
-        for line in PAGE.read_text().splitlines():
+        for line in first_section().splitlines():
             rows.update({start: line for start in rows if line.startswith(start)})
     rows[row(program)] = f"{row(program)} {' | '.join(words)} | {note} |"
-    PAGE.write_text(HEAD + "\n".join(rows.values()) + "\n" + FOOT + ONE_SHARD + sections()[1])
+    PAGE.write_text(HEAD + "\n".join(rows.values()) + "\n" + FOOT + table(ONE_SHARD, []) + table(SENTINELS, []))
 
 
 def row(program):

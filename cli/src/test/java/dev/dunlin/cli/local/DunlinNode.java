@@ -10,11 +10,11 @@ import java.util.List;
 
 /// A program that runs the node as it was just built. It uses the compiled classes, so it needs neither a package nor the
 /// launcher, whichever phase Maven ends with.
-final class DunlinNode {
+public final class DunlinNode {
     private DunlinNode() {}
 
     /// Writes the program into `directory`.
-    static Path program(Path directory) throws IOException {
+    public static Path program(Path directory) throws IOException {
         List<String> command = NodeProgram.command(List.of("-Xms32m", "-Xmx128m"));
         Path program = directory.resolve("dunlin-node");
         Files.writeString(

@@ -31,12 +31,15 @@ class OneShardClusterTest {
                                 "--set",
                                 "primary-port=" + primaryPort,
                                 "--set",
+                                "replica-port=" + TestCluster.freePortBase(),
+                                "--set",
                                 "sentinel-port=" + sentinelPort);
                 var client = RedisClient.create()) {
             cluster.up();
             JsonNode status = cluster.status();
             assertThat(status.get("findings")).isEmpty();
             assertThat(status.at("/endpoints/urls")).hasSize(3);
+            assertThat(status.at("/endpoints/replicaUrls")).hasSize(3);
             assertThat(status.at("/endpoints/sentinels/2").asText())
                     .isEqualTo("127.0.0.1:" + (sentinelPort + 2));
             assertThat(cluster.cli().run("scale", "--replicas", "1", "--yes").err())
@@ -107,6 +110,8 @@ class OneShardClusterTest {
                         "--in-process",
                         "--set",
                         "primary-port=" + TestCluster.freePortBase(),
+                        "--set",
+                        "replica-port=" + TestCluster.freePortBase(),
                         "--set",
                         "sentinel-port=0")) {
             assertThat(

@@ -247,6 +247,20 @@ class FailoverElectionTest {
         assertThat(requested()).isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource({"4999, false", "5000, true"})
+    void givenALinkThatWasUpOnlyBetweenTwoSteps_whenThePrimaryFails_thenItAsksIfItHasAll(
+            long reached, boolean asks) {
+        report(HostStatus.Link.NEVER_SYNCED);
+        harness.peer(2).offset = 5000;
+        harness.pings(2);
+        report(reached, HostStatus.Link.DOWN);
+        primaryFails();
+        harness.runFor(1500);
+
+        assertThat(requested()).isEqualTo(asks);
+    }
+
     /// The link is up as soon as a partial sync begins, long before the missing writes have arrived.
     @ParameterizedTest
     @CsvSource({"4999, UP, false", "4999, DOWN, false", "5000, UP, true", "5000, DOWN, true"})

@@ -45,6 +45,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     /// How many bytes a client may send while its commands may not run. After that, nothing more is read from its socket.
     private static final int BLOCKED_BYTES_MAX = 64 * 1024;
 
+    /// Clients of a Sentinel port without a password never log in, and some subscribe to all their events at once.
+    private static final int SENTINEL_ARGUMENTS_MAX = 128;
+
     private final ClientRegistry registry;
     private final CommandProcessor processor;
     private final ClientSocket socket;
@@ -107,6 +110,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
                         socket.port() != PortKind.SENTINEL && !processor.requiresAuthentication(),
                         registry.openAccount());
         client.port(socket.port());
+        if (socket.port() == PortKind.SENTINEL) {
+            parser.unauthenticatedArgumentsMax(SENTINEL_ARGUMENTS_MAX);
+        }
     }
 
     Client client() {

@@ -41,6 +41,8 @@ public final class RequestParser {
 
     private @Nullable String error;
 
+    private int unauthenticatedArgumentsMax = UNAUTHENTICATED_ARGUMENTS_MAX;
+
     /// How many unconsumed bytes must have arrived before it makes sense to parse them again.
     private long bytesNeeded;
 
@@ -52,6 +54,11 @@ public final class RequestParser {
     // Results of a header line.
     private long lineValue;
     private long lineEnd;
+
+    /// Allows an unauthenticated client more arguments than a login needs.
+    public void unauthenticatedArgumentsMax(int count) {
+        unauthenticatedArgumentsMax = count;
+    }
 
     /// Parses as many requests as fit into a batch.
     ///
@@ -108,7 +115,7 @@ public final class RequestParser {
             if (lineValue > ARGUMENTS_MAX) {
                 return fail("invalid multibulk length");
             }
-            if (lineValue > UNAUTHENTICATED_ARGUMENTS_MAX && !authenticated) {
+            if (lineValue > unauthenticatedArgumentsMax && !authenticated) {
                 return fail("unauthenticated multibulk length");
             }
             at = lineEnd;

@@ -23,6 +23,28 @@ import org.junit.jupiter.api.io.TempDir;
 /// Keeps docs/compatibility.md up to date, which lists the commands of Redis that a node has. See [GeneratedPage].
 class CompatibilityTest {
 
+    private static final String OTHER_DIFFERENCES =
+            """
+
+            A script that reads INFO sees the node's replicas as they were when it began, because a node does no periodic work during a script.
+
+            ## The reported version
+
+            INFO, HELLO and scripts report Redis 7.4.2 by default. From version 8 on, libraries also expect JSON, search and time series, which Dunlin lacks.
+            Some libraries use newer commands, such as `SET IFEQ`, only if the version has them. For those, start the nodes with `redis-version 8.8.0`.
+
+            ## The Sentinel port
+
+            A test compares the replies and events of [this port](one-shard.md#the-sentinel-port) with those of Redis 8.8's Sentinel. These differ:
+
+            | difference | reason |
+            |---|---|
+            | `SENTINEL SET`, `MONITOR`, `REMOVE`, `RESET`, `CONFIG` and the subcommands that Sentinels send each other are missing | The nodes are configured by directives, and do not take part in the elections of Redis's Sentinels. |
+            | there are no events for the steps of an election, such as `+try-failover` and `+failover-end` | Nodes elect on the cluster bus. |
+            | `ACL`, `COMMAND`, `PUBLISH`, `SHUTDOWN` and most of `CLIENT` are missing | The port often has no password, and shares its process with the data. |
+            | `replica-priority` does not prefer a replica with older data | That would lose writes. |
+            """;
+
     /// What a command does differently from Redis, and why.
     private static final Map<String, String> NOTES =
             Map.ofEntries(
@@ -56,6 +78,15 @@ class CompatibilityTest {
                     Map.entry(
                             "info",
                             "above 4,096 keys, `keysizes` shows the last background scan; see [key sizes](monitoring.md#key-sizes); the section `Threads` and some counters of Redis 8, such as `slowlog_commands_count`, are missing"),
+                    Map.entry(
+                            "script|debug",
+                            "`YES` and `SYNC` are refused, because there is no Lua debugger"),
+                    Map.entry(
+                            "time",
+                            "in a script or transaction it stands still, in the millisecond from which TTLs count"),
+                    Map.entry(
+                            "bf.reserve",
+                            "replicas and the append-only file get it with all parameters, and before any command that creates a filter, because their directives may differ; the same holds for `CF.RESERVE`"),
                     Map.entry(
                             "subscribe",
                             "allowed above `maxmemory`, where Redis 8.8 answers `OOM`; the same holds for `PSUBSCRIBE` and `SSUBSCRIBE`"),
@@ -194,7 +225,7 @@ class CompatibilityTest {
                                         .filter(name ->
                                                 name.contains(".") && !all.containsKey(name)))
                         + ".");
-        return String.join("\n", lines) + "\n";
+        return String.join("\n", lines) + "\n" + OTHER_DIFFERENCES;
     }
 
     private static String share(List<String> names, Map<String, String> theirs, Set<String> ours) {

@@ -26,7 +26,7 @@ class ConfigurationPageTest {
             ```
 
             Numbers of bytes may have a unit: `1k` is 1,000 bytes, `1kb` is 1,024; likewise `m`, `mb`, `g`, `gb`. A file may `include` others, has up to 16 MB,
-            and is refused with a line number if a directive is unknown or has an invalid value. `loadmodule` is refused. For `user` and
+            and is refused with a line number if a directive is unknown or has an invalid value. `loadmodule` is refused, except for [the modules of Redis 8](from-redis.md#the-configuration-of-redis-8). For `user` and
             `rename-command`, see [Users and passwords](security.md).
 
             These settings of the process are not directives:

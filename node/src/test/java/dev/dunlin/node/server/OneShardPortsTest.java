@@ -26,10 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 class OneShardPortsTest {
     private static final String PASSWORD = "secret";
 
-    @AutoClose private final Opened<Node> nodes = new Opened<>();
-    private final List<Integer> primaryPorts = new ArrayList<>();
-    private final List<Integer> sentinelPorts = new ArrayList<>();
-
+    @AutoClose private final TestShard shard = new TestShard();
+    @AutoClose private final Opened<RawConnection> idle = new Opened<>();
+    private final List<Node> nodes = shard.nodes;
+    private final List<Integer> primaryPorts = shard.primaryPorts;
+    private final List<Integer> sentinelPorts = shard.sentinelPorts;
     private final List<Integer> tlsPrimaryPorts = new ArrayList<>();
     @TempDir private Path dir;
     private Authority.Issued certificate;
@@ -39,35 +40,17 @@ class OneShardPortsTest {
         certificate = new Authority(dir.resolve("ca")).issue("node");
         for (int i = 0; i < 3; i++) {
             tlsPrimaryPorts.add(Ports.free());
-            primaryPorts.add(Ports.free());
-            sentinelPorts.add(Ports.free());
-            nodes.add(
-                    TestNodes.clustered(
-                            dir.resolve("node" + i),
-                            "cluster-voters all",
-                            "audit-logfile audit.log",
-                            "cluster-node-timeout 10000",
-                            "repl-diskless-sync-delay 0",
-                            "save",
-                            "",
-                            "tls-cert-file " + certificate.certificate(),
-                            "tls-key-file " + certificate.key(),
-                            "tls-ca-cert-file " + certificate.ca(),
-                            "tls-primary-port " + tlsPrimaryPorts.get(i),
-                            "primary-port " + primaryPorts.get(i),
-                            "sentinel-port " + sentinelPorts.get(i)));
         }
-        ask(nodes.getFirst(), "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
-        TestNodes.meet(nodes);
-        String id = TestNodes.id(nodes.getFirst());
-        for (Node replica : nodes.subList(1, 3)) {
-            Await.until("it follows", () -> ask(replica, "CLUSTER", "REPLICATE", id).equals("+OK"));
-        }
-        Await.until(
-                "the shard is up",
-                () ->
-                        nodes.stream().allMatch(TestNodes::isOk)
-                                && nodes.subList(1, 3).stream().allMatch(TestNodes::isSynced));
+        shard.form(
+                dir,
+                10_000,
+                node ->
+                        List.of(
+                                "audit-logfile audit.log",
+                                "tls-cert-file " + certificate.certificate(),
+                                "tls-key-file " + certificate.key(),
+                                "tls-ca-cert-file " + certificate.ca(),
+                                "tls-primary-port " + tlsPrimaryPorts.get(node)));
     }
 
     @Test
@@ -175,6 +158,39 @@ class OneShardPortsTest {
         String local = "127.0.0.1:" + sentinelPorts.getFirst();
         assertThat(AuditLogTest.records(dir.resolve("node0"), "event", "command", "local"))
                 .contains("login-failed auth " + local, "denied sentinel|masters " + local);
+    }
+
+    @Test
+    void givenASentinelUser_whenClientsLogIn_thenItsNameAndDefaultAreAccepted() {
+        ask(
+                nodes.getFirst(),
+                "CONFIG",
+                "SET",
+                "sentinel-user",
+                "app",
+                "sentinel-password",
+                PASSWORD);
+
+        try (var sentinel = new RawConnection(sentinelPorts.getFirst())) {
+            assertThat(sentinel.call("AUTH", "other", PASSWORD)).startsWith("-WRONGPASS");
+            assertThat(sentinel.call("AUTH", "app", "wrong")).startsWith("-WRONGPASS");
+            assertThat(sentinel.call("HELLO", "2", "AUTH", "app", PASSWORD)).contains("sentinel");
+            assertThat(sentinel.call("AUTH", PASSWORD)).isEqualTo("+OK");
+        }
+    }
+
+    @Test
+    void givenAFullSentinelPort_whenADataClientConnects_thenItIsServed() throws Exception {
+        Node node = nodes.getFirst();
+        for (int i = 0; i < 20; i++) {
+            idle.keep(new RawConnection(sentinelPorts.getFirst())).call("PING");
+        }
+        ask(node, "CONFIG", "SET", "maxclients", "15", "sentinel-maxclients", "20");
+
+        assertThat(RawConnection.once(sentinelPorts.getFirst(), "PING"))
+                .startsWith("-ERR max number of clients");
+        assertThat(RawConnection.once(primaryPorts.getFirst(), "SET", "a", "1")).isEqualTo("+OK");
+        TestNodes.awaitInfo(node, "sentinel_port_clients", "20");
     }
 
     @Test

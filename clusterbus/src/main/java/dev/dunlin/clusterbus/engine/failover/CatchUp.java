@@ -24,6 +24,10 @@ final class CatchUp {
         }
         if (status.link() != HostStatus.Link.DOWN) {
             behind = status.link() == HostStatus.Link.NEVER_SYNCED;
+        } else if (primary.header.offsetReceivedMs() != 0
+                && status.offset() >= primary.header.offset()) {
+            // The link may have been up only between two steps.
+            behind = false;
         }
         upSinceMs = NONE;
         targetOffset = Long.MAX_VALUE;

@@ -35,7 +35,7 @@ public final class RdbReader implements AutoCloseable {
 
     static final String MAGIC_VALKEY = "VALKEY0" + VERSION_VALKEY;
     private static final String FOR_NEWER_VERSION =
-            "rdb-version-check relaxed loads it if all its records are known: set it on the node, or give it as an option to clusterctl import or check-rdb";
+            "use a newer Dunlin, or try rdb-version-check relaxed, which loads it if all its records are known; it is a directive, and an option of clusterctl import and check-rdb";
     private static final String FOR_NEWER_RECORD =
             "remove that data on the source, use a newer Dunlin, or copy the keys with a tool that sends ordinary commands";
 

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import static dev.dunlin.node.server.TestNodes.ask;
+
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Opened;
+import dev.dunlin.testkit.Ports;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+
+/// Three nodes of one shard with all further ports, inside the test's process. The first begins as the primary.
+final class TestShard implements AutoCloseable {
+    final Opened<Node> nodes = new Opened<>();
+    final List<Integer> primaryPorts = new ArrayList<>();
+    final List<Integer> replicaPorts = new ArrayList<>();
+    final List<Integer> sentinelPorts = new ArrayList<>();
+
+    /// @param directives further ones for the node with this index
+    void form(Path dir, long nodeTimeoutMs, IntFunction<List<String>> directives) throws Exception {
+        for (int i = 0; i < 3; i++) {
+            primaryPorts.add(Ports.free());
+            replicaPorts.add(Ports.free());
+            sentinelPorts.add(Ports.free());
+            nodes.add(
+                    TestNodes.clustered(
+                            dir.resolve("node" + i),
+                            "cluster-voters all",
+                            "cluster-node-timeout " + nodeTimeoutMs,
+                            "repl-diskless-sync-delay 0",
+                            "save",
+                            "",
+                            "primary-port " + primaryPorts.get(i),
+                            "replica-port " + replicaPorts.get(i),
+                            "sentinel-port " + sentinelPorts.get(i),
+                            directives.apply(i)));
+        }
+        ask(nodes.getFirst(), "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+        TestNodes.meet(nodes);
+        String id = TestNodes.id(nodes.getFirst());
+        for (Node replica : nodes.subList(1, 3)) {
+            Await.until("it follows", () -> ask(replica, "CLUSTER", "REPLICATE", id).equals("+OK"));
+        }
+        Await.until(
+                "the shard is up",
+                () ->
+                        nodes.stream().allMatch(TestNodes::isOk)
+                                && nodes.subList(1, 3).stream().allMatch(TestNodes::isSynced));
+        for (int port : sentinelPorts) {
+            Await.until(
+                    "it knows the others",
+                    () ->
+                            RawConnection.once(port, "INFO").contains("status=ok")
+                                    && RawConnection.once(port, "INFO")
+                                            .contains("slaves=2,sentinels=3"));
+        }
+    }
+
+    /// {@return the reply of a node's Sentinel port to a subcommand about the shard}
+    String sentinel(int node, String subcommand) {
+        return RawConnection.once(sentinelPorts.get(node), "SENTINEL", subcommand, "mymaster");
+    }
+
+    boolean isPrimary(int node) {
+        return ask(nodes.get(node), "ROLE").startsWith("[$master");
+    }
+
+    @Override
+    public void close() throws Exception {
+        nodes.close();
+    }
+}
