@@ -11,8 +11,10 @@ import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Servers;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -47,6 +49,12 @@ public final class ImportCheck {
     }
 
     public void configurationFile(Path file) throws IOException {
+        if (!Files.exists(file)) {
+            throw new BackupException(
+                    BackupException.Kind.NOT_FOUND,
+                    "there is no file " + file,
+                    "INFO server shows the config_file of a running server");
+        }
         for (String line : checkConfig(file.toString(), "")) {
             add(line);
         }
@@ -69,7 +77,16 @@ public final class ImportCheck {
                             + String.join(", ", configuration.refusals())
                             + ", so that was not checked; add --config with its redis.conf");
         }
+        Set<String> ofModules = new HashSet<>();
         for (String line : checkConfig("-", configuration.text())) {
+            // A module shows dozens of directives, which all have the reason of its `loadmodule`
+            // line.
+            String reason = line.substring(line.lastIndexOf(": "));
+            if (line.startsWith("warning: loadmodule ")) {
+                ofModules.add(reason);
+            } else if (ofModules.contains(reason)) {
+                continue;
+            }
             add(
                     line.endsWith(UNKNOWN)
                             ? line.replaceFirst("error", "warning")

@@ -10,6 +10,7 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,6 +93,44 @@ class OneShardClusterTest {
                 }
             }
             assertThat(found).containsExactlyInAnyOrder("a=1", "b=2");
+        }
+    }
+
+    @Test
+    void givenPriorities_whenAFailoverIsPlanned_thenTheLowestIsChosenAndZeroLast(@TempDir Path temp)
+            throws Exception {
+        try (var cluster =
+                new TestCluster(
+                        temp,
+                        DunlinNode.program(temp),
+                        "--shards",
+                        "1",
+                        "--in-process",
+                        "--set",
+                        "primary-port=" + TestCluster.freePortBase(),
+                        "--set",
+                        "replica-port=0",
+                        "--set",
+                        "sentinel-port=0")) {
+            cluster.up();
+            for (int preferred : List.of(1, 2)) {
+                for (int replica : List.of(1, 2)) {
+                    try (var client = RedisClient.create("redis://" + cluster.address(replica));
+                            var node = client.connect()) {
+                        node.sync()
+                                .configSet("replica-priority", replica == preferred ? "150" : "0");
+                    }
+                }
+                for (String command :
+                        List.of("failover {}", "drain {}", "restart {} --exec true")) {
+                    assertThat(
+                                    cluster.ok(Words.of(command + " --dry-run", cluster.address(0)))
+                                            .out())
+                            .as(command)
+                            .contains(cluster.address(preferred))
+                            .doesNotContain(cluster.address(3 - preferred));
+                }
+            }
         }
     }
 

@@ -118,6 +118,26 @@ class ReplicaPortTest {
     }
 
     @Test
+    void givenPriorities_whenThePrimaryShutsDown_thenItHandsOverToTheLowest() throws Exception {
+        shard.form(dir, 10_000, _ -> List.of());
+        int preferred =
+                TestNodes.id(shard.nodes.get(1)).compareTo(TestNodes.id(shard.nodes.get(2))) > 0
+                        ? 1
+                        : 2;
+        ask(shard.nodes.get(preferred), "CONFIG", "SET", "replica-priority", "50");
+        Await.until(
+                "the primary knows it",
+                () -> shard.sentinel(0, "REPLICAS").contains("$slave-priority $50"));
+
+        try (var operator = new RawConnection(shard.nodes.getFirst().port())) {
+            operator.send("SHUTDOWN NOSAVE FAILOVER\r\n");
+            Await.until("a replica takes over", () -> shard.isPrimary(1) || shard.isPrimary(2));
+        }
+
+        assertThat(shard.isPrimary(preferred)).isTrue();
+    }
+
+    @Test
     void givenMappedPortsAndAHiddenReplica_whenListed_thenTheAnnouncedOnesAreNamed()
             throws Exception {
         shard.form(

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /// Three nodes of one shard with all further ports, inside the test's process. The first begins as the primary.
-final class TestShard implements AutoCloseable {
+final class TestShard {
     final Opened<Node> nodes = new Opened<>();
     final List<Integer> primaryPorts = new ArrayList<>();
     final List<Integer> replicaPorts = new ArrayList<>();
@@ -67,7 +67,7 @@ final class TestShard implements AutoCloseable {
         return ask(nodes.get(node), "ROLE").startsWith("[$master");
     }
 
-    @Override
+    /// For `@AutoClose`.
     public void close() throws Exception {
         nodes.close();
     }

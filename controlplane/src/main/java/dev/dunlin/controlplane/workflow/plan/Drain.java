@@ -11,7 +11,6 @@ import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.planner.PlannedMigration;
 import dev.dunlin.controlplane.workflow.journal.Cordons;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -53,8 +52,9 @@ public final class Drain {
                         elsewhere.stream()
                                 .filter(each -> RollingRestart.problem(snapshot, each) == null)
                                 .min(
-                                        Comparator.comparingInt(
-                                                each -> closeness(snapshot, each, leaders)))
+                                        Failover.byPriority(snapshot)
+                                                .thenComparingInt(
+                                                        each -> closeness(snapshot, each, leaders)))
                                 .orElseThrow(() ->
                                         new Refused(
                                                 Refused.Code.PRECONDITION,

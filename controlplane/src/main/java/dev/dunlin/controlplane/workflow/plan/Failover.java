@@ -19,7 +19,7 @@ public final class Failover {
     public static Plan plan(ClusterSnapshot snapshot, ClusterNode node, boolean force)
             throws Refused {
         Topology topology = snapshot.topology();
-        ClusterNode replica = node.isPrimary() ? mostAdvanced(snapshot, node) : node;
+        ClusterNode replica = node.isPrimary() ? mostAdvanced(snapshot, node, !force) : node;
         ClusterNode primary =
                 topology.nodes().stream()
                         .filter(other -> other.id().equals(replica.primary()))
@@ -84,8 +84,8 @@ public final class Failover {
         return List.of(new Step.Promote(replica, primary, false), new Step.AwaitAgreement());
     }
 
-    private static ClusterNode mostAdvanced(ClusterSnapshot snapshot, ClusterNode primary)
-            throws Refused {
+    private static ClusterNode mostAdvanced(
+            ClusterSnapshot snapshot, ClusterNode primary, boolean coordinated) throws Refused {
         List<ClusterNode> inSync = ShardDurability.of(snapshot, primary).inSync();
         return snapshot.topology().replicasOf(primary.id()).stream()
                 .filter(ClusterNode::isUsable)
@@ -94,8 +94,8 @@ public final class Failover {
                                 && snapshot.answered(replica.address()).isPresent())
                 .max(
                         Comparator.<ClusterNode, Boolean>comparing(inSync::contains)
-                                .thenComparingLong(
-                                        replica -> preference(snapshot, primary, replica))
+                                .thenComparing(
+                                        coordinated ? byPriority(snapshot).reversed() : (_, _) -> 0)
                                 .thenComparingLong(replica -> offset(snapshot, replica))
                                 .thenComparing(ClusterNode::id, Comparator.reverseOrder()))
                 .orElseThrow(() ->
@@ -105,18 +105,16 @@ public final class Failover {
                                 "clusterctl add-node --replica --primary " + primary.name()));
     }
 
-    /// {@return the higher, the sooner `replica-priority` wants the replica promoted} It counts only while the primary is up, because
-    /// the replica then gets all writes first.
-    private static long preference(
-            ClusterSnapshot snapshot, ClusterNode primary, ClusterNode replica) {
-        if (!primary.isUsable() || snapshot.answerOf(primary).isEmpty()) {
-            return 0;
-        }
-        long priority =
-                snapshot.answerOf(replica)
-                        .map(report -> report.number("slave_priority", 0))
-                        .orElse(0L);
-        return priority == 0 ? Long.MIN_VALUE : -priority;
+    /// {@return the order in which `replica-priority` wants replicas promoted: the lowest first, and 0 last} It holds only for a
+    /// coordinated failover, in which any replica gets all writes first.
+    static Comparator<ClusterNode> byPriority(ClusterSnapshot snapshot) {
+        return Comparator.comparingLong(replica -> {
+            long priority =
+                    snapshot.answerOf(replica)
+                            .map(report -> report.number("slave_priority", 0))
+                            .orElse(0L);
+            return priority == 0 ? Long.MAX_VALUE : priority;
+        });
     }
 
     private static long offset(ClusterSnapshot snapshot, ClusterNode replica) {

@@ -93,7 +93,10 @@ public final class RollingRestart {
             requireWritesWithout(node);
             Optional<ClusterNode> standIn =
                     snapshot.topology().replicasOf(node.id()).stream()
-                            .min(Comparator.comparing(replica -> drained.contains(replica.id())));
+                            .min(
+                                    Comparator.comparing((ClusterNode replica) ->
+                                                    drained.contains(replica.id()))
+                                            .thenComparing(Failover.byPriority(snapshot)));
             if (node.slots().isEmpty()) {
                 steps.add(restart(node, false));
             } else if (standIn.isEmpty()) {
