@@ -65,7 +65,7 @@ for ($number = 0;; $number++) {
     try {
         $round($number);
         echo "accepted $number\n";
-    } catch (Exception $error) {
+    } catch (Throwable $error) {
         echo 'error ', $error->getMessage(), "\n";
     }
     usleep(1000 * (int) getenv('PAUSE_MS'));

@@ -27,6 +27,7 @@ import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,6 +59,7 @@ public final class RespServer implements AutoCloseable {
     private final ChannelGroup connections;
     private @Nullable UnixListener unix;
     private volatile int port;
+    private BooleanSupplier sentinelAnswers = () -> true;
     private BiConsumer<Channel, Boolean> onPrimaryPort = (channel, _) -> channel.close();
 
     public RespServer(
@@ -227,9 +229,16 @@ public final class RespServer implements AutoCloseable {
         transport.keepAlive(channel, settings.get(NetworkDirectives.TCP_KEEPALIVE));
         if (use.kind() == PortKind.PRIMARY) {
             onPrimaryPort.accept(channel, use.encrypted());
+        } else if (use.kind() == PortKind.SENTINEL && !sentinelAnswers.getAsBoolean()) {
+            channel.close();
         } else {
             admission.accept(channel, use.encrypted(), use.kind(), peer);
         }
+    }
+
+    /// Sets what tells whether the Sentinel port takes connections. Call this before [#bind].
+    public void sentinelAnswers(BooleanSupplier answers) {
+        sentinelAnswers = answers;
     }
 
     public Admission admission() {

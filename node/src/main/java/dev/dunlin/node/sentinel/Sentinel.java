@@ -42,6 +42,9 @@ public final class Sentinel {
     private final SentinelEventRules plainEvents = new SentinelEventRules();
     private final SentinelEventRules encryptedEvents = new SentinelEventRules();
 
+    /// Whether this node has been sure of the primary since it started.
+    private boolean informed;
+
     /// What the last events were derived from.
     private @Nullable SentinelView published;
 
@@ -83,6 +86,13 @@ public final class Sentinel {
                 member.status().link() == HostStatus.Link.UP);
     }
 
+    /// {@return whether the Sentinel port takes connections} A node that has restarted takes none until it knows the primary, which may
+    /// be minutes while it loads its data. Every library asks the next Sentinel if a connection fails, but not all do after an error.
+    public boolean answers(@Nullable ClusterMember member) {
+        update(member);
+        return informed || (member != null && member.view().servingPrimary() == null);
+    }
+
     /// Publishes what has changed since the last call. Subscribers on the other ports get only the change of the primary.
     @SuppressWarnings("ReferenceEquality") // A view is immutable, and each change is a new one.
     public void update(@Nullable ClusterMember member) {
@@ -96,6 +106,7 @@ public final class Sentinel {
             return;
         }
         published = view;
+        informed |= view.primary() != null && !view.mayBeOutdated();
         for (Event event : plainEvents.next(view)) {
             publish(plain, event);
             if (event.channel().equals(SentinelEventRules.SWITCH)) {

@@ -316,6 +316,7 @@ final class NodeParts {
         server.onPrimaryPort(primaryPort::accept);
         retries.add(primaryPort::update);
         sentinel = new Sentinel(loop, settings, network::toPeer, pubSub, this::newPubSub);
+        server.sentinelAnswers(() -> sentinel.answers(membership.member()));
         retries.add(() -> sentinel.update(membership.member()));
         retries.add(held::retry);
         health = new NodeHealth(longScripts::stalledMs);

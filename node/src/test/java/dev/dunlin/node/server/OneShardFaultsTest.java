@@ -89,6 +89,25 @@ class OneShardFaultsTest {
     }
 
     @Test
+    void givenARestartedNode_whenItDoesNotKnowThePrimary_thenItsSentinelPortClosesConnections()
+            throws Exception {
+        shard.form(dir, NODE_TIMEOUT_MS, _ -> List.of());
+        shard.nodes.reversed().forEach(Node::close);
+
+        int port = shard.sentinelPorts.get(1);
+        shard.nodes.add(
+                TestNodes.clustered(
+                        dir.resolve("node1"),
+                        "cluster-voters all",
+                        "primary-port " + shard.primaryPorts.get(1),
+                        "sentinel-port " + port));
+
+        try (var client = new RawConnection(port)) {
+            assertThat(client.isClosedByPeer()).isTrue();
+        }
+    }
+
+    @Test
     void givenBusyWorkersOnEveryNode_whenFailoversArePlanned_thenNoJobIsLost() throws Exception {
         shard.form(dir, 10_000, _ -> List.of());
         Set<String> pushed = ConcurrentHashMap.newKeySet();
