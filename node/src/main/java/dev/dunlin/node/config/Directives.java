@@ -349,11 +349,6 @@ public final class Directives {
                 .toList();
     }
 
-    /// {@return whether data of an RDB version that is newer than all known ones may be loaded}
-    public static boolean acceptsNewerRdb(Settings settings) {
-        return settings.get(RDB_VERSION_CHECK).equals("relaxed");
-    }
-
     /// {@return the directives about the cluster}
     public static List<Setting<?>> ofCluster() {
         return CLUSTER.settings();

@@ -89,7 +89,9 @@ public final class Sentinel {
     /// {@return whether the Sentinel port takes connections} A node that has restarted takes none until it knows the primary, which may
     /// be minutes while it loads its data. Every library asks the next Sentinel if a connection fails, but not all do after an error.
     public boolean answers(@Nullable ClusterMember member) {
-        update(member);
+        if (!informed) {
+            update(member);
+        }
         return informed || (member != null && member.view().servingPrimary() == null);
     }
 

@@ -310,10 +310,7 @@ final class ReplicatedDataSet implements ReplicationHost {
 
     private RdbLimits limits() {
         return new RdbLimits(
-                RdbLimits.STRING_BYTES_MAX,
-                keyspace.databases(),
-                true,
-                Directives.acceptsNewerRdb(settings));
+                RdbLimits.STRING_BYTES_MAX, keyspace.databases(), true, settings.acceptsNewerRdb());
     }
 
     @Override

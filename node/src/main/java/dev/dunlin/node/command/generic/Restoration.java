@@ -65,8 +65,7 @@ final class Restoration implements UnfinishedWork {
                 new PayloadReader(
                         args.address(PAYLOAD),
                         args.bytes(PAYLOAD),
-                        ctx.client().fromPrimary()
-                                || Directives.acceptsNewerRdb(ctx.services().settings()));
+                        ctx.client().fromPrimary() || ctx.services().settings().acceptsNewerRdb());
         this.expireAtMs = expireAtMs;
     }
 
