@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.dunlin</groupId>
   <artifactId>dunlin-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Dunlin</name>
   <description>A Redis-compatible, horizontally sharded, in-memory cluster for the JVM.</description>
@@ -39,27 +39,30 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
+    <!-- The launchers pass what git says. -->
+    <dunlin.commit>unknown</dunlin.commit>
     <archunit.version>1.5.0</archunit.version>
-    <assertj.version>3.27.6</assertj.version>
+    <assertj.version>3.27.7</assertj.version>
     <awssdk.version>2.59.7</awssdk.version>
-    <grpc.version>1.77.0</grpc.version>
+    <grpc.version>1.85.1</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.20.1</jackson.version>
-    <kubernetes-client.version>7.4.0</kubernetes-client.version>
-    <jctools.version>4.0.5</jctools.version>
+    <jackson.version>2.23.0</jackson.version>
+    <kubernetes-client.version>8.0.0</kubernetes-client.version>
+    <jctools.version>4.0.7</jctools.version>
     <jedis.version>7.1.0</jedis.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.0</jspecify.version>
     <hash4j.version>0.31.0</hash4j.version>
     <re2j.version>1.8</re2j.version>
     <junit.version>6.1.3</junit.version>
-    <lettuce.version>7.1.0.RELEASE</lettuce.version>
-    <logback.version>1.5.21</logback.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <logback.version>1.6.8</logback.version>
+    <!-- With 4.2.21, tests that close nodes corrupt the C heap ("unaligned tcache chunk"). -->
     <netty.version>4.2.18.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
-    <prometheus.version>1.4.3</prometheus.version>
-    <protobuf.version>4.33.1</protobuf.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <prometheus.version>1.10.0</prometheus.version>
+    <protobuf.version>4.36.2</protobuf.version>
+    <slf4j.version>2.0.20</slf4j.version>
 
     <!-- JVM options of tests. Most would not win back the CPU time of the optimising compiler. -->
     <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.options>

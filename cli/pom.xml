@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.dunlin</groupId>
     <artifactId>dunlin-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0-SNAPSHOT</version>
   </parent>
   <artifactId>dunlin-cli</artifactId>
   <name>Dunlin cli</name>
@@ -46,7 +46,7 @@
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty-shaded</artifactId>
+      <artifactId>grpc-netty</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.protobuf</groupId>

@@ -110,6 +110,23 @@ jobs:
         with:
           name: planted-bugs
 
+  vulnerabilities:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/toolchain
+      # The scan reads the jars that are shipped, and not the POMs, so it sees the versions that Maven has chosen.
+      - run: ./clusterctl --version && ./dunlin-node --version && ./dunlin-controlplane --version
+      - run: mkdir shipped && for module in node cli controlplane; do cp -r "$module/target/lib" "shipped/$module"; done
+      - uses: anchore/scan-action@v6
+        with:
+          path: shipped
+          severity-cutoff: high
+          output-format: table
+
   clients:
     runs-on: ubuntu-24.04
     timeout-minutes: 90

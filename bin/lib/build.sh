@@ -6,6 +6,11 @@ project_version() {
   sed -n 's,^  <version>\(.*\)</version>.*,\1,p' "$root/pom.xml"
 }
 
+# project_commit: the commit of the checkout, with -dirty if files have changes.
+project_commit() {
+  git -C "$root" describe --always --dirty --abbrev=8 --exclude '*' 2>/dev/null || echo unknown
+}
+
 # The modules whose sources are in a module's jar and target/lib.
 sources_of() {
   node="libs/base libs/formats libs/store libs/lua clusterbus node"
@@ -63,6 +68,8 @@ build_if_stale() {
     for each in "$@"; do
       # Libraries are copied there and never taken away; one that is no longer wanted would stay on the class path.
       rm -rf "${root:?}/$each/target/lib"
+      # The jar of another version would come first on the class path.
+      find "$root/$each/target" -maxdepth 1 -name 'dunlin-*.jar' ! -name "*-$(project_version)*" -delete 2>/dev/null || :
     done
     # The progress messages must not inherit the lock, or it would outlive the build.
     (
@@ -76,7 +83,7 @@ build_if_stale() {
     trap 'kill "$teller" 2>/dev/null || :' EXIT
     trap 'exit 130' INT TERM
     if ! (cd "$root" && JAVA_HOME="$jdk" MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" \
-      mvn -q -B -T2 -Dmaven.test.skip=true -Dspotless.check.skip=true -Dstyle.color=never \
+      mvn -q -B -T2 -Dmaven.test.skip=true -Dspotless.check.skip=true -Dstyle.color=never -Ddunlin.commit="$(project_commit)" \
       -pl "$modules" -am package >"$log" 2>&1); then
       tail -n 30 "$log" >&2
       echo "dunlin: the build failed; the whole log is in $log" >&2

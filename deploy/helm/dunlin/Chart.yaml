@@ -3,8 +3,8 @@ apiVersion: v2
 name: dunlin
 description: A Redis-compatible, horizontally sharded, in-memory cluster with its own control plane.
 type: application
-version: 0.1.0
-appVersion: "0.1.0-SNAPSHOT"
+version: 1.0.0-SNAPSHOT
+appVersion: "1.0.0-SNAPSHOT"
 kubeVersion: ">=1.29.0-0"
 keywords: [redis, valkey, cache, in-memory, cluster, database]
 annotations:

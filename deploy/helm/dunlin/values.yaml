@@ -106,11 +106,11 @@ metrics:
 logFormat: text
 
 memory:
-  # -- Percentage of the memory limit that `maxmemory` gets; the rest is for the JVM, buffers and fragmentation.
+  # -- Percentage of the memory limit that `maxmemory` gets, up to 31 GiB; the rest is for the JVM, buffers and fragmentation.
   maxmemoryPercent: 60
   # -- Java heap of a node in MiB. It holds scripts and the state of clients, not data; 0 means an eighth of the memory limit if that is left, from 256 to 8192.
   heapMiB: 0
-  # -- Buffers of connections and replicas in MiB, outside the heap and `maxmemory`; 0 means 12 % of the memory limit, at least 128.
+  # -- Buffers of connections and replicas in MiB, outside the heap and `maxmemory`; they can reach twice this. 0 means 12 % of the memory limit if that fits, and at least 64.
   directMiB: 0
 
 # -- Resources of a node's container; a memory limit is required, because `maxmemory` is derived from it.
@@ -262,8 +262,10 @@ external:
   domain: ""
   # -- Annotations of these Services.
   annotations: {}
-  # -- With LoadBalancer, the CIDRs that may connect; empty means all.
+  # -- With LoadBalancer, the CIDRs that may connect; empty means all. With NodePort, use networkPolicy.external.
   sourceRanges: []
+  # -- Cluster or Local. Local keeps the client's address, but a machine then forwards only to its own pods. Empty means Local if networkPolicy.external is used.
+  trafficPolicy: ""
 
 topology:
   # -- Keep pods of one shard on different machines: required, preferred or none. Unless it is none, all pods are spread where possible.

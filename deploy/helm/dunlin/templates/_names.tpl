@@ -108,17 +108,33 @@ argocd.argoproj.io/sync-options: Prune=false
 {{- mul (int64 $number) (int64 (get $units (trimPrefix $number .))) -}}
 {{- end -}}
 
-{{/* Buffers of connections and replicas, which are outside the heap and maxmemory: 12 % of the limit, at least 128 MiB. */}}
-{{- define "dunlin.directMiB" -}}
+{{/* What the limit leaves beside maxmemory and 128 MiB for the JVM itself. */}}
+{{- define "dunlin.spareMiB" -}}
 {{- $limit := include "dunlin.bytes" .Values.resources.limits.memory | int64 -}}
-{{- .Values.memory.directMiB | default (max 128 (div (mul $limit 12) 104857600)) -}}
+{{- sub (div (sub $limit (include "dunlin.maxmemory" . | int64)) 1048576) 128 -}}
 {{- end -}}
 
-{{/* By default an eighth of the limit, but no more than maxmemory, the buffers and 128 MiB for the JVM itself leave. */}}
+{{/*
+Buffers of connections and replicas, which are outside the heap and maxmemory. They can reach twice this. By default it is 12 % of the limit,
+but no more than fits, and at least 64 MiB.
+*/}}
+{{- define "dunlin.directMiB" -}}
+{{- $limit := include "dunlin.bytes" .Values.resources.limits.memory | int64 -}}
+{{- $fitsMiB := div (sub (include "dunlin.spareMiB" . | int64) (.Values.memory.heapMiB | default 256)) 2 -}}
+{{- .Values.memory.directMiB | default (max 64 (min $fitsMiB (max 128 (div (mul $limit 12) 104857600)))) -}}
+{{- end -}}
+
+{{/* By default an eighth of the limit, but no more than the buffers leave. */}}
 {{- define "dunlin.heapMiB" -}}
 {{- $limit := include "dunlin.bytes" .Values.resources.limits.memory | int64 -}}
-{{- $leftMiB := sub (div (sub $limit (include "dunlin.maxmemory" . | int64)) 1048576) (add (include "dunlin.directMiB" . | int64) 128) -}}
+{{- $leftMiB := sub (include "dunlin.spareMiB" . | int64) (mul 2 (include "dunlin.directMiB" . | int64)) -}}
 {{- .Values.memory.heapMiB | default (max 256 (min 8192 $leftMiB (div $limit 8388608))) -}}
+{{- end -}}
+
+{{/* "yes" if the chosen sizes fit only while the buffers stay below their maximum. */}}
+{{- define "dunlin.mayExceedMemory" -}}
+{{- $mostMiB := add (include "dunlin.heapMiB" . | int64) (mul 2 (include "dunlin.directMiB" . | int64)) -}}
+{{- if gt $mostMiB (include "dunlin.spareMiB" . | int64) }}yes{{ end -}}
 {{- end -}}
 
 {{/* Seconds to hand over and to write everything to disk at 50 MB/s. */}}
@@ -126,9 +142,10 @@ argocd.argoproj.io/sync-options: Prune=false
 {{- .Values.terminationGracePeriodSeconds | default (max 60 (add 30 (div (include "dunlin.maxmemory" . | int64) 50000000))) -}}
 {{- end -}}
 
+{{/* A node holds 31 GiB at most. Above that, it would refuse writes before any alert. */}}
 {{- define "dunlin.maxmemory" -}}
 {{- $limit := include "dunlin.bytes" .Values.resources.limits.memory | int64 -}}
-{{- div (mul $limit .Values.memory.maxmemoryPercent) 100 -}}
+{{- min (div (mul $limit .Values.memory.maxmemoryPercent) 100) (mul 31 1073741824) -}}
 {{- end -}}
 
 {{/* Every node as HOST:PORT, shard by shard, so that each group of replicas+1 is one shard. */}}

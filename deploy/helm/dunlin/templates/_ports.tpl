@@ -15,6 +15,12 @@
 {{- if (.Values.external).enabled }}{{ .Values.external.type | default "NodePort" }}{{ end -}}
 {{- end -}}
 
+{{/* Kubernetes's default policy replaces the client's address, which networkPolicy.external must see. */}}
+{{- define "dunlin.trafficPolicy" -}}
+{{- $filters := and .Values.networkPolicy.enabled .Values.networkPolicy.external -}}
+{{- .Values.external.trafficPolicy | default (empty $filters | ternary "" "Local") -}}
+{{- end -}}
+
 {{- define "dunlin.nodePortBase" -}}
 {{- .Values.external.nodePortBase | default 31000 | int -}}
 {{- end -}}
@@ -79,7 +85,10 @@ The answer is kept, so that Kubernetes is not asked again for each shard.
 {{- $name := .pod | default (include "dunlin.fullname" $root) -}}
 {{- $annotations := deepCopy ($root.Values.external.annotations | default dict) -}}
 {{- if eq $type "LoadBalancer" -}}
-{{- $_ := set $annotations "external-dns.alpha.kubernetes.io/hostname" (printf "%s.%s" $name $root.Values.external.domain) -}}
+{{- /* ExternalDNS reads the first before 0.22, and the second since. */ -}}
+{{- range list "external-dns.alpha.kubernetes.io/hostname" "external-dns.kubernetes.io/hostname" -}}
+{{- $_ := set $annotations . (printf "%s.%s" $name $root.Values.external.domain) -}}
+{{- end -}}
 {{- end -}}
 {{- if .pod -}}
 {{- $annotations = merge $annotations (include "dunlin.keep" $root | fromYaml) -}}
@@ -100,6 +109,9 @@ metadata:
   {{- end }}
 spec:
   type: {{ $type }}
+  {{- with include "dunlin.trafficPolicy" $root }}
+  externalTrafficPolicy: {{ . }}
+  {{- end }}
   {{- if and (eq $type "LoadBalancer") $root.Values.external.sourceRanges }}
   loadBalancerSourceRanges: {{ toJson $root.Values.external.sourceRanges }}
   {{- end }}
@@ -138,6 +150,14 @@ spec:
 {{- $type := include "dunlin.externalType" . -}}
 {{- if and (eq $type "LoadBalancer") (not .Values.external.domain) -}}
 {{- fail "external.type=LoadBalancer needs names that nodes can announce: set external.domain." -}}
+{{- end -}}
+{{- if and (eq $type "NodePort") .Values.external.sourceRanges -}}
+{{- fail "Only load balancers obey external.sourceRanges: set external.type=LoadBalancer, or move the ranges to networkPolicy.external." -}}
+{{- end -}}
+{{- $hasPassword := or (include "dunlin.auth" .) (pick (.Values.cluster.config | default dict) "requirepass" "requirepass-file" "user" "aclfile") -}}
+{{- $isMeant := eq (dig "enabled" "auto" (.Values.auth | default dict) | toString) "false" -}}
+{{- if and (has "LoadBalancer" (list $type .Values.service.type)) (not $hasPassword) (not $isMeant) -}}
+{{- fail "A load balancer would lead to nodes without a password: set auth.existingSecret, or auth.enabled=false if you mean that." -}}
 {{- end -}}
 {{- if and (eq $type "NodePort") (.Values.tls).enabled (not .Values.external.host) -}}
 {{- fail "With TLS, clients outside need a name that is in the certificate: set external.host." -}}

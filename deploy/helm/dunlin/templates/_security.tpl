@@ -63,7 +63,7 @@ Defaults are repeated here: after `helm upgrade --reuse-values` from an older ch
 {{- range $directive, $value := .root.Values.cluster.config }}
 {{- if eq (has $directive $secrets) $.secret }}
 {{- range (kindIs "slice" $value | ternary $value (list $value)) }}
-{{ $directive }} {{ if kindIs "bool" . }}{{ ternary "yes" "no" . }}{{ else if kindIs "float64" . }}{{ if eq . (floor .) }}{{ int64 . }}{{ else }}{{ . }}{{ end }}{{ else }}{{ . }}{{ end }}
+{{ $directive }} {{ if kindIs "bool" . }}{{ ternary "yes" "no" . }}{{ else if kindIs "float64" . }}{{ if eq . (floor .) }}{{ int64 . }}{{ else }}{{ . }}{{ end }}{{ else }}{{ . | default "\"\"" }}{{ end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -46,7 +46,7 @@ public final class ClusterCtl {
         System.setProperty("picocli.disable.closures", "true");
         System.setProperty(
                 "picocli.converters.excludes", "java.sql.*,java.time.(?!Duration|Instant).*");
-        System.setProperty("io.grpc.netty.shaded.io.netty.transport.noNative", "true");
+        System.setProperty("io.netty.transport.noNative", "true");
     }
 
     /// Java cannot tell which streams are terminals, so the launcher says so: `-Ddunlin.tty=012`

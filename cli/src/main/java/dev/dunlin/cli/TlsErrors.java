@@ -2,7 +2,7 @@
 package dev.dunlin.cli;
 
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.NotSslRecordException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;

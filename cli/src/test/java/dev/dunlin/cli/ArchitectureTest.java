@@ -27,6 +27,7 @@ class ArchitectureTest {
                                     // Both ends read their files of secrets in the same way.
                                     .and(not(resideInAPackage("dev.dunlin.base.secrets")))
                                     .and(not(resideInAPackage("dev.dunlin.base.file")))
+                                    .and(not(resideInAPackage("dev.dunlin.base.build")))
                                     .and(not(name("dev.dunlin.controlplane.access.Tokens")))
                                     .and(
                                             not(

@@ -4,6 +4,7 @@ package dev.dunlin.cli;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.cli.local.LocalCluster;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
@@ -53,8 +54,11 @@ class ForeignProgramTest {
                                     "--dir",
                                     directory.toString(),
                                     "--port-base",
-                                    Integer.toString(port + 1));
+                                    Integer.toString(port + 1),
+                                    "--control-port",
+                                    Integer.toString(port));
 
+            assertThat(LocalCluster.defaultControlPort(port + 1)).isLessThan(port);
             assertThat(result.status()).isEqualTo(ExitCode.PRECONDITION.status());
             assertThat(result.err())
                     .contains(

@@ -19,7 +19,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
         sortOptions = false,
         usageHelpWidth = 100,
         synopsisHeading = "usage: ",
-        customSynopsis = "controlplane --data-dir DIR [OPTION VALUE]...",
+        customSynopsis = {
+            "controlplane --data-dir DIR [OPTION VALUE]...",
+            "       controlplane --version"
+        },
         optionListHeading = "%n",
         footer = "%nPassword, token and certificate (PEM) files are reloaded when they change.")
 final class Flags {

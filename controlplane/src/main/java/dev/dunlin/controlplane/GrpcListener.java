@@ -12,7 +12,7 @@ import dev.dunlin.controlplane.grpc.RenewedSslContext;
 import dev.dunlin.controlplane.secrets.Renewals;
 import io.grpc.ServerBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

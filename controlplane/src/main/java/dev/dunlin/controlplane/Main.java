@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane;
 
+import dev.dunlin.base.build.Build;
 import dev.dunlin.controlplane.kubernetes.KubernetesPlatform;
 import dev.dunlin.controlplane.reconcile.Platform;
 import java.io.IOException;
@@ -22,6 +23,10 @@ public final class Main {
         Locale.setDefault(Locale.ROOT);
         if (List.of(args).contains("--help") || List.of(args).contains("-h")) {
             System.out.print(Flags.usage());
+            return;
+        }
+        if (List.of(args).equals(List.of("--version"))) {
+            System.out.println("dunlin-controlplane " + Build.VERSION + " commit " + Build.COMMIT);
             return;
         }
         Options options;

@@ -110,7 +110,27 @@ class ConsoleTest {
         }
         assertThat(send(LIST, "{}", LOCAL, "Content-Type: text/plain")).startsWith("HTTP/1.1 415");
         assertThat(send("GET /api/v1/WorkflowService/List", "", LOCAL, JSON))
-                .startsWith("HTTP/1.1 405");
+                .startsWith("HTTP/1.1 405")
+                .contains("allow: POST");
+    }
+
+    @Test
+    void givenAnHttp10Client_whenItCalls_thenTheAnswerHasNoChunks() throws IOException {
+        start();
+
+        try (Socket socket =
+                sockets.createSocket(
+                        InetAddress.getLoopbackAddress(), controlPlane.consolePort())) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream()
+                    .write(
+                            (LIST + " HTTP/1.0\r\n" + LOCAL + "\r\n" + JSON + "\r\n\r\n")
+                                    .getBytes(UTF_8));
+
+            assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+                    .doesNotContain("chunked")
+                    .contains("\r\n\r\n{\"workflows\":[]}");
+        }
     }
 
     @Test

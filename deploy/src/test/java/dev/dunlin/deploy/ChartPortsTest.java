@@ -79,9 +79,27 @@ class ChartPortsTest {
         assertThat(port(chart, "-external").getNodePort()).isEqualTo(31009);
         assertThatThrownBy(helm.set("external.type", "LoadBalancer")::call)
                 .hasMessageContaining("set external.domain");
-        assertThat(helm.set("external.domain", "db.example.com").call())
+        assertThatThrownBy(helm.set("external.domain", "db.example.com")::call)
+                .hasMessageContaining("auth.enabled=false if you mean that");
+        assertThat(helm.set("auth.enabled", false).call())
                 .contains(
+                        "external-dns.kubernetes.io/hostname",
+                        "external-dns.alpha.kubernetes.io/hostname",
                         "$(POD_NAME).db.example.com:6379",
                         "hostname: " + NAME + "-shard-2-1.db.example.com");
+    }
+
+    @Test
+    void givenLimitsOnClientsOfNodePorts_whenRendered_thenTheyAreObeyedOrRefused() {
+        HelmTemplate helm =
+                Chart.helm("default.yaml")
+                        .set("external.enabled", true)
+                        .set("networkPolicy.enabled", true);
+        assertThat(helm.call()).doesNotContain("externalTrafficPolicy");
+
+        helm.set("networkPolicy.external[0].ipBlock.cidr", "192.0.2.0/24");
+        assertThat(helm.call()).contains("externalTrafficPolicy: Local");
+        assertThatThrownBy(helm.set("external.sourceRanges[0]", "192.0.2.0/24")::call)
+                .hasMessageContaining("networkPolicy.external");
     }
 }

@@ -487,11 +487,21 @@ class ChartTest {
                         "/opt/java/bin/java",
                         "@/opt/dunlin/java.options",
                         "-Xmx256m",
-                        "-XX:MaxDirectMemorySize=245m", // 12 % of 2 GiB
+                        "-XX:MaxDirectMemorySize=217m", // half of what 2 GiB leave
                         "-XX:+UseSerialGC");
         // With two garbage collectors selected, the JVM would not start.
         assertThat(container(Chart.rendered(PRODUCTION).shards().getFirst()).getCommand())
                 .endsWith("-Xmx512m", "-XX:MaxDirectMemorySize=7864m", "-XX:+UseZGC", "-Xlog:gc");
+    }
+
+    @Test
+    void givenALargePodAndAnEmptyDirective_whenRendered_thenANodeCanUseBoth() {
+        assertThat(
+                        Chart.helm("default.yaml")
+                                .set("resources.limits.memory", "64Gi")
+                                .set("cluster.config.notify-keyspace-events", "")
+                                .call())
+                .contains("maxmemory " + (31L << 30) + "\n", "notify-keyspace-events \"\"\n");
     }
 
     @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node;
 
+import dev.dunlin.base.build.Build;
 import dev.dunlin.clusterbus.store.NodesConfException;
 import dev.dunlin.node.acl.Catalog;
 import dev.dunlin.node.command.CommandTable;
@@ -45,7 +46,12 @@ public final class Main {
         List<String> words = List.of(args);
         if (words.size() == 1 && (words.contains("-v") || words.contains("--version"))) {
             System.out.println(
-                    "Dunlin node v=" + Version.DUNLIN + " redis=" + Version.REDIS + " bits=64");
+                    "Dunlin node v="
+                            + Build.VERSION
+                            + " redis="
+                            + Version.REDIS
+                            + " bits=64 commit="
+                            + Build.COMMIT);
             return;
         }
         if (words.size() == 1 && (words.contains("-h") || words.contains("--help"))) {

@@ -184,7 +184,11 @@ final class RestartCommand implements Callable<Integer> {
                 .map(node ->
                         node.getDunlinVersion().isEmpty()
                                 ? node.getVersion()
-                                : "Dunlin " + node.getDunlinVersion())
+                                : "Dunlin "
+                                        + node.getDunlinVersion()
+                                        + (node.getDunlinCommit().isEmpty()
+                                                ? ""
+                                                : " (" + node.getDunlinCommit() + ")"))
                 .orElse("-");
     }
 }

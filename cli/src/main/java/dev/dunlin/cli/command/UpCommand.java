@@ -107,7 +107,8 @@ final class UpCommand implements Callable<Integer> {
     @Option(
             names = "--control-port",
             paramLabel = "PORT",
-            description = "Port of the control plane. Default: the one before the first node.")
+            description =
+                    "Port of the control plane. Default: the first free one below the first node.")
     @Nullable Integer controlPort;
 
     @Option(
@@ -232,7 +233,9 @@ final class UpCommand implements Callable<Integer> {
                                 shardCount,
                                 replicaCount,
                                 base,
-                                controlPort == null ? base - 1 : controlPort,
+                                controlPort == null
+                                        ? LocalCluster.defaultControlPort(base)
+                                        : controlPort,
                                 nodeTimeoutMs == null ? NODE_TIMEOUT_MS : nodeTimeoutMs,
                                 Boolean.TRUE.equals(inProcess))
                         .madeBy(session.environment().home());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import dev.dunlin.base.build.Build;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.session.Session;
 import java.util.concurrent.Callable;
@@ -17,15 +18,20 @@ final class VersionCommand implements Callable<Integer> {
 
     /// {@return the version of this build}
     static String version() {
-        String version = VersionCommand.class.getPackage().getImplementationVersion();
-        return version == null ? "development" : version;
+        return Build.VERSION;
     }
 
     @Override
     public Integer call() {
         session.terminal()
                 .out()
-                .println("clusterctl " + version() + " (Java " + Runtime.version() + ")");
+                .println(
+                        "clusterctl "
+                                + version()
+                                + " (Java "
+                                + Runtime.version()
+                                + ") commit "
+                                + Build.COMMIT);
         return ExitCode.OK.status();
     }
 }

@@ -24,6 +24,8 @@ import java.util.stream.IntStream;
 /// Every change is recorded before the next one, so that `down` finds everything that was started,
 /// whatever happens to clusterctl. Callers hold [ClusterDirectory#lock].
 public final class LocalCluster {
+    private static final int CONTROL_PORTS_TRIED = 20;
+
     /// A first start may have to build the node first, and a node may have to load its data.
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
@@ -64,6 +66,17 @@ public final class LocalCluster {
         this.launcher = launcher;
         this.notes = notes;
         this.processes = new Processes(directory.path());
+    }
+
+    /// {@return the port below the first node's, or the next lower one that is free} On a Mac, AirPlay has port 7000.
+    public static int defaultControlPort(int portBase) {
+        return IntStream.iterate(
+                        portBase - 1,
+                        port -> port > Math.max(0, portBase - 1 - CONTROL_PORTS_TRIED),
+                        port -> port - 1)
+                .filter(port -> port > Ports.PORT_MAX || Ports.taken(List.of(port)).isEmpty())
+                .findFirst()
+                .orElse(portBase - 1);
     }
 
     /// {@return the state of a cluster that is yet to be started}

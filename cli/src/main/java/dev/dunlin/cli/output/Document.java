@@ -149,6 +149,9 @@ public final class Document {
         if (!node.getDunlinVersion().isEmpty()) {
             map.put("dunlinVersion", node.getDunlinVersion());
         }
+        if (!node.getDunlinCommit().isEmpty()) {
+            map.put("dunlinCommit", node.getDunlinCommit());
+        }
         if (!node.getZone().isEmpty()) {
             map.put("zone", node.getZone());
         }

@@ -5,7 +5,7 @@ import dev.dunlin.cli.ClientCredentials;
 import dev.dunlin.cli.Connection;
 import io.grpc.BindableService;
 import io.grpc.Server;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.console;
 
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
-import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateEvent;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.timeout.IdleStateEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,12 +71,12 @@ final class ConsoleConnection extends SimpleChannelInboundHandler<FullHttpReques
                                             "NOT_FOUND",
                                             "no such file"));
         } else {
-            Responses.error(
-                    channel, HttpResponseStatus.METHOD_NOT_ALLOWED, "INVALID", "files need GET");
+            Responses.wrongMethod(channel, "GET, HEAD", "files need GET");
         }
     }
 
     private void callMethod(Channel channel, String path, FullHttpRequest request) {
+        channel.attr(Responses.CLIENT_VERSION).set(request.protocolVersion());
         if (!rules.allowsOrigin(request.headers())) {
             Responses.error(
                     channel,
@@ -84,8 +84,7 @@ final class ConsoleConnection extends SimpleChannelInboundHandler<FullHttpReques
                     "CROSS_ORIGIN",
                     "requests from another origin are refused");
         } else if (!request.method().equals(HttpMethod.POST)) {
-            Responses.error(
-                    channel, HttpResponseStatus.METHOD_NOT_ALLOWED, "INVALID", "calls need POST");
+            Responses.wrongMethod(channel, "POST", "calls need POST");
         } else if (!RequestRules.isJson(request.headers())) {
             Responses.error(
                     channel,

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.console;
 
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaders;
-import io.grpc.netty.shaded.io.netty.util.NetUtil;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.util.NetUtil;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;

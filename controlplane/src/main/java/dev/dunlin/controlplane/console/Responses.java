@@ -8,16 +8,18 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import dev.dunlin.controlplane.v1.ErrorDetail;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpContent;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpResponse;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponse;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.AttributeKey;
+import java.util.Objects;
 
 /// Writes HTTP responses. Each has the headers that restrict a browser.
 final class Responses {
@@ -28,6 +30,9 @@ final class Responses {
             JsonFormat.printer()
                     .alwaysPrintFieldsWithNoPresence()
                     .omittingInsignificantWhitespace();
+
+    /// The HTTP version of the request that a connection is answering.
+    static final AttributeKey<HttpVersion> CLIENT_VERSION = AttributeKey.valueOf("client-version");
 
     private Responses() {}
 
@@ -40,33 +45,49 @@ final class Responses {
     }
 
     static void whole(Channel channel, HttpResponseStatus status, String type, String body) {
+        var _ = channel.writeAndFlush(response(status, type, body));
+    }
+
+    private static HttpResponse response(HttpResponseStatus status, String type, String body) {
         var response =
                 new DefaultFullHttpResponse(
                         HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(body.getBytes(UTF_8)));
         HttpUtil.setContentLength(response, response.content().readableBytes());
-        var _ = channel.writeAndFlush(withHeaders(response, type));
+        return withHeaders(response, type);
     }
 
     static void error(Channel channel, HttpResponseStatus status, String code, String text) {
-        whole(
-                channel,
-                status,
-                "application/json",
-                errorLine(
-                        ErrorDetail.newBuilder()
-                                .setCode(code)
-                                .setText(text)
-                                .setStateNow("nothing was changed")
-                                .build()));
+        var _ = channel.writeAndFlush(errorResponse(status, code, text));
+    }
+
+    static void wrongMethod(Channel channel, String allowed, String text) {
+        HttpResponse response =
+                errorResponse(HttpResponseStatus.METHOD_NOT_ALLOWED, "INVALID", text);
+        response.headers().set("allow", allowed);
+        var _ = channel.writeAndFlush(response);
+    }
+
+    private static HttpResponse errorResponse(HttpResponseStatus status, String code, String text) {
+        ErrorDetail detail =
+                ErrorDetail.newBuilder()
+                        .setCode(code)
+                        .setText(text)
+                        .setStateNow("nothing was changed")
+                        .build();
+        return response(status, "application/json", errorLine(detail));
     }
 
     static String errorLine(ErrorDetail detail) {
         return "{\"error\":" + json(detail) + "}\n";
     }
 
+    /// An HTTP/1.0 client knows no chunks. Its stream ends when the connection is closed.
     static void beginStream(Channel channel) {
-        var response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-        HttpUtil.setTransferEncodingChunked(response, true);
+        HttpVersion version =
+                Objects.requireNonNullElse(
+                        channel.attr(CLIENT_VERSION).get(), HttpVersion.HTTP_1_1);
+        var response = new DefaultHttpResponse(version, HttpResponseStatus.OK);
+        HttpUtil.setTransferEncodingChunked(response, version.equals(HttpVersion.HTTP_1_1));
         // Otherwise nginx would collect the lines.
         response.headers().set("x-accel-buffering", "no");
         var _ = channel.writeAndFlush(withHeaders(response, "application/x-ndjson"));

@@ -159,6 +159,7 @@ final class ProtoMapper {
                     .setMaxMemoryPolicy(report.get().info().getOrDefault("maxmemory_policy", ""))
                     .setEvictedKeys(report.get().number("evicted_keys", 0))
                     .setDunlinVersion(report.get().info().getOrDefault("dunlin_version", ""))
+                    .setDunlinCommit(report.get().info().getOrDefault("dunlin_commit", ""))
                     .setVersion(report.get().info().getOrDefault("redis_version", ""));
             if (!node.isPrimary()) {
                 message.setReplicationLinkUp(

@@ -2,12 +2,12 @@
 package dev.dunlin.controlplane.grpc;
 
 import dev.dunlin.base.secrets.TlsMaterial;
-import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
-import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import io.grpc.netty.GrpcSslContexts;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -65,8 +65,7 @@ public final class RenewedSslContext extends SslContext {
 
     @Override
     @SuppressWarnings("deprecation") // Netty demands the method, and gRPC calls it.
-    public io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNegotiator
-            applicationProtocolNegotiator() {
+    public io.netty.handler.ssl.ApplicationProtocolNegotiator applicationProtocolNegotiator() {
         return current().applicationProtocolNegotiator();
     }
 

@@ -4,6 +4,8 @@ package dev.dunlin.node.config;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.base.build.Build;
+
 /// A configuration that a node cannot start with; the message is what the operator gets to read.
 public final class ConfigException extends Exception {
     public ConfigException(String message) {
@@ -17,7 +19,7 @@ public final class ConfigException extends Exception {
     static ConfigException inLine(int number, String source, String line, String reason) {
         return new ConfigException(
                 "\n*** FATAL CONFIG FILE ERROR (Dunlin "
-                        + Version.DUNLIN
+                        + Build.VERSION
                         + ") ***\nReading the configuration file, at line "
                         + number
                         + " of "
@@ -31,6 +33,6 @@ public final class ConfigException extends Exception {
     /// A contradiction between lines.
     static ConfigException general(String reason) {
         return new ConfigException(
-                "\n*** FATAL CONFIG FILE ERROR (Dunlin " + Version.DUNLIN + ") ***\n" + reason);
+                "\n*** FATAL CONFIG FILE ERROR (Dunlin " + Build.VERSION + ") ***\n" + reason);
     }
 }

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.config;
 
-/// Which Dunlin this is, and which Redis it stands for.
+/// Which Redis a node stands for.
 public final class Version {
-    public static final String DUNLIN = "0.1.0";
-
     /// The default of `redis-version`. From 8 on, clients also expect JSON and search.
     public static final String REDIS = "7.4.2";
 

@@ -3,9 +3,9 @@ package dev.dunlin.node.metrics;
 
 import static dev.dunlin.node.metrics.Metrics.by;
 
+import dev.dunlin.base.build.Build;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.ShardRecord;
-import dev.dunlin.node.config.Version;
 import dev.dunlin.node.metrics.Reading.Calls;
 import dev.dunlin.node.observe.DurabilityFacts;
 import dev.dunlin.node.observe.InfoFacts;
@@ -68,7 +68,7 @@ final class NodeMetrics {
     private static void server(Metrics page, Reading node) {
         InfoFacts.Server server = node.server();
         Labels labels = Labels.of(
-                "dunlin_version", Version.DUNLIN,
+                "dunlin_version", Build.VERSION,
                 "redis_version", server.redisVersion(),
                 "redis_mode", server.cluster() ? "cluster" : "standalone",
                 "role", node.links().replica() ? "slave" : "master",

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.observe;
 
+import dev.dunlin.base.build.Build;
 import dev.dunlin.base.cluster.BackupStatus;
 import dev.dunlin.base.cluster.SlotHold;
-import dev.dunlin.node.config.Version;
 import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -141,7 +141,8 @@ public final class InfoSections {
         }
         listeners(text, server);
         text.field("availability_zone", server.availabilityZone())
-                .field("dunlin_version", Version.DUNLIN);
+                .field("dunlin_version", Build.VERSION)
+                .field("dunlin_commit", Build.COMMIT);
     }
 
     /// Each kind has its own number, whichever others there are.

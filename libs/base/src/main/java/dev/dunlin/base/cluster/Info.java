@@ -40,7 +40,11 @@ public final class Info {
     /// {@return the program and its version, for people}
     public static String version(Map<String, String> info) {
         if (info.containsKey("dunlin_version")) {
-            return "Dunlin " + info.get("dunlin_version");
+            return "Dunlin "
+                    + info.get("dunlin_version")
+                    + (info.containsKey("dunlin_commit")
+                            ? " (" + info.get("dunlin_commit") + ")"
+                            : "");
         }
         return info.containsKey("valkey_version")
                 ? "Valkey " + info.get("valkey_version")

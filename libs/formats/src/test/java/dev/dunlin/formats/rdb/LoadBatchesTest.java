@@ -157,7 +157,7 @@ class LoadBatchesTest {
     void givenModuleDataAndEmptyKeys_whenCutIntoBatches_thenBothAreReported() throws Exception {
         byte[] file =
                 RdbText.unhex(
-                        "524544495330303130 f7 810000000000000400 02 01 00 04 0161 00 ff 0000000000000000");
+                        "524544495330303130 f7 810000000000000400 02 01 02 07 00 04 0161 00 ff 0000000000000000");
         LoadBatch only = batches(file, 10_000, 100).next();
 
         assertThat(only.steps()).containsExactly(new LoadStep.ModuleDataSkipped("AAAAAAAAB"));

@@ -6,13 +6,13 @@ import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.base.build.Build;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.Handler;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
-import dev.dunlin.node.config.Version;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.sentinel.SentinelView;
 import java.util.List;
@@ -79,7 +79,7 @@ public final class SentinelPortCommands {
                 "redis_mode:sentinel",
                 "run_id:" + ctx.services().observation().runId(),
                 "tcp_port:" + ctx.services().settings().get(NetworkDirectives.SENTINEL_PORT),
-                "dunlin_version:" + Version.DUNLIN);
+                "dunlin_version:" + Build.VERSION);
     }
 
     private static String sentinel(SentinelCommands.@Nullable Listed listed) {
