@@ -152,7 +152,7 @@ public final class Directives {
             "refuse writes while the last save has failed");
     public static final Setting<Boolean> RDB_COMPRESSION = DUMP_FILE.mutable("rdbcompression", yesNo(), true,
             "compress strings");
-    public static final Setting<String> RDB_VERSION_CHECK = DUMP_FILE.mutable("rdb-version-check", oneOf("strict", "relaxed"), "strict",
+    public static final Setting<Boolean> RDB_NEWER_VERSIONS = DUMP_FILE.mutable("rdb-version-check", SpecialTypes.relaxed(), false,
             "with `relaxed`, files, full syncs and RESTORE payloads of [newer servers](from-redis.md#newer-servers) are loaded if all their records are known. As in Valkey");
     public static final Setting<String> RDB_FORMAT = DUMP_FILE.mutable("rdb-format", oneOf("redis", "valkey", "common", "redis-8.8"), "redis",
             "how dumps, DUMP and `redis-cli --rdb` write field TTLs: for Redis 7.4 and later, for Valkey 9 and later, or not at all (`common`), which also lets older servers be replicas and MIGRATE targets; `redis-8.8` writes everything for Redis 8.8, and lets it be a replica while there are [arrays, idempotent ids or released entries](from-redis.md#data-of-redis-88); Dunlin reads each format");

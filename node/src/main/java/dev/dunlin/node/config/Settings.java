@@ -117,11 +117,6 @@ public final class Settings {
         awaitsNews = yes;
     }
 
-    /// {@return whether data of an RDB version that is newer than all known ones may be loaded}
-    public boolean acceptsNewerRdb() {
-        return get(Directives.RDB_VERSION_CHECK).equals("relaxed");
-    }
-
     /// {@return the file that a directive names} As in Redis, a relative name begins at `dir`.
     public Path path(Setting<String> name) {
         return Path.of(get(Directives.DIR)).toAbsolutePath().normalize().resolve(get(name));

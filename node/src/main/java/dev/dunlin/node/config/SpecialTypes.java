@@ -85,6 +85,15 @@ final class SpecialTypes {
         return text;
     }
 
+    /// `strict` or `relaxed`; true for the latter.
+    static SettingType<Boolean> relaxed() {
+        SettingType<String> words = SettingTypes.oneOf("strict", "relaxed");
+        return new Single<>(
+                words.allowed(),
+                word -> words.parse(List.of(word)).equals("relaxed"),
+                relaxed -> relaxed ? "relaxed" : "strict");
+    }
+
     static String version(String text) {
         if (!text.matches("(0|[1-9][0-9]?)(\\.(0|[1-9][0-9]?)){2}")) {
             throw new IllegalArgumentException("the version must be three numbers, like 8.8.0");

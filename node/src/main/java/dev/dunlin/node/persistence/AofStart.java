@@ -68,7 +68,7 @@ public final class AofStart {
                                 RdbLimits.STRING_BYTES_MAX,
                                 keyspace.databases(),
                                 true,
-                                settings.acceptsNewerRdb()),
+                                settings.get(Directives.RDB_NEWER_VERSIONS)),
                         settings.get(Directives.AOF_LOAD_TRUNCATED),
                         settings.get(Directives.CLUSTER_ENABLED)),
                 background,

@@ -77,7 +77,7 @@ final class DataSetReload {
                         RdbLimits.STRING_BYTES_MAX,
                         keyspace.databases(),
                         settings.get(Directives.RDB_CHECKSUM),
-                        settings.acceptsNewerRdb());
+                        settings.get(Directives.RDB_NEWER_VERSIONS));
         try (InputStream in = Files.newInputStream(file);
                 var reader = new RdbReader(RdbSource.of(in, Files.size(file)), limits)) {
             var batches = new LoadBatches(reader, SLICE_BYTES, BATCH_STEPS);

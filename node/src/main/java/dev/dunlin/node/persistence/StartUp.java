@@ -132,7 +132,7 @@ public final class StartUp {
                         RdbLimits.STRING_BYTES_MAX,
                         keyspace.databases(),
                         settings.get(Directives.RDB_CHECKSUM),
-                        settings.acceptsNewerRdb()),
+                        settings.get(Directives.RDB_NEWER_VERSIONS)),
                 background,
                 () -> {},
                 result -> {

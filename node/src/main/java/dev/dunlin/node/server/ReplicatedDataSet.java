@@ -310,7 +310,10 @@ final class ReplicatedDataSet implements ReplicationHost {
 
     private RdbLimits limits() {
         return new RdbLimits(
-                RdbLimits.STRING_BYTES_MAX, keyspace.databases(), true, settings.acceptsNewerRdb());
+                RdbLimits.STRING_BYTES_MAX,
+                keyspace.databases(),
+                true,
+                settings.get(Directives.RDB_NEWER_VERSIONS));
     }
 
     @Override

@@ -164,11 +164,19 @@ class ScriptTest {
     }
 
     @Test
-    void givenACluster_whenAScriptNeverEnds_thenItsNodeStaysPrimary() throws Exception {
+    void givenAClusterWithoutAScriptTimeout_whenAScriptNeverEnds_thenItsNodeStaysPrimary()
+            throws Exception {
         List<Node> nodes = TestNodes.cluster(dir, 3000);
         try (var script = new RawConnection(nodes.getFirst().port())) {
             Node busy = nodes.getFirst();
-            ask(busy, "CONFIG", "SET", "busy-reply-threshold", "50");
+            ask(
+                    busy,
+                    "CONFIG",
+                    "SET",
+                    "busy-reply-threshold",
+                    "50",
+                    "cluster-script-timeout",
+                    "-1");
             // The slot of `b` is 3300, that of `a` is 15495.
             assertThat(script.call("EVAL", "return redis.call('GET', 'a')", "1", "b"))
                     .contains("Script attempted to access a non local key in a cluster node");

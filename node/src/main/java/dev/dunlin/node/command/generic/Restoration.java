@@ -65,7 +65,8 @@ final class Restoration implements UnfinishedWork {
                 new PayloadReader(
                         args.address(PAYLOAD),
                         args.bytes(PAYLOAD),
-                        ctx.client().fromPrimary() || ctx.services().settings().acceptsNewerRdb());
+                        ctx.client().fromPrimary()
+                                || ctx.services().settings().get(Directives.RDB_NEWER_VERSIONS));
         this.expireAtMs = expireAtMs;
     }
 
