@@ -47,7 +47,7 @@
     <grpc.version>1.85.1</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.0</jackson.version>
-    <kubernetes-client.version>8.0.0</kubernetes-client.version>
+    <kubernetes-client.version>7.9.0</kubernetes-client.version>
     <jctools.version>4.0.7</jctools.version>
     <jedis.version>7.1.0</jedis.version>
     <jmh.version>1.37</jmh.version>
@@ -355,6 +355,36 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <!-- The launchers put every jar of these folders on the class path, so none of another version may stay. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>old-jars</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>dunlin-*.jar</include>
+                    <include>lib/*.jar</include>
+                    <include>image/lib/*.jar</include>
+                  </includes>
+                  <excludes>
+                    <exclude>${project.build.finalName}*.jar</exclude>
+                  </excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>

@@ -65,12 +65,6 @@ build_if_stale() {
     began="$root/.dunlin/build.began"
     touch "$began"
     modules=$(echo "$*" | tr ' ' ',')
-    for each in "$@"; do
-      # Libraries are copied there and never taken away; one that is no longer wanted would stay on the class path.
-      rm -rf "${root:?}/$each/target/lib"
-      # The jar of another version would come first on the class path.
-      find "$root/$each/target" -maxdepth 1 -name 'dunlin-*.jar' ! -name "*-$(project_version)*" -delete 2>/dev/null || :
-    done
     # The progress messages must not inherit the lock, or it would outlive the build.
     (
       waited=0
