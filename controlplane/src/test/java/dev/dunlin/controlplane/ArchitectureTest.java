@@ -44,7 +44,18 @@ class ArchitectureTest {
                     .resideOutsideOfPackage("..nodeclient..")
                     .should()
                     .dependOnClassesThat()
-                    .resideInAnyPackage("io.lettuce..", "io.netty..")
+                    .resideInAnyPackage("io.lettuce..")
+                    .because("workflows run against fake nodes in tests");
+
+    @ArchTest
+    static final ArchRule NETTY_STAYS_AT_THE_SOCKETS =
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackages(
+                            "..nodeclient..", "..console..", "..controlplane.grpc..")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("io.netty..")
                     .because("workflows run against fake nodes in tests");
 
     @ArchTest

@@ -4,6 +4,7 @@ package dev.dunlin.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.marcnuri.helm.DryRun;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import org.junit.jupiter.api.Test;
@@ -79,7 +80,9 @@ class ChartPortsTest {
         assertThat(port(chart, "-external").getNodePort()).isEqualTo(31009);
         assertThatThrownBy(helm.set("external.type", "LoadBalancer")::call)
                 .hasMessageContaining("set external.domain");
-        assertThatThrownBy(helm.set("external.domain", "db.example.com")::call)
+        helm.set("external.domain", "db.example.com");
+        assertThat(helm.call()).as("the chart makes a password").contains("kind: Secret");
+        assertThatThrownBy(() -> helm.notes(DryRun.CLIENT))
                 .hasMessageContaining("auth.enabled=false if you mean that");
         assertThat(helm.set("auth.enabled", false).call())
                 .contains(

@@ -448,8 +448,8 @@ class ChartTest {
     @Test
     void givenMuchMemory_whenANodeEnds_thenItHasTheTimeToSaveIt() {
         assertThat(graceSeconds(Chart.rendered(DEFAULT))).isEqualTo(60);
-        // 48 GiB at 50 MB/s, and half a minute to hand over.
-        assertThat(graceSeconds(Chart.rendered(PRODUCTION))).isEqualTo(1060);
+        // 31 GiB at 50 MB/s, and half a minute to hand over.
+        assertThat(graceSeconds(Chart.rendered(PRODUCTION))).isEqualTo(695);
         assertThat(
                         graceSeconds(
                                 Chart.helm(PRODUCTION)
@@ -463,7 +463,7 @@ class ChartTest {
         assertThat(conf(Chart.rendered(PRODUCTION)).lines())
                 .contains(
                         "port 7001",
-                        "maxmemory 51539607552", // 75 % of 64 GiB
+                        "maxmemory 33285996544", // 31 GiB, the most that a node holds
                         "appendonly yes",
                         "maxmemory-policy allkeys-lru",
                         "lazyfree-lazy-user-del yes",
