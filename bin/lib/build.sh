@@ -6,8 +6,9 @@ project_version() {
   sed -n 's,^  <version>\(.*\)</version>.*,\1,p' "$root/pom.xml"
 }
 
-# project_commit: the commit of the checkout, with -dirty if files have changes.
+# project_commit: the commit of the checkout, with -dirty if files have changes. A copy without Git gets it from DUNLIN_COMMIT.
 project_commit() {
+  [ -z "${DUNLIN_COMMIT:-}" ] || { echo "$DUNLIN_COMMIT" && return; }
   git -C "$root" describe --always --dirty --abbrev=8 --exclude '*' 2>/dev/null || echo unknown
 }
 

@@ -74,7 +74,7 @@ void main(String... args) throws IOException, InterruptedException {
     if (jars) {
         say("jars");
         run(deploy.getParent(), "mvn", "-q", "-pl", "deploy", "-am", "package", "-Dmaven.test.skip=true",
-                "-Dspotless.check.skip=true");
+                "-Dspotless.check.skip=true", "-Ddunlin.commit=" + System.getenv("DUNLIN_COMMIT"));
     }
     Path context = image.resolve("context");
     layOutContext(docker, image, context);
