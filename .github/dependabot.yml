@@ -15,6 +15,9 @@ updates:
   - package-ecosystem: gomod
     directory: /chaos-tests/porcupine
     schedule: {interval: weekly}
+  - package-ecosystem: pip
+    directory: /tools/site
+    schedule: {interval: weekly}
   - package-ecosystem: github-actions
     directories: [/, /.github/actions/*]
     schedule: {interval: weekly}

@@ -23,7 +23,7 @@ library's guarantee, for example that no job is lost or that a lock never has tw
 """
 FOOT = """
 `bin/dev clients` installs the libraries, runs the programs and writes this page. `bin/dev clients --only bullmq` runs one program.
-The programs are in [tools/clients](../tools/clients). The comment at the top of each says what its library guarantees during a failover and when a primary fails.
+The programs are in `tools/clients`. The comment at the top of each says what its library guarantees during a failover and when a primary fails.
 """
 ONE_SHARD = """
 ## Without a cluster client

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The tasks of docs/operations.md, one after the other, while an application writes as its own ACL user and through a function.
+/// The manual's tasks of an operator, one after the other, while an application writes as its own ACL user and through a function.
 @SystemTest
 class OperatorsDayTest {
     private static final String PASSWORD = "the-password-of-app";

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Upgrades a cluster of each release node by node, as operations.md describes it. The release is built from the git history.
+/// Upgrades a cluster of each release node by node, as upgrading.md describes it. The release is built from the git history.
 @Tag(Repetition.TAG)
 @SystemTest
 class UpgradeTest {

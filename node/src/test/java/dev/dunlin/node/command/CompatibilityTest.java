@@ -62,13 +62,13 @@ class CompatibilityTest {
                             "`SYNC` and `ASYNC` are the same: keys are gone at once, memory is freed in slices"),
                     Map.entry(
                             "client|durability",
-                            "only in Dunlin; see [lossless mode](guarantees.md#lossless-mode)"),
+                            "only in Dunlin; see [lossless mode](lossless.md)"),
                     Map.entry(
                             "cluster|durability",
-                            "only in Dunlin; see [lossless mode](guarantees.md#lossless-mode)"),
+                            "only in Dunlin; see [lossless mode](lossless.md)"),
                     Map.entry(
                             "cluster|slot-load",
-                            "only in Dunlin; see [load](operations.md#find-hot-slots-and-keys)"),
+                            "only in Dunlin; see [load](scaling.md#find-hot-slots-and-keys)"),
                     Map.entry(
                             "cluster|slot-stats",
                             "`memory-bytes` is estimated from a sample of keys, and can be turned on at run time; bytes sent to replicas are not counted"),
@@ -92,7 +92,7 @@ class CompatibilityTest {
                             "allowed above `maxmemory`, where Redis 8.8 answers `OOM`; the same holds for `PSUBSCRIBE` and `SSUBSCRIBE`"),
                     Map.entry(
                             "storedconfig",
-                            "only in Dunlin; see [stored configuration](operations.md#change-settings-users-and-functions)"),
+                            "only in Dunlin; see [stored configuration](settings.md)"),
                     Map.entry(
                             "cluster|migration",
                             "between Dunlin nodes and Redis 8.4 or later; functions are not copied; a failed import is not retried once keys have arrived; replicas list no tasks, and `CLUSTER INFO` has no `cluster_slot_migration_*` fields; see [limits](limits.md#slot-migration)"),

@@ -273,7 +273,7 @@ class LosslessTest {
             throws Exception {
         List<String> scripts =
                 Pattern.compile("(?s)```lua\n(.*?)```")
-                        .matcher(Files.readString(Path.of("../docs/guarantees.md")))
+                        .matcher(Files.readString(Path.of("../docs/lossless.md")))
                         .results()
                         .map(block -> block.group(1))
                         .toList();
