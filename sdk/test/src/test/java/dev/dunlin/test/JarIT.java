@@ -55,7 +55,8 @@ class JarIT {
                                     .filter(name ->
                                             !name.matches(
                                                     "dev/dunlin/(test|shaded)/.*|META-INF/maven/.*")))
-                    .containsExactlyInAnyOrder("META-INF/MANIFEST.MF", "META-INF/NOTICE");
+                    .containsExactlyInAnyOrder(
+                            "META-INF/MANIFEST.MF", "META-INF/LICENSE", "META-INF/NOTICE");
         }
     }
 
