@@ -110,6 +110,17 @@ jobs:
         with:
           name: planted-bugs
 
+  compose:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/toolchain
+      - run: sudo bin/dev setup
+      - run: sudo bin/lib/with-docker deploy/compose/check
+
   vulnerabilities:
     runs-on: ubuntu-24.04
     timeout-minutes: 20

@@ -32,6 +32,8 @@ class VersionTest {
                 List.of("sdk/bom/pom.xml", "sdk/test/consumers/pom.xml", "docs/testing.md")) {
             assertThat(versionIn(file)).as(file).isEqualTo(version);
         }
+        assertThat(Files.readString(Checkout.path("deploy/compose/compose.yaml")))
+                .contains("dunlin:" + version + "}");
         assertThat(Files.readString(Checkout.path("deploy/helm/dunlin/Chart.yaml")))
                 .contains("\nversion: " + version + "\n", "\nappVersion: \"" + version + "\"\n");
     }
