@@ -82,4 +82,5 @@ nav:
       - docs/architecture.md
       - docs/chaos.md
       - Decisions: docs/adr/README.md
+      - docs/releasing.md
       - Contributing: CONTRIBUTING.md
