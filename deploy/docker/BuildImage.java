@@ -137,14 +137,16 @@ void writeArchive(Path dockerfile, Path context, Path work, String tag, Path arc
     tar(product, 10001, "-rf", productLayer, "data");
     Path layout = work.resolve("layout");
     new ImageArchive(layout).write(tag, dockerfile, List.of(baseLayer, productLayer));
-    tar(layout, 0, "-cf", archive, ".");
+    // crane does not find names that begin with "./".
+    tar(layout, 0, "-cf", archive, "blobs", "index.json", "manifest.json", "oci-layout");
     delete(work);
 }
 
 /// Runs tar so that the same files give the same bytes, and every user can read them.
-void tar(Path directory, int owner, String action, Path archive, String member) throws IOException, InterruptedException {
-    run(directory, "tar", "--format=gnu", "--sort=name", "--mtime=@" + FILE_SECONDS,
-            "--mode=a+rX", "--owner=" + owner, "--group=" + owner, "--numeric-owner", action, archive.toString(), member);
+void tar(Path directory, int owner, String action, Path archive, String... members) throws IOException, InterruptedException {
+    var command = Stream.of("tar", "--format=gnu", "--sort=name", "--mtime=@" + FILE_SECONDS,
+            "--mode=a+rX", "--owner=" + owner, "--group=" + owner, "--numeric-owner", action, archive.toString());
+    run(directory, Stream.concat(command, Stream.of(members)).toArray(String[]::new));
 }
 
 /// Lays out the files that the Dockerfile copies.
