@@ -295,7 +295,7 @@ final class Inbox {
         }
         Node target = link.node;
         if (sender == null && !link.id.inbound() && target != null && target.inHandshake()) {
-            finishHandshake(target, header, link);
+            finishHandshake(target, message, link);
         }
         if (sender != null) {
             apply(link, sender, message);
@@ -307,10 +307,10 @@ final class Inbox {
         }
     }
 
-    private void finishHandshake(Node target, BusHeader header, Link link) {
-        membership.completeHandshake(target, header, link);
+    private void finishHandshake(Node target, BusMessage.Heartbeat answer, Link link) {
+        membership.completeHandshake(target, answer.header(), link);
         if (core.table.contains(target)) {
-            pong(link, target, false, header);
+            pong(link, target, answer);
         }
     }
 
@@ -330,7 +330,7 @@ final class Inbox {
         roles.heard(sender, header);
         voting.settle(sender, header);
         if (message instanceof Pong && !link.id.inbound()) {
-            pong(link, sender, GossipRules.holdsFailed(message.gossip(), core.myself()), header);
+            pong(link, sender, message);
         }
         if (header.isPrimary()) {
             boolean sameSlots =
@@ -346,12 +346,13 @@ final class Inbox {
     }
 
     /// An answer on our own link: the node is alive, and may have confirmed our lease.
-    private void pong(Link link, Node sender, boolean holdsUsFailed, BusHeader header) {
+    private void pong(Link link, Node sender, BusMessage.Heartbeat answer) {
         sender.pings.answered(core.nowMs);
         failures.pongReceived(sender);
         Long sentMs = link.pingsInFlight.poll();
         if (sentMs != null) {
-            lease.answered(sender, sentMs, header.currentEpoch(), holdsUsFailed);
+            boolean holdsUsFailed = GossipRules.holdsFailed(answer.gossip(), core.myself());
+            lease.answered(sender, sentMs, answer.header().currentEpoch(), holdsUsFailed);
         }
     }
 

@@ -21,6 +21,11 @@ class OneShardTest {
     }
 
     @Test
+    void givenANewVoterThatHoldsThePrimaryFailed_whenTheirHandshakeEnds_thenNoLeaseCountsIt() {
+        Scenarios.allVote(1385);
+    }
+
+    @Test
     void givenLosslessMode_whenFaultsEnd_thenNoAcknowledgedWriteIsLostAndTheShardHeals() {
         Seeds.forEachSeed(SEEDS, LosslessScenarios::oneShard);
     }
