@@ -73,6 +73,7 @@
                   <include>com.google.re2j:*</include>
                   <include>io.netty:*</include>
                   <include>io.prometheus:*</include>
+                  <include>org.bouncycastle:*</include>
                 </includes>
                 <excludes>
                   <exclude>io.netty:netty-tcnative-*</exclude>
@@ -87,6 +88,9 @@
                     <exclude>module-info.class</exclude>
                     <exclude>META-INF/native*/**</exclude>
                     <exclude>META-INF/versions/**</exclude>
+                    <exclude>META-INF/BC*</exclude>
+                    <!-- NOTICE has this text. -->
+                    <exclude>META-INF/LICENSE.md</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                   </excludes>
                 </filter>
@@ -134,6 +138,10 @@
                 <relocation>
                   <pattern>io.prometheus</pattern>
                   <shadedPattern>dev.dunlin.shaded.io.prometheus</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.bouncycastle</pattern>
+                  <shadedPattern>dev.dunlin.shaded.bouncycastle</shadedPattern>
                 </relocation>
                 <!-- A system property: Netty gives up Unsafe even if the JVM is only told to warn of it. -->
                 <relocation>

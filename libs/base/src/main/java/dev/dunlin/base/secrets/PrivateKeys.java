@@ -2,92 +2,100 @@
 package dev.dunlin.base.secrets;
 
 import java.io.IOException;
+import java.io.Reader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
-import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
+import org.bouncycastle.openssl.PEMEncryptedKeyPair;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.openssl.bc.BcPEMDecryptorProvider;
+import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
+import org.bouncycastle.pkcs.PKCSException;
+import org.bouncycastle.pkcs.jcajce.JcePKCSPBEInputDecryptorProviderBuilder;
+import org.bouncycastle.util.io.pem.PemObject;
 
 /// Reads private keys in the forms that OpenSSL writes: PKCS#8, PKCS#1 (RSA) and SEC 1 (EC), each
-/// with or without a passphrase.
+/// with or without a passphrase. Bouncy Castle only parses and decrypts them. The keys are the JDK's, and no provider is registered.
 final class PrivateKeys {
-    // Object identifiers.
-    private static final String RSA = "2a864886f70d010101";
-    private static final String EC = "2a8648ce3d0201";
-    private static final String ED25519 = "2b6570";
-
-    private static final int CURVE_TAG = 0xa0;
+    /// The JDK's names, by object identifier.
+    private static final Map<String, String> ALGORITHMS =
+            Map.of(
+                    "1.2.840.113549.1.1.1",
+                    "RSA",
+                    "1.2.840.10045.2.1",
+                    "EC",
+                    "1.3.101.112",
+                    "EdDSA");
 
     private PrivateKeys() {}
 
     /// {@return the first key in `file`}
     static PrivateKey read(Path file, String passphrase) throws IOException {
-        PemBlock block =
-                PemBlock.read(file).stream()
-                        .filter(each -> each.label().endsWith("PRIVATE KEY"))
-                        .findFirst()
-                        .orElseThrow(
-                                () -> new IOException(file + " has no private key in PEM format"));
-        boolean encrypted = EncryptedKeys.isEncrypted(block);
+        List<PemObject> blocks = PemFile.blocks(file, "PRIVATE KEY");
+        if (blocks.isEmpty()) {
+            throw new IOException(file + " has no private key in PEM format");
+        }
+        PemObject block = blocks.getFirst();
+        // In OpenSSL's traditional format, only an encrypted key has headers.
+        boolean encrypted =
+                block.getType().startsWith("ENCRYPTED") || !block.getHeaders().isEmpty();
         if (encrypted && passphrase.isEmpty()) {
             throw new IOException("the key in " + file + " is encrypted; give its passphrase");
         }
         try {
-            byte[] pkcs8 =
-                    asPkcs8(
-                            block.label(),
-                            encrypted ? EncryptedKeys.decrypt(block, passphrase) : block.bytes());
-            String algorithm =
-                    switch (Der.parse(pkcs8).at(1).at(0).hex()) {
-                        case RSA -> "RSA";
-                        case EC -> "EC";
-                        case ED25519 -> "EdDSA";
-                        default ->
-                                throw new NoSuchAlgorithmException("use an RSA, EC or Ed25519 key");
-                    };
-            return KeyFactory.getInstance(algorithm)
-                    .generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IOException("the key in " + file + " is not supported: " + e.getMessage(), e);
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException(
-                    "the key in "
-                            + file
-                            + (encrypted
-                                    ? " cannot be decrypted with this passphrase"
-                                    : " is damaged"),
-                    e);
+            PrivateKeyInfo key = decode(block, passphrase);
+            String algorithm = ALGORITHMS.get(key.getPrivateKeyAlgorithm().getAlgorithm().getId());
+            if (algorithm != null) {
+                return KeyFactory.getInstance(algorithm)
+                        .generatePrivate(new PKCS8EncodedKeySpec(key.getEncoded()));
+            }
+        } catch (IOException | GeneralSecurityException | PKCSException | RuntimeException e) {
+            String problem =
+                    encrypted ? " cannot be decrypted with this passphrase" : " is damaged";
+            throw new IOException("the key in " + file + problem, e);
+        }
+        throw new IOException(
+                "the key in " + file + " is not supported: use an RSA, EC or Ed25519 key");
+    }
+
+    private static PrivateKeyInfo decode(PemObject block, String passphrase)
+            throws IOException, PKCSException {
+        try (var parser =
+                new PEMParser(Reader.nullReader()) {
+                    @Override
+                    public PemObject readPemObject() {
+                        return block;
+                    }
+                }) {
+            return switch (parser.readObject()) {
+                case PEMKeyPair pair -> pair.getPrivateKeyInfo();
+                case PEMEncryptedKeyPair pair ->
+                        pair.decryptKeyPair(new BcPEMDecryptorProvider(bytesAsChars(passphrase)))
+                                .getPrivateKeyInfo();
+                case PKCS8EncryptedPrivateKeyInfo key ->
+                        key.decryptPrivateKeyInfo(
+                                new JcePKCSPBEInputDecryptorProviderBuilder()
+                                        .setProvider(new BouncyCastleProvider())
+                                        .build(passphrase.toCharArray()));
+                case Object key -> PrivateKeyInfo.getInstance(key);
+            };
         }
     }
 
-    private static byte[] asPkcs8(String label, byte[] key) {
-        return switch (label) {
-            case "RSA PRIVATE KEY" -> wrap(RSA, new byte[] {Der.NULL, 0}, key);
-            case "EC PRIVATE KEY" ->
-                    wrap(
-                            EC,
-                            Der.parse(key)
-                                    .find(CURVE_TAG)
-                                    .orElseThrow(
-                                            () -> new IllegalArgumentException("no curve is named"))
-                                    .content(),
-                            key);
-            default -> key;
-        };
-    }
-
-    private static byte[] wrap(String algorithm, byte[] parameters, byte[] key) {
-        byte[] version = {Der.INTEGER, 1, 0};
-        byte[] identifier = Der.encode(Der.IDENTIFIER, HexFormat.of().parseHex(algorithm));
-        return Der.encode(
-                Der.SEQUENCE,
-                version,
-                Der.encode(Der.SEQUENCE, identifier, parameters),
-                Der.encode(Der.OCTETS, key));
+    /// OpenSSL derives a traditional key from the passphrase in UTF-8. Bouncy Castle takes the low byte of each character.
+    private static char[] bytesAsChars(String passphrase) {
+        return new String(passphrase.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1)
+                .toCharArray();
     }
 
     /// {@return whether the certificate verifies a signature made with the key}

@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.bouncycastle.util.io.pem.PemObject;
 import org.jspecify.annotations.Nullable;
 
 /// The PEM files of one end of a TLS connection.
@@ -122,15 +123,13 @@ public record TlsFiles(
         List<X509Certificate> found = new ArrayList<>();
         try {
             var factory = CertificateFactory.getInstance("X.509");
-            for (PemBlock block : PemBlock.read(file)) {
-                if (block.label().endsWith("CERTIFICATE")) {
-                    found.add(
-                            (X509Certificate)
-                                    factory.generateCertificate(
-                                            new ByteArrayInputStream(block.bytes())));
-                }
+            for (PemObject block : PemFile.blocks(file, "CERTIFICATE")) {
+                found.add(
+                        (X509Certificate)
+                                factory.generateCertificate(
+                                        new ByteArrayInputStream(block.getContent())));
             }
-        } catch (CertificateException | IllegalArgumentException e) {
+        } catch (CertificateException e) {
             throw new IOException(file + " has a damaged certificate: " + e.getMessage(), e);
         }
         return found;

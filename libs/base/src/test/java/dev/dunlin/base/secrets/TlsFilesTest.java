@@ -56,6 +56,34 @@ class TlsFilesTest {
     }
 
     @Test
+    void givenAPassphraseThatIsNotAscii_whenLoaded_thenItIsTakenAsUtf8() throws IOException {
+        var authority = new Authority(directory);
+        authority.openssl("req -x509 -nodes -subj /CN=a -keyout a.key -out a.crt -newkey rsa:2048");
+        Files.writeString(directory.resolve("passphrase"), "sésame");
+        for (String form :
+                List.of(
+                        "pkey -aes256",
+                        "pkcs8 -topk8 -v2 des3 -v2prf hmacWithSHA1",
+                        "pkey -traditional -aes128")) {
+            authority.openssl(form + " -in a.key -out b.key -passout file:passphrase");
+            assertThat(load("a.crt", "b.key", "sésame").key()).as(form).isNotNull();
+        }
+    }
+
+    @Test
+    void givenAnEd25519KeyAfterOtherBlocks_whenLoaded_thenTheyAreSkipped() throws IOException {
+        var authority = new Authority(directory);
+        authority.openssl("req -x509 -nodes -subj /CN=a -keyout a.key -out a.crt -newkey ed25519");
+        authority.openssl("genpkey -genparam -algorithm DH -pkeyopt group:ffdhe2048 -out dh");
+        Files.writeString(
+                directory.resolve("all"),
+                Files.readString(directory.resolve("dh"))
+                        + Files.readString(directory.resolve("a.key")).indent(2));
+
+        assertThat(load("a.crt", "all", "")).isEqualTo(load("a.crt", "a.key", ""));
+    }
+
+    @Test
     void givenOneFileSavedOnWindows_whenLoaded_thenItIsTheSame() throws IOException {
         var issued = new Authority(directory).issue("a");
         String both =
