@@ -49,6 +49,22 @@ get_tools() {
   command -v mvn >/dev/null 2>&1 || download maven "$tools/maven"
 }
 
+# Prints the home of the JDK from which the image and the packages get their runtime. On Linux only.
+find_jdk_to_ship() {
+  if [ -z "${DUNLIN_JAVA_HOME:-}" ]; then
+    pinned "jdk-Linux-$(uname -m)" && return 0
+    echo "dunlin: using this machine's JDK instead; set DUNLIN_JAVA_HOME to do so without a download" >&2
+  fi
+  find_jdk
+}
+
+# pinned NAME: prints the directory of a Java of tools.list, and downloads it the first time. A new checksum gives a new directory.
+pinned() {
+  pinned_home=$tools/$1-$(grep "^$1 " "$root/bin/lib/tools.list" | cut -d ' ' -f 2)
+  [ -d "$pinned_home" ] || download "$1" "$pinned_home" || return 1
+  printf '%s\n' "$pinned_home"
+}
+
 # download NAME DIRECTORY: unpacks an archive of tools.list as DIRECTORY, once it has the right checksum.
 download() (
   refuse() {

@@ -11,6 +11,8 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,15 +23,19 @@ import java.util.stream.Stream;
 /// Run from source by `build-image`, whose folder is the first argument. Everything is built under `deploy/target/image`.
 static final String USAGE =
         """
-        usage: build-image [--tag NAME:TAG] [--base IMAGE | --archive FILE | --rootfs DIR] [--skip-jars] [--no-class-cache]
+        usage: build-image [--tag NAME:TAG] [--base IMAGE | --archive FILE | --rootfs DIR] [--runtime DIR] [--skip-jars] [--no-class-cache]
 
           --tag NAME:TAG   name of the image; the default is the one that the Helm chart asks for
           --base IMAGE     build on this image, such as debian:12-slim or gcr.io/distroless/base-debian12, pulled when needed.
                            Without it the base is made here, from this machine's C library, and no registry is asked.
           --archive FILE   write the image to FILE instead, for `docker load`, `ctr images import`, skopeo or crane; needs no Docker
           --rootfs DIR     write the image's file system to DIR instead, for chroot; needs no Docker
+          --runtime DIR    copy this Java for Linux into the image, instead of linking one; needs --base, and leaves out the class cache
           --skip-jars      take deploy/target/image/lib as it is instead of running Maven
           --no-class-cache leave out the class cache: nodes start more slowly, but the same commit gives the same bytes
+
+        On Linux, Java is linked from the JDK of bin/lib/tools.list. If that cannot be downloaded, or if DUNLIN_JAVA_HOME is set, it is linked from
+        this machine's JDK. On other systems, the defaults are --runtime with the JRE of tools.list, and --base debian:12-slim.
         """;
 
 /// The date of every file in an archive.
@@ -41,7 +47,9 @@ static final Pattern LIBRARY = Pattern.compile("(?:=> )?(/\\S+) \\(0x");
 void main(String... args) throws IOException, InterruptedException {
     Path docker = Path.of(args[0]);
     Path deploy = docker.getParent();
-    String tag = "dunlin:" + chartsVersion(deploy.resolve("helm/dunlin/Chart.yaml"));
+    String version = chartsVersion(deploy.resolve("helm/dunlin/Chart.yaml"));
+    String tag = "dunlin:" + version;
+    Path runtime = null;
     String base = null;
     Path archive = null;
     Path rootfs = null;
@@ -57,6 +65,9 @@ void main(String... args) throws IOException, InterruptedException {
             archive = Path.of(args[++i]).toAbsolutePath();
         } else if (args[i].equals("--rootfs") && hasValue) {
             rootfs = Path.of(args[++i]);
+        } else if (args[i].equals("--runtime") && hasValue) {
+            runtime = Path.of(args[++i]);
+            classCache = false;
         } else if (args[i].equals("--skip-jars")) {
             jars = false;
         } else if (args[i].equals("--no-class-cache")) {
@@ -70,6 +81,12 @@ void main(String... args) throws IOException, InterruptedException {
         System.err.println("build-image: only one of --base, --archive and --rootfs");
         System.exit(2);
     }
+    if (runtime != null && base == null) {
+        System.err.println("build-image: --runtime needs --base, such as debian:12-slim");
+        System.exit(2);
+    }
+    var labels = new TreeMap<>(Map.of("org.opencontainers.image.title", "Dunlin", "org.opencontainers.image.licenses", "Apache-2.0",
+            "org.opencontainers.image.version", version, "org.opencontainers.image.revision", System.getenv("DUNLIN_COMMIT")));
     Path image = deploy.resolve("target/image");
     if (jars) {
         say("jars");
@@ -78,6 +95,7 @@ void main(String... args) throws IOException, InterruptedException {
     }
     Path context = image.resolve("context");
     layOutContext(docker, image, context);
+    copyTree(runtime != null ? runtime : java(docker, image), context.resolve("jre"));
     if (classCache) {
         say("class cache");
         recordClassCache(docker, context);
@@ -93,7 +111,7 @@ void main(String... args) throws IOException, InterruptedException {
     }
     if (archive != null) {
         say("archive " + archive);
-        writeArchive(docker.resolve("Dockerfile"), context, image.resolve("archive"), tag, archive);
+        writeArchive(docker.resolve("Dockerfile"), context, image.resolve("archive"), tag, labels, archive);
         say("wrote " + tag + " to " + archive);
         return;
     }
@@ -108,8 +126,10 @@ void main(String... args) throws IOException, InterruptedException {
         base = LOCAL_BASE;
     }
     say("image " + tag + " on " + base);
-    run(image, "docker", "build", "--build-arg", "BASE=" + base, "-t", tag, "-f",
-            docker.resolve("Dockerfile").toString(), context.toString());
+    var build = new ArrayList<>(List.of("docker", "build", "--build-arg", "BASE=" + base, "-t", tag));
+    labels.forEach((name, value) -> build.add("--label=" + name + "=" + value));
+    build.addAll(List.of("-f", docker.resolve("Dockerfile").toString(), context.toString()));
+    run(image, build.toArray(String[]::new));
     say("built " + tag);
 }
 
@@ -123,7 +143,7 @@ String chartsVersion(Path chart) throws IOException {
 }
 
 /// Writes two layers: after another build on the same base, only the second one has to be uploaded to a registry.
-void writeArchive(Path dockerfile, Path context, Path work, String tag, Path archive)
+void writeArchive(Path dockerfile, Path context, Path work, String tag, Map<String, String> labels, Path archive)
         throws IOException, InterruptedException {
     delete(work);
     Path base = Files.createDirectories(work.resolve("base"));
@@ -136,7 +156,7 @@ void writeArchive(Path dockerfile, Path context, Path work, String tag, Path arc
     tar(product, 0, "-cf", productLayer, "opt");
     tar(product, 10001, "-rf", productLayer, "data");
     Path layout = work.resolve("layout");
-    new ImageArchive(layout).write(tag, dockerfile, List.of(baseLayer, productLayer));
+    new ImageArchive(layout).write(tag, dockerfile, labels, List.of(baseLayer, productLayer));
     // crane does not find names that begin with "./".
     tar(layout, 0, "-cf", archive, "blobs", "index.json", "manifest.json", "oci-layout");
     delete(work);
@@ -149,8 +169,8 @@ void tar(Path directory, int owner, String action, Path archive, String... membe
     run(directory, Stream.concat(command, Stream.of(members)).toArray(String[]::new));
 }
 
-/// Lays out the files that the Dockerfile copies.
-void layOutContext(Path docker, Path image, Path context) throws IOException, InterruptedException {
+/// Lays out the files that the Dockerfile copies, except Java.
+void layOutContext(Path docker, Path image, Path context) throws IOException {
     delete(context);
     Files.createDirectories(context.resolve("data"));
     copyTree(image.resolve("lib"), context.resolve("lib"));
@@ -158,7 +178,6 @@ void layOutContext(Path docker, Path image, Path context) throws IOException, In
             Files.readString(docker.resolve("../../bin/lib/node.options")) + Files.readString(docker.resolve("java.options"))
                     .replace("/opt/dunlin/lib/*", classPath(context, Path.of("/opt/dunlin/lib"))));
     Files.createDirectories(context.resolve("cache"));
-    copyTree(java(docker, image), context.resolve("jre"));
 }
 
 /// {@return the jars of the context as they are named in `folder`} The class cache needs the order in which it was recorded, and `*` has none.

@@ -49,7 +49,7 @@ final class ImageArchive {
     ///
     /// @param name NAME:TAG as `docker` would show it
     /// @param layers tar files, which are moved into the archive
-    void write(String name, Path dockerfile, List<Path> layers) throws IOException {
+    void write(String name, Path dockerfile, Map<String, String> labels, List<Path> layers) throws IOException {
         List<Blob> blobs = new ArrayList<>();
         for (Path layer : layers) {
             Blob blob = new Blob(digest(layer), Files.size(layer));
@@ -60,7 +60,7 @@ final class ImageArchive {
                 "{\"architecture\":%s,\"os\":\"linux\",\"config\":%s,\"rootfs\":{\"type\":\"layers\",\"diff_ids\":%s}}"
                         .formatted(
                                 quoted(architecture()),
-                                config(Files.readString(dockerfile)),
+                                config(Files.readString(dockerfile), labels),
                                 list(blobs.stream().map(blob -> "sha256:" + blob.digest()).toList()));
         Blob configBlob = blob(config);
         Blob manifest =
@@ -89,8 +89,13 @@ final class ImageArchive {
     }
 
     /// {@return what a Dockerfile says about running containers, as OCI JSON}
-    static String config(String dockerfile) throws IOException {
+    static String config(String dockerfile, Map<String, String> labels) throws IOException {
         Map<String, String> config = new LinkedHashMap<>();
+        config.put(
+                "Labels",
+                labels.entrySet().stream()
+                        .map(label -> quoted(label.getKey()) + ":" + quoted(label.getValue()))
+                        .collect(Collectors.joining(",", "{", "}")));
         for (String line : dockerfile.lines().toList()) {
             int space = line.indexOf(' ');
             String word = space < 0 ? line : line.substring(0, space);

@@ -2,8 +2,10 @@
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import software.amazon.awssdk.thirdparty.jackson.core.json.PackageVersion;
 
-/// Turns Maven's CycloneDX list of the jars into that of the image, which also has this Java and this machine's C library.
+/// Turns Maven's CycloneDX list of the jars into that of the image, which also has this Java, this machine's C library, and
+/// the libraries that other libraries have inside their jars.
 ///
 /// @param args Maven's list, the image's archive, and the file to write
 void main(String... args) throws IOException, InterruptedException {
@@ -22,7 +24,40 @@ void main(String... args) throws IOException, InterruptedException {
     add(bom, "library", "gnu", "glibc", words("getconf", "GNU_LIBC_VERSION")[1], "LGPL-2.1-or-later");
     bom.withArray("/dependencies").addObject().put("ref", "image")
             .putArray("dependsOn").add(deploy.get("bom-ref")).add("openjdk").add("glibc");
+    addEmbedded(bom);
     json.writerWithDefaultPrettyPrinter().writeValue(new File(args[2]), bom);
+}
+
+/// Looks into the jars of the class path, which are those of the image.
+void addEmbedded(ObjectNode bom) throws IOException {
+    for (String path : System.getProperty("java.class.path").split(File.pathSeparator)) {
+        try (var jar = new JarFile(path)) {
+            Attributes manifest = jar.getManifest() == null ? new Attributes() : jar.getManifest().getMainAttributes();
+            if (manifest.getValue("BoringSSL-Revision") != null && !has(bom, "bom-ref", "boringssl")) {
+                add(bom, "library", "google", "boringssl", manifest.getValue("BoringSSL-Revision"), "Apache-2.0");
+                add(bom, "library", "apache", "portable_runtime", manifest.getValue("Apr-Version"), "Apache-2.0");
+            }
+            for (JarEntry entry : jar.stream().filter(each -> each.getName().matches("META-INF/maven/.*/pom.properties")).toList()) {
+                var pom = new Properties();
+                pom.load(jar.getInputStream(entry));
+                if (!has(bom, "name", pom.getProperty("artifactId"))) {
+                    addJar(bom, pom.getProperty("groupId"), pom.getProperty("artifactId"), pom.getProperty("version"));
+                }
+            }
+        }
+    }
+    // The AWS SDK has renamed its copy, and left out the POM.
+    addJar(bom, "com.fasterxml.jackson.core", "jackson-core", PackageVersion.VERSION.toString());
+}
+
+boolean has(ObjectNode bom, String field, String value) {
+    return bom.withArray("/components").valueStream().anyMatch(component -> component.path(field).asText().equals(value));
+}
+
+void addJar(ObjectNode bom, String group, String name, String version) {
+    String purl = "pkg:maven/%s/%s@%s".formatted(group, name, version);
+    bom.withArray("/components").addObject().put("type", "library").put("bom-ref", purl + "#embedded")
+            .put("group", group).put("name", name).put("version", version).put("purl", purl);
 }
 
 /// @param vendor as databases of vulnerabilities name it
