@@ -121,6 +121,18 @@ jobs:
       - run: sudo bin/dev setup
       - run: sudo bin/lib/with-docker deploy/compose/check
 
+  three-servers:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 40
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/toolchain
+      - run: sudo apt-get update && sudo apt-get install -y debootstrap debian-archive-keyring systemd-container
+      - run: bin/dev package --this-arch
+      - run: sudo deploy/packages/servers-check
+
   vulnerabilities:
     runs-on: ubuntu-24.04
     timeout-minutes: 20

@@ -47,6 +47,7 @@ nav:
   - Start:
       - docs/tutorial.md
       - docs/install.md
+      - docs/three-servers.md
       - Kubernetes: docs/kubernetes.md
       - Terraform: deploy/terraform/README.md
       - docs/from-redis.md
