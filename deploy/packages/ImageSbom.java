@@ -2,6 +2,7 @@
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.jar.Attributes;
 import software.amazon.awssdk.thirdparty.jackson.core.json.PackageVersion;
 
 /// Turns Maven's CycloneDX list of the jars into that of the image, which also has this Java, this machine's C library, and
