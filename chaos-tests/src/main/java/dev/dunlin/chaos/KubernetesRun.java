@@ -74,8 +74,8 @@ final class KubernetesRun implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             description =
-                    "Only these after the installation: renew, pod, restart, scale, replicas, settings, image, drain, control-plane, kill,"
-                            + " machine, two-primaries, two-machines, shard, all.")
+                    "Only these after the installation: upgrade, rollback, renew, pod, restart, scale, replicas, settings, image, drain, control-plane, kill,"
+                            + " machine, two-primaries, two-machines, shard, all, grow.")
     private List<String> steps = new ArrayList<>();
 
     @Option(
@@ -135,8 +135,15 @@ final class KubernetesRun implements Callable<Integer> {
     @Option(
             names = "--new-image",
             paramLabel = "NAME:TAG",
-            description = "Image for the step 'image'.")
+            description = "Image for the steps 'image' and 'upgrade'.")
     private String newImage = "";
+
+    @Option(
+            names = "--old-chart",
+            paramLabel = "DIR",
+            description =
+                    "Chart of an earlier release to begin with, for the steps 'upgrade' and 'rollback'. --image is that release's.")
+    private String oldChart = "";
 
     @Option(
             names = "--archive",
@@ -302,6 +309,7 @@ final class KubernetesRun implements Callable<Integer> {
         int all = brief ? KEYS_SHORT : KEYS;
         return new TrialSettings(
                 Path.of(home, "deploy", "helm", "dunlin"),
+                oldChart,
                 namespace.isEmpty() ? "trial-" + firstSeed % 100_000 : namespace,
                 image,
                 newImage,

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The steps of a trial, in their order. Each leaves the cluster as it found it: three shards with one replica each, or one with two.
+/// The steps of a trial, in their order. All but `grow` leave the cluster at its size: three shards with one replica each, or one with two.
 final class Steps {
     static final String INSTALL = "install";
     static final String READ = "read";
@@ -22,6 +22,21 @@ final class Steps {
     static final List<Step> ALL =
             List.of(
                     Step.possible(INSTALL, "install until the first write", true, Steps::install),
+                    new Step(
+                            "upgrade",
+                            "upgrade from an earlier release",
+                            false,
+                            Steps::noOldRelease,
+                            Steps::upgrade),
+                    new Step(
+                            "rollback",
+                            "roll back to that release",
+                            false,
+                            trial ->
+                                    trial.hasOldChart()
+                                            ? "needs the step 'upgrade'"
+                                            : noOldRelease(trial),
+                            Steps::rollBack),
                     new Step(
                             "renew",
                             "renew all secrets",
@@ -76,6 +91,12 @@ final class Steps {
                             MachineSteps::loseTwo),
                     Step.possible("shard", "delete a whole shard", false, Steps::deleteShard),
                     Step.possible("all", "delete all pods", false, Steps::deleteAll),
+                    new Step(
+                            "grow",
+                            "from one shard to three",
+                            false,
+                            trial -> trial.settings().oneShard() ? "" : "needs --one-shard",
+                            Steps::grow),
                     Step.possible(
                             READ,
                             "final reading of all keys",
@@ -106,6 +127,30 @@ final class Steps {
             throw new NotHealedException(unread.getFirst().name() + " cannot read all keys");
         }
         return new GapLimit(0, 0, 0);
+    }
+
+    private static String noOldRelease(Trial trial) {
+        TrialSettings settings = trial.settings();
+        return List.of(settings.oldChart(), settings.image(), settings.newImage()).contains("")
+                ? "needs --old-chart, --image and --new-image"
+                : "";
+    }
+
+    private static GapLimit upgrade(Trial trial) {
+        trial.upgradeRelease();
+        trial.settle();
+        return trial.planned();
+    }
+
+    private static GapLimit rollBack(Trial trial) {
+        trial.rollBack();
+        trial.settle();
+        return trial.planned();
+    }
+
+    private static GapLimit grow(Trial trial) {
+        trial.resize(3, trial.usual().replicas());
+        return trial.planned();
     }
 
     private static GapLimit scale(Trial trial) {

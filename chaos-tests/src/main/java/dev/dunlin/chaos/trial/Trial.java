@@ -73,6 +73,7 @@ final class Trial implements AutoCloseable {
     private final Map<String, String> values = new LinkedHashMap<>();
     private final Deque<Runnable> repairs = new ArrayDeque<>();
     private DesiredLayout wish;
+    private String chart;
     private String lastMissing = "";
 
     /// The chart's values below `cluster`, as installed.
@@ -92,6 +93,7 @@ final class Trial implements AutoCloseable {
         }
         usual = settings.oneShard() ? new DesiredLayout(1, 2) : new DesiredLayout(3, 1);
         wish = usual;
+        chart = settings.oldChart().isEmpty() ? settings.chart().toString() : settings.oldChart();
         if (settings.oneShard()) {
             values.putAll(Map.of("cluster.shards", "1", "cluster.replicas", "2"));
         }
@@ -154,8 +156,10 @@ final class Trial implements AutoCloseable {
     private void awaitPrimaryPort() {
         awaitReply("", "OK", "MSET", "trial:a", "1", "trial:b", "2");
         tell("the Service leads to the primary");
-        awaitReply("-replicas", "1\n2", "MGET", "trial:a", "trial:b");
-        tell("the Service for reads has the keys");
+        if (!hasOldChart()) {
+            awaitReply("-replicas", "1\n2", "MGET", "trial:a", "trial:b");
+            tell("the Service for reads has the keys");
+        }
     }
 
     private void awaitReply(String suffix, String reply, String... command) {
@@ -254,7 +258,7 @@ final class Trial implements AutoCloseable {
             values.putAll(Secrets.VALUES);
         }
         tell("helm install");
-        namespace.helm("install", settings.chart().toString(), options());
+        namespace.helm("install", chart, options());
         clusterValues = namespace.values().path("cluster");
         String made =
                 namespace.kubectl(
@@ -297,7 +301,26 @@ final class Trial implements AutoCloseable {
 
     void upgrade(String what) {
         tell("helm upgrade: " + what);
-        namespace.helm("upgrade", settings.chart().toString(), options());
+        namespace.helm("upgrade", chart, options());
+    }
+
+    boolean hasOldChart() {
+        return chart.equals(settings.oldChart());
+    }
+
+    /// Changes to this checkout's chart, and to the new image.
+    void upgradeRelease() {
+        chart = settings.chart().toString();
+        setImage(settings.newImage());
+        upgrade("the new chart and " + settings.newImage());
+    }
+
+    /// Undoes [#upgradeRelease].
+    void rollBack() {
+        chart = settings.oldChart();
+        setImage(settings.image());
+        tell("helm rollback");
+        Namespace.run("helm", "rollback", RELEASE, "--namespace", namespace.name());
     }
 
     private List<String> options() {

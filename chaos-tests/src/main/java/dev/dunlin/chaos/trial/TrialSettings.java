@@ -8,6 +8,7 @@ import java.util.List;
 /// What the command line says about a trial.
 ///
 /// @param chart         the chart's folder
+/// @param oldChart      the folder of an earlier chart to begin with; empty when there is none
 /// @param namespace     the namespace to make
 /// @param image         image to begin with, as NAME:TAG; empty for the chart's own
 /// @param newImage      image to upgrade to; empty when there is none
@@ -32,6 +33,7 @@ import java.util.List;
 /// @param seed          seed of everything random here
 public record TrialSettings(
         Path chart,
+        String oldChart,
         String namespace,
         String image,
         String newImage,
