@@ -40,12 +40,20 @@ final class TestCluster implements AutoCloseable {
 
     /// Starts what is down.
     void up() {
+        ok(upArguments());
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    String[] upArguments() {
         List<Object> ports = List.of("--port-base", portBase, "--control-port", portBase - 1);
         List<String> timeout =
                 upOptions.contains("--node-timeout")
                         ? List.of()
                         : List.of("--node-timeout", "3000");
-        ok(Programs.words("up", ports, upOptions, timeout));
+        return Programs.words("up", ports, upOptions, timeout);
     }
 
     /// Stops and deletes everything.

@@ -30,6 +30,7 @@ class UpgradeTest {
     private static final long WAIT_MS = 120_000;
     private static final String FIRST_WITH_LOSSLESS = "03b7e32b";
 
+    @TempDir private static Path releases;
     @TempDir private Path temp;
 
     @ParameterizedTest
@@ -69,15 +70,7 @@ class UpgradeTest {
         try (var cluster =
                 new TestCluster(temp, program(FIRST_WITH_LOSSLESS), "--durability", "lossless")) {
             cluster.up();
-            var address = RedisURI.builder().withHost("127.0.0.1").withPort(cluster.port(0));
-            // No write replaces an earlier one, so none can hide a loss.
-            WriteLoad.Write add =
-                    (commands, key, value) -> {
-                        commands.sadd(key, value);
-                        acknowledged.add(key + " " + value);
-                        return "OK";
-                    };
-            try (var load = new WriteLoad(address, add)) {
+            try (var load = addingLoad(cluster, acknowledged)) {
                 DunlinNode.program(temp);
                 List<String> primaries = cluster.primaries();
                 restartReplicas(cluster, load, primaries);
@@ -94,6 +87,76 @@ class UpgradeTest {
             assertLossless(cluster);
             assertThat(missing(cluster, acknowledged)).isEmpty();
         }
+    }
+
+    /// The release's own `clusterctl` and control plane create the cluster, and run it again at the end.
+    @ParameterizedTest
+    @ValueSource(strings = {"--shards 3", "--durability lossless", "--shards 1"})
+    void givenTheLastReleaseUnderLoad_whenRestartUpgradesItAndRollsItBack_thenNoWriteIsLost(
+            String options) throws Exception {
+        Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+        Path node = program(FIRST_WITH_LOSSLESS);
+        try (var cluster = new TestCluster(temp, node, options.split(" "))) {
+            runOld(cluster, node, cluster.upArguments());
+            try (var load = addingLoad(cluster, acknowledged)) {
+                load.awaitWrites(200);
+                endControlPlane(cluster);
+                cluster.up();
+                DunlinNode.program(temp);
+                cluster.ok("restart", "--yes", "--settle", "1");
+                assertThat(versions(cluster)).doesNotContain("dunlin_version:0.1.0");
+                cluster.ok("config", "set", "maxmemory=100mb", "--yes");
+
+                program(FIRST_WITH_LOSSLESS);
+                cluster.ok("restart", "--yes", "--settle", "1");
+                load.awaitWrites(100);
+                load.stop();
+            }
+            assertThat(versions(cluster))
+                    .contains("dunlin_version:0.1.0")
+                    .doesNotContain("dunlin_commit");
+            cluster.ok("down");
+            runOld(cluster, node, cluster.upArguments());
+
+            assertThat(runOld(cluster, node, "config", "get")).contains("100mb");
+            assertThat(missing(cluster, acknowledged)).isEmpty();
+        }
+    }
+
+    private static String versions(TestCluster cluster) {
+        return cluster.ok("call", "INFO", "server").out();
+    }
+
+    private static void endControlPlane(TestCluster cluster) throws Exception {
+        for (ManagedProcess process : cluster.state().processes()) {
+            if (process.kind() != ManagedProcess.Kind.NODE) {
+                var handle = ProcessHandle.of(process.pid()).orElseThrow();
+                handle.destroy();
+                handle.onExit().get(WAIT_MS, TimeUnit.MILLISECONDS);
+            }
+        }
+    }
+
+    /// {@return what the last release's `clusterctl` prints}
+    private static String runOld(TestCluster cluster, Path node, String... arguments)
+            throws Exception {
+        Path clusterctl = build(FIRST_WITH_LOSSLESS).resolveSibling("clusterctl");
+        var program = Programs.builder(clusterctl, List.of(arguments));
+        program.environment().remove("DUNLIN_NO_BUILD");
+        program.environment().put("DUNLIN_NODE", node.toString());
+        program.environment().put("DUNLIN_DIR", cluster.directory().toString());
+        return Programs.succeed(program, "");
+    }
+
+    /// No write replaces an earlier one, so none can hide a loss.
+    private static WriteLoad addingLoad(TestCluster cluster, Set<String> acknowledged) {
+        return new WriteLoad(
+                RedisURI.builder().withHost("127.0.0.1").withPort(cluster.port(0)),
+                (commands, key, value) -> {
+                    commands.sadd(key, value);
+                    acknowledged.add(key + " " + value);
+                    return "OK";
+                });
     }
 
     private static void assertLossless(TestCluster cluster) {
@@ -124,9 +187,13 @@ class UpgradeTest {
     }
 
     /// {@return the launcher of the release's node}
-    private Path build(String release) throws Exception {
-        Path home = Files.createDirectory(temp.resolve(release));
-        Path log = temp.resolve("build.log");
+    private static Path build(String release) throws Exception {
+        Path home = releases.resolve(release);
+        if (Files.exists(home)) {
+            return home.resolve("dunlin-node");
+        }
+        Files.createDirectory(home);
+        Path log = releases.resolve("build.log");
         var build =
                 Programs.builder(
                                 "sh",
