@@ -4,7 +4,7 @@
 name: dunlin
 
 x-dunlin: &dunlin
-  image: ${DUNLIN_IMAGE:-dunlin:1.0.0-SNAPSHOT}
+  image: ${DUNLIN_IMAGE:-dunlin:1.0.0}
 
 x-node: &node
   <<: *dunlin
