@@ -320,13 +320,13 @@ final class LosslessScenarios {
         return DataSet.SLOTS.stream().allMatch(slot -> cluster.serving(slot) != null);
     }
 
-    /// The operator acts only for a shard of which no member has its data any more.
+    /// The operator acts only for a shard of which no member has its data any more. That includes a shard that was being switched
+    /// off: its replicas refuse TAKEOVER, and name ACCEPT-LOSS.
     private void acceptLosses() {
         for (SimNode node : cluster.nodes()) {
             ShardRecord record = node.view().inSync().record();
             if (node.running()
                     && record != null
-                    && record.lossless()
                     && isLost(record)
                     && node.command(new ClusterCommand.AcceptLoss()) instanceof CommandResult.Ok) {
                 cluster.trace.say(cluster.clock, "n" + node.index, "--- loss accepted");

@@ -17,6 +17,11 @@ class LosslessSimulationTest {
     }
 
     @Test
+    void givenAShardThatIsBeingSwitchedOff_whenItsOnlyMemberIsLost_thenAcceptLossStartsIt() {
+        LosslessScenarios.mixed(2654);
+    }
+
+    @Test
     void
             givenFaultsInTheMiddleOfAStep_whenTheyEnd_thenNoAcknowledgedWriteIsLostAndTheClusterHeals() {
         Seeds.forEachSeed(SEEDS, LosslessRaces::run);
