@@ -36,8 +36,10 @@ public final class MaintenanceService extends MaintenanceServiceGrpc.Maintenance
         if (reconciled) {
             throw new Refused(
                     Refused.Code.PRECONDITION,
-                    "in Kubernetes the control plane adds, removes and restarts nodes by itself",
-                    instead);
+                    "this control plane has --ensure-shards, as on Kubernetes, so it manages the nodes by itself",
+                    "on Kubernetes: "
+                            + instead
+                            + "; elsewhere, restart the control plane without its --ensure options");
         }
     }
 
