@@ -385,7 +385,8 @@
                     <include>image/lib/*.jar</include>
                   </includes>
                   <excludes>
-                    <exclude>${project.build.finalName}*.jar</exclude>
+                    <exclude>${project.build.finalName}.jar</exclude>
+                    <exclude>${project.build.finalName}-tests.jar</exclude>
                   </excludes>
                 </fileset>
               </filesets>
