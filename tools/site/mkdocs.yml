@@ -76,6 +76,7 @@ nav:
   - Reference:
       - Commands: docs/compatibility.md
       - Configuration: docs/configuration.md
+      - docs/metrics.md
       - docs/limits.md
       - docs/performance.md
       - docs/glossary.md

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.node.testkit.GeneratedPage;
 import dev.dunlin.testkit.Authority;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
@@ -25,7 +26,6 @@ class DashboardAndAlertsTest {
     private static final Path ALERTS = Path.of("../deploy/helm/dunlin/files/alerts.yaml");
     private static final Path DASHBOARD = ALERTS.resolveSibling("dashboard.json");
     private static final Path CASES = Path.of("src/test/resources/alert-cases.yaml");
-    private static final Path MANUAL = Path.of("../docs/monitoring.md");
 
     @TempDir private Path dir;
 
@@ -66,14 +66,17 @@ class DashboardAndAlertsTest {
             assertThat(TestNodes.info(replica, "listener2"))
                     .isEqualTo("name=tls,bind=127.0.0.1,port=" + ports.get(2));
             Set<String> exported = new TreeSet<>();
+            var scrapes = new StringBuilder();
             for (Scrape page :
                     List.of(
                             Scrape.with(ports.get(1), "redis_master_link_up", 1),
                             Scrape.with(ports.get(0), "redis_connected_slaves", 1))) {
                 Programs.succeed(Programs.builder("promtool", "check", "metrics"), page.text());
                 exported.addAll(page.names());
-                assertThat(MANUAL).content().contains(found("# TYPE (\\w+)", page.text()));
+                scrapes.append(page.text());
             }
+            GeneratedPage.check(
+                    "metrics.md", ReferencePage.of(Files.readString(ALERTS), scrapes.toString()));
 
             for (Path file : List.of(ALERTS, DASHBOARD)) {
                 assertThat(
@@ -93,7 +96,7 @@ class DashboardAndAlertsTest {
 
         List<String> alerts = found("alert: (\\w+)", Files.readString(ALERTS));
         assertThat(CASES).content().contains(alerts);
-        assertThat(MANUAL).content().contains(alerts);
+        assertThat(ReferencePage.of(Files.readString(ALERTS), "")).contains(alerts);
     }
 
     @Test
