@@ -13,11 +13,12 @@ final class AuditedCommands {
     // spotless:off
     /// Commands with the flag ADMIN that only read, or only concern their own connection. Control planes and replicas send them all the time.
     private static final Set<String> ROUTINE = Set.of(
-            "acl|dryrun", "acl|getuser", "acl|list", "acl|users", "client|list", "client|no-evict",
+            "acl|dryrun", "acl|getuser", "acl|list", "acl|users", "changefeed|archived", "changefeed|state",
+            "client|list", "client|no-evict",
             "cluster|count-failure-reports", "cluster|getslotmigrations", "cluster|replicas", "cluster|slaves", "cluster|slot-load",
             "commandlog|get", "commandlog|len", "config|get", "hotkeys|get",
             "latency|doctor", "latency|graph", "latency|histogram", "latency|history", "latency|latest",
-            "module|list", "pfselftest", "replconf", "slowlog|get", "slowlog|len", "storedconfig|check", "storedconfig|get");
+            "module|list", "pfselftest", "replconf", "slowlog|get", "slowlog|len", "standby|apply", "storedconfig|check", "storedconfig|get");
 
     /// Commands that delete or replace data without naming keys.
     private static final Set<String> FLUSHES = Set.of(
@@ -30,7 +31,7 @@ final class AuditedCommands {
     /// Commands that accept only options, numbers, addresses and names. So do the flushes and most subcommands of CLUSTER.
     private static final Set<String> WITHOUT_VALUES = Set.of(
             "acl|deluser", "acl|log", "bgsave", "client|kill", "client|pause", "client|unblock", "failover", "function|delete",
-            "replicaof", "sentinel|failover", "shutdown", "slaveof");
+            "replicaof", "sentinel|failover", "shutdown", "slaveof", "standby|demote", "standby|pair");
     // spotless:on
 
     private AuditedCommands() {}

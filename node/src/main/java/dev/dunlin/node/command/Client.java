@@ -48,6 +48,7 @@ public final class Client {
     private boolean importSource;
     private boolean asking;
     private SlotSet copying = SlotSet.EMPTY;
+    private boolean copiesExpired;
     private @Nullable UnfinishedWork unfinished;
     private boolean closeAfterReply;
     private boolean dismissed;
@@ -370,12 +371,25 @@ public final class Client {
     }
 
     /// {@return the slots of another node whose keys the client may write, because it is that node and hands them over}
-    SlotSet copying() {
+    public SlotSet copying() {
         return copying;
     }
 
     public void copying(SlotSet slots) {
         copying = slots;
+    }
+
+    /// {@return whether it is the source of a migration that sends expired keys too, because a follower still has them}
+    public boolean copiesExpired() {
+        return copiesExpired && !copying.isEmpty();
+    }
+
+    public boolean offersExpired() {
+        return copiesExpired;
+    }
+
+    public void offersExpired(boolean on) {
+        copiesExpired = on;
     }
 
     public boolean closeAfterReply() {
@@ -557,5 +571,6 @@ public final class Client {
         importSource = false;
         asking = false;
         copying = SlotSet.EMPTY;
+        copiesExpired = false;
     }
 }

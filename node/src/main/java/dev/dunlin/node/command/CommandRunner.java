@@ -382,13 +382,17 @@ public final class CommandRunner {
                             unixMs,
                             (client, command, args) -> {
                                 RespError refusal = guards.refusal(ctx, client, command, args);
-                                if (refusal == null || !END_A_WAIT.contains(refusal.prefix())) {
+                                if (refusal == null || !endsWait(refusal)) {
                                     return null;
                                 }
                                 countRefusedWait(command, refusal);
                                 return refusal;
                             });
         }
+    }
+
+    private static boolean endsWait(RespError refusal) {
+        return END_A_WAIT.contains(refusal.prefix()) || refusal.equals(RespError.STANDBY);
     }
 
     private void countRefusedWait(Command command, RespError refusal) {
@@ -660,6 +664,13 @@ public final class CommandRunner {
             ctx.enter(scripts, scriptsUnixMs);
             wantedReplies = scriptsReplies;
             heapOverfull = overfull;
+        }
+    }
+
+    /// Logs a mark as a part of the unit of [#runTogether].
+    public void logInside(byte[][] mark) {
+        if (log.isActive()) {
+            unit.add(0, mark);
         }
     }
 

@@ -48,7 +48,7 @@ public final class FieldExpiry {
         }
         long unixMs = ctx.unixMs();
         int left = ref;
-        if (ctx.finder().mayDeleteExpired() && isDue(ctx, ref, unixMs)) {
+        if (ctx.finder().mayDeleteExpired(slot) && isDue(ctx, ref, unixMs)) {
             var gone = new ArrayList<byte[]>();
             byte[] key = args.copy(argument);
             left = remove(ctx, database, slot, ref, keyHash, unixMs, gone);
@@ -126,7 +126,9 @@ public final class FieldExpiry {
             Database database = ctx.keyspace().database(i);
             while (true) {
                 int ref = database.firstTimed();
-                if (ref == CommandContext.MISSING || !isDue(ctx, ref, unixMs)) {
+                if (ref == CommandContext.MISSING
+                        || !isDue(ctx, ref, unixMs)
+                        || ctx.finder().isKept(ref)) {
                     break;
                 }
                 expireSome(ctx, database, ref, unixMs, log);

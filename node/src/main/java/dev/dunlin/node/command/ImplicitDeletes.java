@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.log.Effects;
 import dev.dunlin.node.command.stats.KeyspaceStats;
@@ -87,6 +89,29 @@ public final class ImplicitDeletes {
                 db.dropSlot(slot);
             }
         }
+    }
+
+    /// Deletes all keys that a database has in these slots, as FLUSHDB does. The caller calls [ChangeListeners#emptied].
+    public void flushSlots(Database db, SlotSet slots) {
+        if (!listeners.watches().isEmpty()) {
+            listeners
+                    .watches()
+                    .databaseChanged(
+                            db.number(),
+                            key ->
+                                    new Watches.Fate(
+                                            slots.contains(Slot.ofKey(key))
+                                                    && ctx.finder().exists(db, key),
+                                            false,
+                                            false));
+        }
+        listeners.blockedKeys().databaseChanged(db.number());
+        slots.forEach(slot -> {
+            if (db.slotSize(slot) > 0) {
+                ctx.countChanges(db.slotSize(slot));
+                db.dropSlot(slot);
+            }
+        });
     }
 
     /// Takes longer than [Database#dropSlot], but the listeners are notified of every key.

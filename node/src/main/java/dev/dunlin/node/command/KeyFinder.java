@@ -67,7 +67,7 @@ public final class KeyFinder {
         if (seesExpired()) {
             return ref;
         }
-        if (mayDeleteExpired()) {
+        if (mayDeleteExpired(slot)) {
             ctx.deletes().expireOnAccess(db, slot, ref, hashOfKey);
         }
         return MISSING;
@@ -77,6 +77,7 @@ public final class KeyFinder {
     /// The same is true of a program that copies a data set here.
     boolean seesExpired() {
         return ctx.client().fromPrimary()
+                || ctx.client().copiesExpired()
                 || (ctx.client().importSource() && ctx.services().importsData());
     }
 
@@ -84,10 +85,12 @@ public final class KeyFinder {
     /// a data set is imported: replicas, which get the write too, would apply it to the old value.
     /// So does a write of a client on a replica, which would change a value that no client can
     /// read.
-    boolean mayDeleteExpired() {
-        return ctx.services().mayExpire()
-                || (ctx.isWriting()
-                        && (ctx.services().importsData() || ctx.services().isWritableReplica()));
+    boolean mayDeleteExpired(int slot) {
+        return (ctx.services().mayExpire()
+                        || (ctx.isWriting()
+                                && (ctx.services().importsData()
+                                        || ctx.services().isWritableReplica())))
+                && (ctx.isWriting() || !keyspace.keepsExpired(slot));
     }
 
     /// {@return the entry of a key, expired or not, or [CommandContext#MISSING]}
@@ -123,5 +126,10 @@ public final class KeyFinder {
         return ctx.database().slots() == 1
                 ? 0
                 : KeySlot.of(Entry.key(entry), Entry.keyBytes(entry));
+    }
+
+    /// {@return whether an entry must stay although it has expired} See [Keyspace#keepsExpired].
+    boolean isKept(int ref) {
+        return keyspace.feed().isOn() && keyspace.keepsExpired(slotOf(ctx.entry(ref)));
     }
 }

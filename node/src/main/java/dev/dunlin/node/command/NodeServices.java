@@ -7,6 +7,7 @@ import dev.dunlin.node.backup.LastBackup;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.lossless.InSyncMember;
@@ -149,6 +150,11 @@ public interface NodeServices {
 
     /// {@return the node's copy of the cluster's stored configuration}
     ConfigurationStore storedConfiguration();
+
+    ChangeFeed changeFeed();
+
+    /// {@return whether a standby has memory for more writes of its source}
+    boolean hasRoomForStandby();
 
     HeldSlots heldSlots();
 

@@ -55,6 +55,9 @@ public final class Removals {
     }
 
     private boolean expireEntry(Database database, int ref) {
+        if (ctx.finder().isKept(ref)) {
+            return false;
+        }
         boolean listening = log.isActive();
         byte[] key = ctx.deletes().expire(database, ref, listening);
         if (key == null) {

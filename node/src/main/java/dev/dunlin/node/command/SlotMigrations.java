@@ -4,6 +4,9 @@ package dev.dunlin.node.command;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.Handover;
+import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.feed.StandbyPosition;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -77,6 +80,11 @@ public interface SlotMigrations {
     ///
     /// @throws CommandException when `client` sends no slots
     void prepare(Client client);
+
+    /// Logs what a follower needs to go on with the slots that `client` has sent.
+    ///
+    /// @throws CommandException when that is not possible. The migration has failed then
+    void handOver(Client client, Handover handover, Pairing ofSource, StandbyPosition position);
 
     /// Takes the slots that `client` has sent, and answers.
     ///

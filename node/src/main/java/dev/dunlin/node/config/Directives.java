@@ -235,6 +235,8 @@ public final class Directives {
             "bytes of the replication stream kept for replicas that reconnect; at least 16kb are kept");
     public static final Setting<Long> REPL_BACKLOG_TTL = REPLICATION.mutable("repl-backlog-ttl", longInteger(0, Long.MAX_VALUE), 3600L,
             "seconds after the last replica has gone until the backlog is freed; 0 for never. In a cluster it is kept while the shard has other nodes");
+    public static final Setting<Long> CHANGE_FEED_BACKLOG_BYTES = REPLICATION.mutable("change-feed-backlog-size", memory(0), 64L << 20,
+            "the least backlog while an archive or a standby follows the cluster, but at most a sixteenth of maxmemory. A follower that misses more copies the shard again");
     public static final Setting<Integer> REPL_TIMEOUT = REPLICATION.mutable("repl-timeout", integer(1, MAX), 60,
             "seconds without traffic after which a replication link is closed");
     public static final Setting<Integer> REPL_PING_REPLICA_PERIOD = REPLICATION.mutable("repl-ping-replica-period", integer(1, MAX), 10,

@@ -2,6 +2,7 @@
 package dev.dunlin.node.health;
 
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,15 +19,20 @@ public final class NodeHealth {
     public static final long STALLED_MS = 5000;
 
     private final LongSupplier idleMs;
+    private final BooleanSupplier standby;
     private volatile @Nullable String obstacle = Readiness.STARTING;
+    private volatile boolean hasSlots;
 
     /// @param idleMs how long the node's loop has not run; called on any thread
-    public NodeHealth(LongSupplier idleMs) {
+    /// @param standby whether the cluster is a standby, or was demoted; called on any thread
+    public NodeHealth(LongSupplier idleMs, BooleanSupplier standby) {
+        this.standby = standby;
         this.idleMs = idleMs;
     }
 
     /// Records the state of the node. Called on every tick.
     public void observe(Readiness.Facts facts) {
+        hasSlots = facts.cluster() == null || !facts.cluster().myShardSlots().isEmpty();
         String now = Readiness.obstacle(facts);
         if (!Objects.equals(now, obstacle)) {
             obstacle = now;
@@ -48,5 +54,19 @@ public final class NodeHealth {
             return alive;
         }
         return reason == null ? HttpPort.Answer.ok("ready") : HttpPort.Answer.unavailable(reason);
+    }
+
+    /// {@return whether clients that write should be sent to this node's cluster} A node without slots does not know the cluster's role.
+    public HttpPort.Answer active() {
+        if (standby.getAsBoolean()) {
+            return HttpPort.Answer.unavailable("the cluster is not the active one");
+        }
+        HttpPort.Answer ready = ready();
+        if (!ready.isOk()) {
+            return ready;
+        }
+        return hasSlots
+                ? HttpPort.Answer.ok("active")
+                : HttpPort.Answer.unavailable("the node's shard has no slots");
     }
 }

@@ -4,6 +4,8 @@ package dev.dunlin.node.metrics;
 import static dev.dunlin.node.metrics.Metrics.by;
 
 import dev.dunlin.base.build.Build;
+import dev.dunlin.base.feed.FeedStatus;
+import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.node.metrics.Reading.Calls;
@@ -208,6 +210,13 @@ final class NodeMetrics {
         page.gauge("dunlin_backup_last_success_timestamp_seconds", backups.last().madeSeconds(), "When the last whole backup was made; 0 for never.");
         page.gauge("dunlin_backup_last_failure_timestamp_seconds", backups.last().failedSeconds(), "When a backup failed after that; 0 if none did.");
         page.gauge("dunlin_backup_max_age_seconds", backups.ageMaxSeconds(), "The directive cluster-backup-max-age.");
+        FeedStatus feed = membership.feed();
+        page.gauge("dunlin_standby", feed.role() == Pairing.Role.STANDBY, "Whether this node's cluster is a standby.");
+        page.gauge("dunlin_standby_demoted", feed.role() == Pairing.Role.DEMOTED, "Whether this node's cluster was active, and neither accepts writes nor follows.");
+        page.gauge("dunlin_standby_generation", feed.generation(), "Rises with each promotion; 0 without a standby.");
+        page.gauge("dunlin_standby_lag_seconds", Math.max(0, feed.lagMs()) / 1e3, "How far this shard of a standby is behind its source.");
+        page.gauge("dunlin_standby_incomplete_slots", feed.incompleteSlots(), "Slots of this shard of a standby that are being copied, or wait for that.");
+        page.gauge("dunlin_archive_lag_seconds", Math.max(0, feed.archiveLagMs()) / 1e3, "Age of the newest time that the archive has reported as restorable; 0 without an archive.");
         DurabilityFacts durability = membership.durability();
         if (durability != null) {
             durability(page, durability);

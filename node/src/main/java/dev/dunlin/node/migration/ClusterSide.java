@@ -5,6 +5,7 @@ import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.lossless.InSyncMember;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -15,11 +16,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param membership this node in its cluster, or null before it has joined
 /// @param inSync this node's part in lossless mode
+/// @param feed logs when slots change their owner
 /// @param mayChange whether this node is a primary whose log may grow now
 /// @param takesWrites whether the disk and the replicas have room for more writes
 public record ClusterSide(
         Supplier<@Nullable ClusterMember> membership,
         Supplier<InSyncMember> inSync,
+        ChangeFeed feed,
         BooleanSupplier mayChange,
         BooleanSupplier takesWrites) {
     private ClusterMember member() {

@@ -3,6 +3,9 @@ package dev.dunlin.node.migration;
 
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.Handover;
+import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.feed.StandbyPosition;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.model.ClusterView;
@@ -46,6 +49,8 @@ final class IncomingMigrations {
             "Connection lost to source. Check CLUSTER GETSLOTMIGRATIONS on the source node for more"
                     + " information.";
 
+    private static final String NO_HANDOVER =
+            "The target node is paused, or has another role in its pair of clusters than the source";
     private static final RespError NO_SOURCE =
             RespError.of("ERR This command should only be used by slot migration clients");
     private static final RespError BUSY =
@@ -118,6 +123,9 @@ final class IncomingMigrations {
         if (cluster.viewOfPrimary() == null) {
             // Not now: the log must not grow.
             return Math.max(1, left);
+        }
+        if (client.offersExpired()) {
+            cluster.feed().switchOn();
         }
         receiver.rules().asked(left);
         receiver.progress(loop.steadyMs());
@@ -224,6 +232,18 @@ final class IncomingMigrations {
         receiver.rules().prepared(epochMax, cluster.steadyMs());
         receiver.progress(loop.steadyMs());
         return epochMax;
+    }
+
+    /// The mark precedes the claim, and the replicas have it before the claim. So no crash can leave slots without it.
+    void handOver(Client client, Handover handover, Pairing ofSource, StandbyPosition position) {
+        MigrationTarget receiver = require(client);
+        if (cluster.viewOfPrimary() == null
+                || !handover.slots().equals(receiver.slots())
+                || !cluster.feed().expect(handover, ofSource, position)) {
+            receiver.rules().fail(NO_HANDOVER);
+            receiver.progress(loop.steadyMs());
+            throw new CommandException(RespError.of("ERR " + NO_HANDOVER));
+        }
     }
 
     /// Takes the slots, when the replicas have the remaining keys too.

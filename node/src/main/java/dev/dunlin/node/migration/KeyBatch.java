@@ -60,6 +60,10 @@ final class KeyBatch {
     private final long unixMs;
     private final long startNs = System.nanoTime();
     private final ByteBuf payload = PooledByteBufAllocator.DEFAULT.directBuffer(FIRST_BYTES);
+
+    /// What has expired before this time is left out.
+    private long seenAtMs;
+
     private int replies;
     private int steps;
 
@@ -70,9 +74,15 @@ final class KeyBatch {
     private int stringSlot;
     private long stringBytes;
 
+    /// Makes this batch copy keys and fields that have expired too.
+    void includeExpired() {
+        seenAtMs = Long.MIN_VALUE;
+    }
+
     private KeyBatch(CommandContext context, NodeLoop loop) {
         this.context = context;
         this.unixMs = loop.unixMs();
+        this.seenAtMs = unixMs;
     }
 
     /// {@return a batch with what `filler` adds, which must not change the data set}
@@ -132,9 +142,9 @@ final class KeyBatch {
     /// {@return whether the key has expired, or all fields of its hash have}
     boolean hasExpired(int ref) {
         long entry = context.entry(ref);
-        return (Entry.expires(entry) && unixMs > Entry.expireAtMs(entry))
+        return (Entry.expires(entry) && seenAtMs > Entry.expireAtMs(entry))
                 || (TimedHash.is(Entry.kind(entry))
-                        && context.values().hashes().open(ref).seenAt(unixMs).shownCount() == 0);
+                        && context.values().hashes().open(ref).seenAt(seenAtMs).shownCount() == 0);
     }
 
     void command(List<byte[]> words) {
@@ -206,7 +216,7 @@ final class KeyBatch {
 
     /// {@return the whole DUMP payload of an entry, which the caller must release}
     ByteBuf dump(int ref, DataFormat format) {
-        return EntryDump.of(context, ref, unixMs, format);
+        return EntryDump.of(context, ref, seenAtMs, format);
     }
 
     /// Adds what comes before the payload in a RESTORE.

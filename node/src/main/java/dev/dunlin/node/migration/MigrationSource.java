@@ -20,6 +20,7 @@ import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.store.keyspace.FeedData;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import java.util.ArrayList;
@@ -41,6 +42,8 @@ final class MigrationSource implements TargetLink.Listener {
     /// answer that arrived during a script is processed.
     private static final int PAUSE_MS = 10;
 
+    private static final Consumer<KeyBatch> INCLUDE_EXPIRED = KeyBatch::includeExpired;
+
     private final NodeLoop loop;
     private final CommandContext context;
     private final ClusterSide cluster;
@@ -61,6 +64,9 @@ final class MigrationSource implements TargetLink.Listener {
 
     /// Whether the slots are offered in the shard's record, which then decides the migration (ADR 37).
     private boolean offered;
+
+    /// Whether a follower can go on with the slots at the target. That needs the very same keys there, also those that have expired.
+    private boolean handsOver;
 
     /// The state in which a test wants the migration to pause, and what it would do next.
     private String haltAt = "";
@@ -140,6 +146,7 @@ final class MigrationSource implements TargetLink.Listener {
 
     void start(ChannelFactory<Channel> sockets, ClusterView view) {
         rules.connecting(cluster.steadyMs());
+        handsOver = redis == null && context.keyspace().feed().isOn();
         NodeView node = view.node(target());
         if (node == null) {
             rules.notConnected("target node not found");
@@ -216,6 +223,7 @@ final class MigrationSource implements TargetLink.Listener {
                 if (offered) {
                     cluster.execute(new ClusterCommand.WithdrawSlots(slots));
                 }
+                cluster.feed().migrationEnded(slots);
                 close();
                 answerRequester();
             }
@@ -349,7 +357,9 @@ final class MigrationSource implements TargetLink.Listener {
     }
 
     private void establish() {
-        if (redis == null) {
+        if (handsOver) {
+            ask(List.of("CLUSTER", "SYNCSLOTS", "FEED"), offer());
+        } else if (redis == null) {
             ask(offer());
         } else {
             redis.beginSnapshot();
@@ -370,12 +380,27 @@ final class MigrationSource implements TargetLink.Listener {
         if (redis != null && !cluster.hasRecord()) {
             redis.endStream();
         } else if (!cluster.hasRecord() && !offered) {
-            ask(List.of("CLUSTER", "SYNCSLOTS", "TAKE"));
+            ask(handover(), List.of("CLUSTER", "SYNCSLOTS", "TAKE"));
         } else if (transfer == null || !offered) {
             rules.refused("The durability of the source has changed");
         } else if (succeeds(new ClusterCommand.GiveSlots(slots))) {
-            ask(List.of("CLUSTER", "SYNCSLOTS", "TAKE", Long.toString(transfer.id())));
+            ask(handover(), List.of("CLUSTER", "SYNCSLOTS", "TAKE", Long.toString(transfer.id())));
         }
+    }
+
+    /// Releases the slots in the change feed. {@return the command that tells the target, or no words}
+    private List<String> handover() {
+        FeedData feed = context.keyspace().feed();
+        if (!handsOver || !feed.isOn()) {
+            return List.of();
+        }
+        return List.of(
+                "CLUSTER",
+                "SYNCSLOTS",
+                "HANDOVER",
+                cluster.feed().release(slots).toString(),
+                feed.state().pairing().toString(),
+                feed.position().within(slots).toString());
     }
 
     private List<String> offer() {
@@ -388,13 +413,24 @@ final class MigrationSource implements TargetLink.Listener {
     }
 
     private void ask(List<String> words) {
-        send(batch -> batch.command(words.stream().map(KeyPayload::word).toList()));
+        ask(List.of(), words);
+    }
+
+    /// @param first a command to send before the request, or no words
+    private void ask(List<String> first, List<String> request) {
+        send(batch ->
+                Stream.of(first, request)
+                        .filter(words -> !words.isEmpty())
+                        .forEach(words ->
+                                batch.command(words.stream().map(KeyPayload::word).toList())));
     }
 
     private void send(Consumer<KeyBatch> filler) {
         KeyBatch batch;
         try {
-            batch = KeyBatch.of(context, loop, filler);
+            batch =
+                    KeyBatch.of(
+                            context, loop, handsOver ? INCLUDE_EXPIRED.andThen(filler) : filler);
         } catch (OutOfMemoryError e) {
             rules.fail("No memory for buffers: " + e.getMessage());
             return;

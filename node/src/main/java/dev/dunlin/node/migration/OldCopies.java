@@ -6,6 +6,7 @@ import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.node.command.KeyPayload;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.log.WriteLog;
+import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.Keyspace;
@@ -29,6 +30,7 @@ final class OldCopies {
     private final NodeLoop loop;
     private final Keyspace keyspace;
     private final WriteLog log;
+    private final ChangeFeed feed;
     private final KeyMigrator.Arrivals deletions;
     private final Supplier<@Nullable ClusterView> view;
     private final Supplier<SlotSet> inUse;
@@ -40,12 +42,14 @@ final class OldCopies {
             NodeLoop loop,
             Keyspace keyspace,
             WriteLog log,
+            ChangeFeed feed,
             KeyMigrator.Arrivals deletions,
             Supplier<@Nullable ClusterView> view,
             Supplier<SlotSet> inUse) {
         this.loop = loop;
         this.keyspace = keyspace;
         this.log = log;
+        this.feed = feed;
         this.deletions = deletions;
         this.view = view;
         this.inUse = inUse;
@@ -53,6 +57,7 @@ final class OldCopies {
 
     /// Says that another node has, or may have, keys of these slots too. Replicas and files get to know that before anything else.
     void add(SlotSet slots) {
+        feed.changesCopies(slots);
         become(keyspace.moving().slots().union(slots));
     }
 
@@ -132,6 +137,7 @@ final class OldCopies {
     }
 
     private void deleteSome(int slot) {
+        feed.changesCopies(SlotSet.of(slot));
         for (int i = 0; i < keyspace.databases(); i++) {
             Database database = keyspace.database(i);
             if (database.slotSize(slot) > 0) {

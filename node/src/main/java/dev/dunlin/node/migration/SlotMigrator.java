@@ -5,6 +5,9 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.Handover;
+import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.feed.StandbyPosition;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
@@ -79,6 +82,7 @@ public final class SlotMigrator implements SlotMigrations {
                         loop,
                         context.keyspace(),
                         writeLog,
+                        cluster.feed(),
                         deletions,
                         cluster::viewOfPrimary,
                         this::slotsInUse);
@@ -195,6 +199,12 @@ public final class SlotMigrator implements SlotMigrations {
     }
 
     @Override
+    public void handOver(
+            Client client, Handover handover, Pairing ofSource, StandbyPosition position) {
+        receivers.handOver(client, handover, ofSource, position);
+    }
+
+    @Override
     public void take(Client client, long transferId) {
         receivers.take(client, transferId);
     }
@@ -235,6 +245,7 @@ public final class SlotMigrator implements SlotMigrations {
     @Override
     public void emptied() {
         receivers.fail("Data was flushed");
+        cluster.feed().changesCopies(SlotSet.ALL);
     }
 
     @Override
@@ -303,6 +314,7 @@ public final class SlotMigrator implements SlotMigrations {
         }
         openSlots.update();
         senders.checkProgress(cluster.view());
+        cluster.feed().refresh();
         receivers.checkProgress(cluster.view());
         if (task != null) {
             task.checkProgress(cluster.view());

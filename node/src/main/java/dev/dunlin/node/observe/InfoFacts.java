@@ -4,6 +4,7 @@ package dev.dunlin.node.observe;
 import dev.dunlin.base.cluster.BackupStatus;
 import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.SlotHold;
+import dev.dunlin.base.feed.FeedStatus;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +73,8 @@ public interface InfoFacts {
             String voters,
             DataPosition data,
             String writeRefusal,
-            Backups backups) {}
+            Backups backups,
+            FeedStatus feed) {}
 
     /// @param ageMaxSeconds `cluster-backup-max-age`
     record Backups(BackupStatus last, int ageMaxSeconds, SlotHold hold) {}

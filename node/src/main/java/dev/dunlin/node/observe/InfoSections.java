@@ -91,6 +91,7 @@ public final class InfoSections {
                     .field("data_offset", membership.data().offset())
                     .field("write_refusal", membership.writeRefusal());
             backups(text, membership.backups());
+            membership.feed().fields().forEach(text::field);
             membership.directiveSources().forEach(text::field);
             membership.promotion().forEach(text::field);
             membership.flushes().forEach(text::field);

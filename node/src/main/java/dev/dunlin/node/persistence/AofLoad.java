@@ -58,8 +58,14 @@ final class AofLoad {
         /// @param baseBytes size of the base
         /// @param cut the position in the replication history that the files contain, if any
         /// @param checksum that of the last increment
+        /// @param logEnd the last bytes of the replication stream before the cut, if the change feed is on
+        @SuppressWarnings("ArrayRecordComponent") // Results are not compared.
         record Loaded(
-                AofFiles files, long baseBytes, Optional<SnapshotCut> cut, AofChecksum checksum)
+                AofFiles files,
+                long baseBytes,
+                Optional<SnapshotCut> cut,
+                AofChecksum checksum,
+                byte[] logEnd)
                 implements Result {}
 
         /// The keyspace may contain part of the data, and must not be used.
@@ -182,13 +188,20 @@ final class AofLoad {
         awaitApplied();
         LOG.info("append-only file loaded files={} bytes={}", all.size(), bytesBefore);
         int db = commands.databaseOr(streamDb);
-        return new Result.Loaded(
-                files,
-                files.baseBytes(),
-                commands.hasFailures()
-                        ? Optional.of(new SnapshotCut(ReplicationId.DIVERGED, 0, db))
-                        : track.cut(db),
-                checksums.adopt());
+        if (commands.hasFailures()) {
+            return new Result.Loaded(
+                    files,
+                    files.baseBytes(),
+                    Optional.of(new SnapshotCut(ReplicationId.DIVERGED, 0, db)),
+                    checksums.adopt(),
+                    new byte[0]);
+        }
+        Optional<SnapshotCut> cut = track.cut(db);
+        byte[] logEnd =
+                cut.isPresent() && commands.isFollowed()
+                        ? track.logEnd().read(files.path(all.getLast()), cut.get().offset())
+                        : new byte[0];
+        return new Result.Loaded(files, files.baseBytes(), cut, checksums.adopt(), logEnd);
     }
 
     private void requireSynced(AofFile file, long validBytes) throws IOException {
@@ -220,7 +233,8 @@ final class AofLoad {
                     DumpVerifier.isDamaged(from));
         }
         files.beginWith(from, NewBase.of(from, true).sum());
-        return new Result.Loaded(files, files.baseBytes(), track.cut(streamDb), new AofChecksum());
+        return new Result.Loaded(
+                files, files.baseBytes(), track.cut(streamDb), new AofChecksum(), new byte[0]);
     }
 
     private int lastWithBytes(List<AofFile> all) throws IOException {

@@ -162,6 +162,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
                                             replication
                                                     .log()
                                                     .resetTo(cut.offset(), cut.streamDb()));
+                            replication.loadedLogEnd(loaded.logEnd());
                             AofLog begun = begin(opened);
                             state = State.ON;
                             previous = Previous.LOADED;

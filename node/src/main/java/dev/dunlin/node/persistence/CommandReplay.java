@@ -21,4 +21,7 @@ public interface CommandReplay {
 
     /// {@return the database that the last command of all files has left selected, or `before` when there was none}
     int databaseOr(int before);
+
+    /// {@return whether the change feed of the loaded data is on}
+    boolean isFollowed();
 }

@@ -95,6 +95,15 @@ final class FullSync {
         }
     }
 
+    void dropFollowers() {
+        for (PrimaryFeed feed : List.copyOf(feeds)) {
+            if (feed.options().isFollower()) {
+                LOG.info("follower's snapshot dropped reason=replica_waits");
+                feed.close();
+            }
+        }
+    }
+
     /// Continues in a separate turn of the loop.
     void schedule() {
         if (!scheduled && !done) {

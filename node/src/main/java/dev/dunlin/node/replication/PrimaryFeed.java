@@ -5,8 +5,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +36,10 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(PrimaryFeed.class);
 
     private static final int SLICE_BYTES = 64 << 10;
+
+    /// A follower gets the writes of this time together, which saves a system call for each turn of the loop.
+    private static final long FOLLOWER_BATCH_MS = 10;
+
     private static final WriteBufferWaterMark WATER_MARK =
             new WriteBufferWaterMark(256 << 10, 1 << 20);
 
@@ -67,6 +73,13 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
 
     private boolean logAwaitsCommit;
 
+    private final EventLoop loop;
+
+    /// Whether a follower's next batch is scheduled, and up to which offset it gets the log without that delay.
+    private boolean batchScheduled;
+
+    private long urgentOffset;
+
     PrimaryFeed(
             Channel channel,
             ReplicaOptions options,
@@ -75,6 +88,7 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
             ReplicationStats stats,
             Owner owner) {
         this.socket = new PeerSocket(channel);
+        this.loop = channel.eventLoop();
         this.stats = stats;
         this.options = options;
         this.progress = progress;
@@ -267,8 +281,33 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
         reader = log.openReader(offset, limit, this::pump);
     }
 
-    /// Sends as much of the log as the socket accepts. If that fails, this replica is dropped, and the log's other readers go on.
+    void sendAtOnceUpTo(long offset) {
+        urgentOffset = offset;
+        if (options.isFollower()) {
+            pump();
+        }
+    }
+
     private void pump() {
+        LogReader from = reader;
+        if (from == null
+                || !options.isFollower()
+                || from.offset() < urgentOffset
+                || from.available() >= SLICE_BYTES) {
+            sendNow();
+        } else if (!batchScheduled && (from.available() > 0 || from.overrun())) {
+            batchScheduled = true;
+            var _ = loop.schedule(this::sendBatch, FOLLOWER_BATCH_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void sendBatch() {
+        batchScheduled = false;
+        sendNow();
+    }
+
+    /// Sends as much of the log as the socket accepts. If that fails, this replica is dropped, and the log's other readers go on.
+    private void sendNow() {
         try {
             sendLog();
         } catch (RuntimeException | OutOfMemoryError e) {

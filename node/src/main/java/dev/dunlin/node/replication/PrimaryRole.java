@@ -100,6 +100,17 @@ public final class PrimaryRole {
         keepsBacklog = keep;
     }
 
+    /// Keeps a backlog from now on, without waiting for the next tick.
+    public void startBacklog() {
+        keepsBacklog = true;
+        ensureBacklogIfKept();
+    }
+
+    /// Sends the log so far to the followers without the delay that collects writes.
+    public void sendToFollowersNow() {
+        feeds.sendToFollowersNow();
+    }
+
     /// Disconnects all replicas.
     public void closeFeeds() {
         feeds.closeAll();
@@ -186,7 +197,10 @@ public final class PrimaryRole {
             return Optional.of("-ERR value is not an integer or out of range");
         }
         var request = new PsyncRequest(ReplicationId.parse(id), nextByte, failover);
-        refusal = notAdmitted(session).or(() -> notInSync(session.options(), request));
+        refusal =
+                notAdmitted(session)
+                        .or(() -> notInSync(session.options(), request))
+                        .or(() -> notFollowable(session.options(), request));
         if (refusal.isEmpty()) {
             session.attach(
                     feeds.psync(
@@ -206,6 +220,21 @@ public final class PrimaryRole {
                     "-NOMASTERLINK Can't SYNC until this lossless shard has committed its writes");
         }
         return Optional.empty();
+    }
+
+    /// {@return why a follower does not get the log} It would not read a snapshot that it has not asked for.
+    private Optional<String> notFollowable(ReplicaOptions reader, PsyncRequest request) {
+        if (!reader.isFollower()) {
+            return Optional.empty();
+        }
+        if (replication.isReplica()) {
+            return Optional.of("-NOMASTERLINK Only a primary has followers");
+        }
+        return reader.rdbOnly()
+                        || PsyncDecision.decide(request, state.history(), state.log())
+                                instanceof PsyncDecision.Partial
+                ? Optional.empty()
+                : Optional.of("-NOMASTERLINK The backlog does not have this offset");
     }
 
     /// {@return why lossless mode refuses this sync for the moment} The replica asks again when the shard's record changes.

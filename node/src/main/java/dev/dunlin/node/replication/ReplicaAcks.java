@@ -5,6 +5,7 @@ import dev.dunlin.base.cluster.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The attached replicas of this node, and how many of them meet a condition: for WAIT, WAITAOF,
 /// `min-replicas-to-write` and `repl-timeout`.
@@ -16,6 +17,7 @@ import java.util.List;
 public final class ReplicaAcks {
     private final List<ReplicaProgress> connections = new ArrayList<>();
     private final List<ReplicaProgress> replicas = new ArrayList<>();
+    private final List<ReplicaProgress> followers = new ArrayList<>();
 
     /// A replica attached.
     public void add(ReplicaProgress replica) {
@@ -23,10 +25,25 @@ public final class ReplicaAcks {
         replicas.add(replica);
     }
 
+    /// A reader of the change feed has attached. It is neither among the [#connections] nor among the [#replicas].
+    void addFollower(ReplicaProgress follower) {
+        followers.add(follower);
+    }
+
+    public int followers() {
+        return followers.size();
+    }
+
+    /// {@return the connections and the followers}
+    List<ReplicaProgress> readers() {
+        return Stream.concat(connections.stream(), followers.stream()).toList();
+    }
+
     /// A replica has disconnected.
     public void remove(ReplicaProgress replica) {
         connections.remove(replica);
         replicas.remove(replica);
+        followers.remove(replica);
     }
 
     /// Lets only the connections with a [ReplicaProgress#node] count.

@@ -103,6 +103,10 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
         }
     }
 
+    void sendToFollowersNow() {
+        List.copyOf(feeds).forEach(feed -> feed.sendAtOnceUpTo(state.log().offset()));
+    }
+
     /// Answers PSYNC.
     PrimaryFeed psync(
             Channel channel,
@@ -123,7 +127,12 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
                         feed.progress().ip(),
                         feed.progress().port(),
                         nextByte);
-                feed.startPartial(state, nextByte, config.outputLimit());
+                feed.startPartial(
+                        state,
+                        nextByte,
+                        options.isFollower()
+                                ? ReplicaRoom.ofFollower(config.outputLimit())
+                                : config.outputLimit());
             }
             case PsyncDecision.Full(PsyncDecision.Reason reason) -> {
                 if (request.id().isPresent()) {
@@ -190,6 +199,10 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
                         host.steadyMs());
         PrimaryFeed feed = new PrimaryFeed(channel, options, progress, host, state.stats(), this);
         feeds.add(feed);
+        if (options.isFollower()) {
+            acks.addFollower(progress);
+            return feed;
+        }
         acks.add(progress);
         if (options.mayBeMember()) {
             members.attached(progress, options.nodeId(), state.log().offset());
@@ -225,7 +238,9 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
         double sent = running == null ? 0 : running.sentPart();
         double share = 1;
         for (PrimaryFeed feed : feeds) {
-            share = Math.min(share, ReplicaRoom.share(feed.progress(), sent, steadyMs));
+            if (!feed.options().isFollower()) {
+                share = Math.min(share, ReplicaRoom.share(feed.progress(), sent, steadyMs));
+            }
         }
         long allowed = (long) (share * bytesMax);
         log.holdWritesAbove(allowed);
@@ -257,6 +272,10 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
     /// Starts the next full sync if it is due. Called for each new replica and at each tick.
     void startIfDue(ReplicationConfig config) {
         refuseUnreadable();
+        if (running != null && waiting.stream().anyMatch(feed -> feed.progress().node() != null)) {
+            // A snapshot for another region may take long, and the shard lacks a copy meanwhile.
+            running.dropFollowers();
+        }
         if (running != null || waiting.isEmpty() || !host.mayOpenSnapshot()) {
             return;
         }

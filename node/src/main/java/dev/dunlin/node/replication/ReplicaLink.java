@@ -3,6 +3,7 @@ package dev.dunlin.node.replication;
 
 import dev.dunlin.base.Invariant;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.feed.FeedMarks;
 import dev.dunlin.formats.replication.ProtocolViolation;
 import dev.dunlin.formats.replication.RdbTransferParser;
 import dev.dunlin.formats.replication.ReplicaStreamParser;
@@ -672,8 +673,9 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         if (command.is(0, "select") && command.argumentCount() == 2) {
             db = database(command.text(1));
         } else if (command.is(0, "replconf")) {
-            control = !inTransaction && !command.is(1, "capa");
-            if (command.is(1, "capa")) {
+            boolean ofDataSet = command.is(1, "capa") && !isIdleMark(command);
+            control = !inTransaction && !ofDataSet;
+            if (ofDataSet) {
                 // It is about the data set; see the keyspace's MigratingSlots.
                 applyWrite(command);
             } else if (command.is(1, "getack")) {
@@ -690,6 +692,11 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         } else {
             applyWrite(command);
         }
+    }
+
+    private static boolean isIdleMark(ReplicatedCommand command) {
+        return command.argumentCount() == 3
+                && FeedMarks.textOf(FeedMarks.IDLE, command.text(2)) != null;
     }
 
     private void applyWrite(ReplicatedCommand command) {

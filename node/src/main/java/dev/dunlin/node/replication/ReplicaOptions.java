@@ -2,6 +2,7 @@
 package dev.dunlin.node.replication;
 
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.feed.FeedMarks;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -37,6 +38,7 @@ public final class ReplicaOptions {
     private boolean dunlin;
     private boolean redisTypes;
     private boolean readsRdb14;
+    private boolean follower;
     private int valkeyVersion;
     private boolean inCluster;
     private @Nullable ReplicaIdentity identity;
@@ -78,6 +80,7 @@ public final class ReplicaOptions {
                 psync2 |= value.equalsIgnoreCase("psync2");
                 dunlin |= value.equalsIgnoreCase(FIELD_TIMES);
                 readsRdb14 |= value.equalsIgnoreCase(RDB_14);
+                follower |= value.equalsIgnoreCase(FeedMarks.FOLLOWER);
                 redisTypes |=
                         value.equalsIgnoreCase(FIELD_TIMES) || value.equalsIgnoreCase(RDB_CHANNEL);
             }
@@ -197,6 +200,11 @@ public final class ReplicaOptions {
 
     private boolean isServer() {
         return psync2 && !rdbOnly;
+    }
+
+    /// {@return whether it reads the change feed} Writes never wait for it, and it asks for snapshots separately.
+    boolean isFollower() {
+        return follower;
     }
 
     /// {@return whether it is a Dunlin node, of any release}

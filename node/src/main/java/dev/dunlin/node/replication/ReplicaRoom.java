@@ -44,6 +44,12 @@ final class ReplicaRoom {
         };
     }
 
+    /// {@return how far a follower may lag} It loses its place in the log before writes would wait for it.
+    static LogReaderLimit ofFollower(LogReaderLimit ofReplica) {
+        return new LogReaderLimit(
+                Math.max(1, (long) (ofReplica.hardBytes() * SENDING_FIRST / 2)), 0, 0);
+    }
+
     /// How long loading takes is unknown; sending took about as long. So the result grows ever more
     /// slowly, and there is always some room left.
     private static double loading(ReplicaProgress replica, long steadyMs) {

@@ -32,6 +32,7 @@ public final class Replication implements AutoCloseable {
     private ReplicationConfig config;
     private boolean writesPaused;
     private boolean leaving;
+    private long followersBacklogBytes;
 
     /// @param loop the node's loop
     /// @param channels creates client sockets for that loop
@@ -126,7 +127,24 @@ public final class Replication implements AutoCloseable {
         config = changed;
         // The change may fix the cause of the last failed sync, such as a password.
         asReplica.retrySoon();
-        log().resizeBacklog(changed.backlogBytes());
+        resizeBacklog();
+    }
+
+    /// Keeps more of the log than `repl-backlog-size`, for followers that reconnect.
+    public void keepForFollowers(long bytes) {
+        if (bytes != followersBacklogBytes) {
+            followersBacklogBytes = bytes;
+            resizeBacklog();
+        }
+    }
+
+    private void resizeBacklog() {
+        log().resizeBacklog(Math.max(config.backlogBytes(), followersBacklogBytes));
+    }
+
+    /// Sets the bytes of the stream before the offset of the loaded files. [#restore] makes them the backlog.
+    public void loadedLogEnd(byte[] bytes) {
+        state.loadedLogEnd(bytes);
     }
 
     /// During a failover, holds back the records that this class adds to the stream by itself
@@ -140,6 +158,7 @@ public final class Replication implements AutoCloseable {
     /// would have to be abandoned.
     public void leave(boolean ending) {
         leaving = ending;
+        feeds.sendToFollowersNow();
     }
 
     // ---- Roles ----
@@ -340,7 +359,7 @@ public final class Replication implements AutoCloseable {
                 !isReplica(),
                 writesPaused || leaving,
                 log().backlogActive(),
-                feeds.acks().connections(),
+                feeds.acks().readers(),
                 asReplica.linkState(),
                 link == null ? steadyMs : link.heardMs());
     }

@@ -456,6 +456,24 @@ public final class ReplicationLog implements AutoCloseable {
         }
     }
 
+    /// Adds the bytes before the offset to a backlog that has just been enabled.
+    void prepend(byte[] earlier) {
+        LogChunk oldest = head;
+        if (oldest == null || oldest.base != offset()) {
+            return;
+        }
+        for (int end = earlier.length; end > 0; end -= chunkBytes) {
+            int count = Math.min(end, chunkBytes);
+            LogChunk chunk = allocateChunk();
+            Memory.copyIn(earlier, end - count, chunk.address + chunkBytes - count, count);
+            chunk.base = oldest.base - chunkBytes;
+            chunk.next = oldest;
+            oldest = chunk;
+        }
+        head = oldest;
+        backlogStart = offset() - earlier.length;
+    }
+
     /// Stops keeping a backlog.
     public void dropBacklog() {
         backlogActive = false;

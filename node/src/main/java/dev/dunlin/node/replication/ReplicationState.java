@@ -15,6 +15,7 @@ final class ReplicationState {
     private final ReplicationStats stats = new ReplicationStats();
     private ReplicationHistory history;
     private HistoryStamp stamp = HistoryStamp.UNKNOWN;
+    private byte[] loadedLogEnd = {};
 
     /// Where the history ended when the backlog was last dropped. The data still contains its writes.
     private @Nullable SnapshotCut dropped;
@@ -55,6 +56,12 @@ final class ReplicationState {
         history = restored;
         log.startAt(offset, streamDb);
         log.enableBacklog();
+        log.prepend(loadedLogEnd);
+        loadedLogEnd = new byte[0];
+    }
+
+    void loadedLogEnd(byte[] bytes) {
+        loadedLogEnd = bytes;
     }
 
     /// The first replica attaches: from here on bytes are counted, under a new replication id.

@@ -127,6 +127,10 @@ public final class RespError {
     public static final RespError NO_REPLICAS = of("NOREPLICAS Not enough good replicas to write.");
     public static final RespError CROSS_SLOT =
             of("CROSSSLOT Keys in request don't hash to the same slot");
+    public static final RespError STANDBY =
+            of("READONLY You can't write against a standby cluster.");
+    public static final RespError STANDBY_COPIES =
+            of("LOADING This standby cluster is copying the slot from its source");
     public static final RespError TRY_AGAIN =
             of("TRYAGAIN Multiple keys request during rehashing of slot");
     public static final RespError CLUSTER_DOWN = of("CLUSTERDOWN The cluster is down");

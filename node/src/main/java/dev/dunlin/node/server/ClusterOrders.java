@@ -12,6 +12,7 @@ import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.wire.PublishBody;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.args.NativeCopy;
+import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.migration.SlotMigrator;
@@ -47,6 +48,7 @@ final class ClusterOrders implements ClusterMember.Orders {
     private final Tracking tracking;
     private final Observation observation;
     private final SlotMigrator slotMigrator;
+    private final ChangeFeed feed;
     private final FileRepair repair;
     private final Runnable flush;
     private final Runnable retryHeld;
@@ -78,6 +80,7 @@ final class ClusterOrders implements ClusterMember.Orders {
             Tracking tracking,
             Observation observation,
             SlotMigrator slotMigrator,
+            ChangeFeed feed,
             FileRepair repair,
             Runnable flush,
             Runnable retryHeld,
@@ -91,6 +94,7 @@ final class ClusterOrders implements ClusterMember.Orders {
         this.tracking = tracking;
         this.observation = observation;
         this.slotMigrator = slotMigrator;
+        this.feed = feed;
         this.repair = repair;
         this.flush = flush;
         this.retryHeld = retryHeld;
@@ -161,7 +165,8 @@ final class ClusterOrders implements ClusterMember.Orders {
                     .asPrimary()
                     .keepBacklog(
                             joined.view().inSync().record() != null
-                                    || hasShardPeers(joined.view()));
+                                    || hasShardPeers(joined.view())
+                                    || keyspace.feed().isOn());
             joined.report(
                     HostStatus.primary(
                             replication.log().offset(), replication.historyId().stamp()));
@@ -307,6 +312,7 @@ final class ClusterOrders implements ClusterMember.Orders {
     @Override
     public void leftShard() {
         primary = null;
+        feed.switchOff();
         keyspace.openSlots().clear();
     }
 

@@ -54,6 +54,8 @@ final class Endpoints {
                         Page.of(health::live),
                         "/ready",
                         Page.of(health::ready),
+                        "/active",
+                        Page.of(health::active),
                         "/metrics",
                         metrics));
     }

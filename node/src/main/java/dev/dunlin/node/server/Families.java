@@ -7,6 +7,7 @@ import dev.dunlin.node.command.acl.AclCommands;
 import dev.dunlin.node.command.array.ArrayCommands;
 import dev.dunlin.node.command.cluster.ClusterCommands;
 import dev.dunlin.node.command.cluster.FailoverCommands;
+import dev.dunlin.node.command.cluster.FeedCommands;
 import dev.dunlin.node.command.cluster.ReplicationCommands;
 import dev.dunlin.node.command.cluster.WaitCommands;
 import dev.dunlin.node.command.connection.ClientCommands;
@@ -112,6 +113,7 @@ public final class Families {
                 DebugCommands.table(),
                 ClusterCommands.table(),
                 ReplicationCommands.table(),
+                FeedCommands.table(),
                 SentinelCommands.table(),
                 MigrationCommands.table(),
                 Scripting.table());

@@ -33,6 +33,7 @@ final class NodeDuties {
                 .add("reports to the cluster", parts.clusterOrders::report)
                 .add("moves of keys", parts.migrator::tick)
                 .add("slot migrations", parts.slotMigrator::checkProgress)
+                .add("the change feed", parts.changeFeed::tick)
                 .add("shutdown", () -> parts.shutdown.check(parts.loop.steadyMs()))
                 .add("the stored configuration", parts.configurationSync::tick)
                 .add("held commands", parts.retries)

@@ -346,8 +346,9 @@ final class NodeGuards implements Guards, PrimaryLease {
                 }
                 return redirect;
             }
-            if (isHeld(ctx, client, command, args)) {
-                return HeldSlots.REFUSAL;
+            RespError loading = loadingSlot(ctx, client, command, args);
+            if (loading != null) {
+                return loading;
             }
         }
         if (joined != null
@@ -363,7 +364,9 @@ final class NodeGuards implements Guards, PrimaryLease {
         }
         // A command that was blocked passed this check when it arrived.
         if (client.blocked() == null && !state.makeRoom() && routing.mayGrow(client, command)) {
-            return RespError.OOM;
+            return state.isStandby() && client.copying().isEmpty()
+                    ? RespError.STANDBY
+                    : RespError.OOM;
         }
         RespError diskError = state.writeError();
         if (diskError != null && (isPing(command) || routing.writes(client, command))) {
@@ -373,7 +376,8 @@ final class NodeGuards implements Guards, PrimaryLease {
                 routing.writes(client, command)
                         ? roleError()
                         : stallGuard.readRefusal(ctx, client, command, args);
-        if (roleError != null) {
+        // A standby's own migrations write to it.
+        if (roleError != null && !(roleError.equals(RespError.STANDBY) && client.copiesExpired())) {
             return roleError;
         }
         RespError subscribed = refusalOfSubscriber(client, command);
@@ -394,12 +398,22 @@ final class NodeGuards implements Guards, PrimaryLease {
         return refusalWhileBusy(ctx, command);
     }
 
-    /// {@return whether the command names a slot that waits for a backup, which this client does not load}
-    private boolean isHeld(CommandContext ctx, Client client, Command command, Args args) {
+    /// {@return the error if the command names a slot that lacks keys} It waits for a backup that this client does not load, or a standby copies it.
+    private @Nullable RespError loadingSlot(
+            CommandContext ctx, Client client, Command command, Args args) {
         SlotHold hold = heldSlots.current();
-        return !hold.slots().isEmpty()
+        if (!hold.slots().isEmpty()
                 && client.holdSerial() != hold.serial()
-                && routing.namesSlot(ctx, client, command, args, hold.slots());
+                && routing.namesSlot(ctx, client, command, args, hold.slots())) {
+            return HeldSlots.REFUSAL;
+        }
+        SlotSet incomplete = ctx.keyspace().feed().incomplete();
+        return !incomplete.isEmpty()
+                        && !command.has(Flag.PUBSUB)
+                        && !routing.writes(client, command)
+                        && routing.namesSlot(ctx, client, command, args, incomplete)
+                ? RespError.STANDBY_COPIES
+                : null;
     }
 
     /// {@return the primary's address as an error, if the client follows redirections and should use its command there; else null}
@@ -430,7 +444,10 @@ final class NodeGuards implements Guards, PrimaryLease {
         if (stallGuard.isStalled()) {
             return stallGuard.writeRefusal();
         }
-        return state.isReplica() && settings.replicaReadOnly() ? RespError.READ_ONLY : null;
+        if (state.isReplica() && settings.replicaReadOnly()) {
+            return RespError.READ_ONLY;
+        }
+        return state.isStandby() ? RespError.STANDBY : null;
     }
 
     @Override
@@ -448,8 +465,9 @@ final class NodeGuards implements Guards, PrimaryLease {
             if (redirect != null) {
                 return inScript(redirect, command);
             }
-            if (isHeld(ctx, client, command, args)) {
-                return HeldSlots.REFUSAL;
+            RespError loading = loadingSlot(ctx, client, command, args);
+            if (loading != null) {
+                return loading;
             }
             if (!joined.stoppedSlots().isEmpty()
                     && routing.namesSlot(ctx, client, command, args, joined.stoppedSlots())) {

@@ -27,6 +27,7 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.durability.ReplyBarrier;
+import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.health.HttpPort;
 import dev.dunlin.node.health.NodeHealth;
 import dev.dunlin.node.heap.HeapAccount;
@@ -125,6 +126,7 @@ final class NodeParts {
     final Snapshots snapshots;
     final ReplicatedDataSet dataSet;
     final Replication replication;
+    final ChangeFeed changeFeed;
     final KeyMigrator migrator;
     final SlotMigrator slotMigrator;
     final ClusterOrders clusterOrders;
@@ -242,6 +244,8 @@ final class NodeParts {
         settings.onChange(
                 () -> replication.configure(replicationConfig()), ReplicationSettings.ALL);
         context.access().users().onChange(changed -> Revocation.enforce(context, changed));
+        changeFeed = new ChangeFeed(keyspace, replication, settings, new FeedHost(this), random);
+        writeLog.beforeWrite(changeFeed::beforeWrite);
         ArrivedKeys arrivedKeys = newArrivedKeys();
         migrator = new KeyMigrator(loop, network::toPeer, arrivedKeys);
         slotMigrator = newSlotMoves(arrivedKeys);
@@ -319,7 +323,7 @@ final class NodeParts {
         server.sentinelAnswers(() -> sentinel.answers(membership.member()));
         retries.add(() -> sentinel.update(membership.member()));
         retries.add(held::retry);
-        health = new NodeHealth(longScripts::stalledMs);
+        health = new NodeHealth(longScripts::stalledMs, keyspace.feed()::refusesWrites);
         http = Endpoints.open(transport, loop, context, health, network::certificates);
         if (http != null) {
             undo.addFirst(http::close);
@@ -412,6 +416,7 @@ final class NodeParts {
                 new ClusterSide(
                         services::cluster,
                         services::inSync,
+                        changeFeed,
                         policy::mayChangeByItself,
                         () -> !policy.holdsWrites() && policy.writeError() == null),
                 retries,
@@ -457,6 +462,7 @@ final class NodeParts {
                 tracking,
                 observation,
                 slotMigrator,
+                changeFeed,
                 new FileRepair(loadProgress.files(), refuse),
                 dataSet::flush,
                 retries,

@@ -29,7 +29,7 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
     }
 
     boolean mayExpire() {
-        return mayChangeByItself() && !followsAnotherClock();
+        return mayChangeByItself() && !followsAnotherClock() && !isStandby();
     }
 
     boolean importsData() {
@@ -72,6 +72,7 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
     boolean mayEvict() {
         return mayChangeLosslessData()
                 && !parts.loadProgress.isLoading()
+                && !parts.changeFeed.isReleasing()
                 && !parts.guards.isPaused(parts.loop.steadyMs())
                 && !(parts.replication.isReplica()
                         && parts.settings.get(Directives.REPLICA_IGNORE_MAX_MEMORY));
@@ -80,6 +81,11 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
     @Override
     public boolean isReplica() {
         return parts.replication.isReplica();
+    }
+
+    @Override
+    public boolean isStandby() {
+        return parts.keyspace.feed().refusesWrites();
     }
 
     @Override

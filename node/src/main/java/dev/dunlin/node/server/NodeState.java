@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 interface NodeState {
     boolean isReplica();
 
+    /// {@return whether the cluster refuses writes, because it is a standby or was demoted}
+    boolean isStandby();
+
     /// {@return the primary to which this node may send clients; empty on a primary, and in a cluster, which has its own redirections}
     Optional<Replication.Primary> primary();
 

@@ -70,6 +70,11 @@ final class ReplayedCommands implements CommandReplay {
     }
 
     @Override
+    public boolean isFollowed() {
+        return runner.context().keyspace().feed().isOn();
+    }
+
+    @Override
     public void beginFile() {
         client.database(0);
     }

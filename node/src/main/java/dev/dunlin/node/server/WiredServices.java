@@ -13,6 +13,7 @@ import dev.dunlin.node.command.Shutdown;
 import dev.dunlin.node.command.SlotMigrations;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.lossless.InSyncMember;
@@ -229,6 +230,16 @@ final class WiredServices implements NodeServices {
     @Override
     public ConfigurationStore storedConfiguration() {
         return parts.storedConfiguration;
+    }
+
+    @Override
+    public ChangeFeed changeFeed() {
+        return parts.changeFeed;
+    }
+
+    @Override
+    public boolean hasRoomForStandby() {
+        return parts.memoryLimit.hasRoomForStandby();
     }
 
     @Override

@@ -49,6 +49,8 @@ public final class MemoryLimit {
     /// The part of `maxmemory` that migrated keys leave free, because clients' buffers are measured only from time to time.
     private static final int MIGRATION_MARGIN_PART = 32;
 
+    private static final int STANDBY_MARGIN_PART = 16;
+
     private static final Setting<?>[] SETTINGS = {
         Directives.MAX_MEMORY,
         Directives.MAX_MEMORY_POLICY,
@@ -176,6 +178,14 @@ public final class MemoryLimit {
                                 <= limitBytes - limitBytes / MIGRATION_MARGIN_PART);
     }
 
+    /// {@return whether a standby may apply more writes} It cannot evict, and its source may be at the same limit. So it needs some room above
+    /// `maxmemory`, or it would never get the deletions that make room.
+    public boolean hasRoomForStandby() {
+        return keyspace.usedBytes() <= dataBytesMax
+                && (limitBytes == 0
+                        || usedBytes() <= limitBytes + limitBytes / STANDBY_MARGIN_PART);
+    }
+
     /// Called on every tick, so that a node without traffic also gets below its limit.
     public void tick() {
         measureOthers();
@@ -211,7 +221,8 @@ public final class MemoryLimit {
             if (keyspace.hasGarbage()) {
                 keyspace.reclaim(RECLAIM_ENTRIES);
             } else if (!dropCopies.getAsBoolean()) {
-                found = victims.find();
+                // The keys of a standby are deleted only by its source.
+                found = !keyspace.feed().refusesWrites() && victims.find();
                 if (found) {
                     evict();
                 }

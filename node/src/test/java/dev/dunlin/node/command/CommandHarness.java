@@ -14,6 +14,7 @@ import dev.dunlin.node.command.log.WriteLog;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.lossless.InSyncMember;
@@ -145,6 +146,16 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
 
     @Override
     public void writeStoredLibraries() {}
+
+    @Override
+    public ChangeFeed changeFeed() {
+        throw new UnsupportedOperationException("a harness has no cluster");
+    }
+
+    @Override
+    public boolean hasRoomForStandby() {
+        return true;
+    }
 
     @Override
     public @Nullable ClusterMember cluster() {

@@ -91,6 +91,12 @@ class CompatibilityTest {
                             "subscribe",
                             "allowed above `maxmemory`, where Redis 8.8 answers `OOM`; the same holds for `PSUBSCRIBE` and `SSUBSCRIBE`"),
                     Map.entry(
+                            "changefeed",
+                            "only in Dunlin; `clusterctl` sends it for an [archive or a standby](disaster-recovery.md)"),
+                    Map.entry(
+                            "standby",
+                            "only in Dunlin; `clusterctl` sends it for a [standby](disaster-recovery.md)"),
+                    Map.entry(
                             "storedconfig",
                             "only in Dunlin; see [stored configuration](settings.md)"),
                     Map.entry(

@@ -2,6 +2,7 @@
 package dev.dunlin.store.keyspace;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.DebugAllocator;
@@ -41,6 +42,7 @@ public final class Keyspace implements AutoCloseable {
     private final MigratingSlots moving = new MigratingSlots();
     private final Redis88Data redis88Data = new Redis88Data();
     private final OpenSlots openSlots = new OpenSlots();
+    private final FeedData feed = new FeedData();
 
     private @Nullable SnapshotHook snapshot;
     private boolean currentMark;
@@ -115,6 +117,16 @@ public final class Keyspace implements AutoCloseable {
     /// {@return the slots of which another node has the keys as well}
     public MigratingSlots moving() {
         return moving;
+    }
+
+    public FeedData feed() {
+        return feed;
+    }
+
+    /// {@return whether the keys of a slot must stay as they are, also when they expire} They are the copies of a migration, and a
+    /// follower has the same ones.
+    public boolean keepsExpired(int slot) {
+        return feed.isOn() && moving.slots().contains(slot) && !feed.state().owned().contains(slot);
     }
 
     public IdempotentIds idempotentIds() {
@@ -200,6 +212,7 @@ public final class Keyspace implements AutoCloseable {
         }
         moving.clear();
         openSlots.clear();
+        feed.state(FeedState.OFF);
     }
 
     /// {@return how many keys a slot has in all databases}

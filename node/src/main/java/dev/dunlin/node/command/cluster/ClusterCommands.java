@@ -392,6 +392,7 @@ public final class ClusterCommands {
             return;
         }
         BackupCommands.forget(ctx);
+        ctx.services().changeFeed().switchOff();
         reply.ok();
     }
 

@@ -7,6 +7,8 @@ import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.MigratingSlots;
 import dev.dunlin.store.keyspace.OpenSlots;
 import java.util.function.Consumer;
@@ -31,6 +33,19 @@ final class PrimaryNotices {
         } else if (text.startsWith(OPEN_SLOTS)) {
             noteMigrating(ctx);
             ctx.keyspace().openSlots().read(text.substring(OPEN_SLOTS.length()));
+        } else {
+            feedMark(ctx, text);
+        }
+    }
+
+    private static void feedMark(CommandContext ctx, String mark) {
+        int colon = mark.indexOf(':');
+        try {
+            ctx.keyspace()
+                    .feed()
+                    .read(mark.substring(0, Math.max(0, colon)), mark.substring(colon + 1));
+        } catch (IllegalArgumentException e) {
+            throw new CommandException(RespError.SYNTAX);
         }
     }
 

@@ -24,6 +24,10 @@ final class SetSlotCommand {
             RespError.of(
                     "ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP");
 
+    private static final RespError ON_STANDBY =
+            RespError.of(
+                    "ERR A standby cluster migrates only whole slots; use clusterctl or CLUSTER MIGRATESLOTS");
+
     private SetSlotCommand() {}
 
     static void setSlot(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -34,6 +38,11 @@ final class SetSlotCommand {
         }
         ClusterMember member = ClusterCommands.member(ctx);
         SlotMigrationCommands.checkThatNoSlotMoves(ctx);
+        CommandException.check(
+                !ctx.keyspace().feed().refusesWrites()
+                        || args.is(3, "stable")
+                        || args.is(3, "node"),
+                ON_STANDBY);
         int slot = SlotArguments.slot(args, 2);
         int end = args.is(3, "stable") ? 4 : 5;
         CommandException.check(args.count() >= end, INVALID);

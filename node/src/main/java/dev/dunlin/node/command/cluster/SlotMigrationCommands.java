@@ -5,6 +5,9 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.Handover;
+import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.feed.StandbyPosition;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.formats.number.Decimal;
@@ -232,6 +235,7 @@ final class SlotMigrationCommands {
     }
 
     /// `SYNCSLOTS IMPORT SOURCE id TARGET id NAME name SLOTSRANGE first last ...`, then `PREPARE`, then `TAKE`, with the id of the migration in lossless mode.
+    /// While its change feed is on, the source also sends `FEED` before `IMPORT`, and `HANDOVER handover pairing position` before `TAKE`.
     /// A target sends `SYNCSLOTS EXPORT name id first last ...` to make the source begin.
     static void syncSlots(CommandContext ctx, Args args, ReplyWriter reply) {
         if (ctx.client().fromPrimary()) {
@@ -252,6 +256,17 @@ final class SlotMigrationCommands {
         }
         if (args.is(2, "prepare") && args.count() == 3) {
             migrations(ctx).prepare(ctx.client());
+        } else if (args.is(2, "feed") && args.count() == 3) {
+            ctx.client().offersExpired(true);
+            reply.ok();
+        } else if (args.is(2, "handover") && args.count() == 6) {
+            migrations(ctx)
+                    .handOver(
+                            ctx.client(),
+                            FeedCommands.parsed(args, 3, Handover::parse),
+                            FeedCommands.parsed(args, 4, Pairing::parse),
+                            FeedCommands.parsed(args, 5, StandbyPosition::parse));
+            reply.ok();
         } else if (args.is(2, "take") && args.count() <= 4) {
             migrations(ctx).take(ctx.client(), args.count() == 4 ? args.longAt(3) : 0);
         } else if (args.is(2, "import")

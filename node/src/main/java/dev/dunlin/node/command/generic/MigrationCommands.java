@@ -142,7 +142,8 @@ public final class MigrationCommands {
         boolean past =
                 work.expireAtMs() != Database.NO_EXPIRY
                         && work.expireAtMs() < ctx.unixMs()
-                        && ctx.services().mayExpire();
+                        && ctx.services().mayExpire()
+                        && !ctx.client().copiesExpired();
         if (!past && ctx.effects().listening()) {
             work.log(args, replace);
         }

@@ -3,6 +3,7 @@ package dev.dunlin.node.command.log;
 
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.replication.ReplicationLog;
+import java.util.function.IntConsumer;
 
 /// Appends effects of commands to the replication log.
 ///
@@ -10,9 +11,22 @@ import dev.dunlin.node.replication.ReplicationLog;
 public final class LogWriter implements WriteLog {
     private final ReplicationLog log;
     private boolean muted;
+    private boolean inUnit;
+    private IntConsumer beforeWrite = _ -> {};
 
     public LogWriter(ReplicationLog log) {
         this.log = log;
+    }
+
+    /// Sets what may log marks before each command or unit. It gets the database of the write.
+    public void beforeWrite(IntConsumer marks) {
+        beforeWrite = marks;
+    }
+
+    private void beginWrite(int database) {
+        if (!inUnit) {
+            beforeWrite.accept(database);
+        }
     }
 
     /// Turns logging off and on again. It is off while commands from an append-only
@@ -29,6 +43,7 @@ public final class LogWriter implements WriteLog {
 
     @Override
     public void append(int database, Args args) {
+        beginWrite(database);
         log.startCommand(database, args.count());
         for (int i = 0; i < args.count(); i++) {
             log.bulk(args.address(i), args.bytes(i));
@@ -46,16 +61,20 @@ public final class LogWriter implements WriteLog {
 
     @Override
     public void append(int database, byte[][] command) {
+        beginWrite(database);
         log.propagate(database, command);
     }
 
     @Override
     public void beginUnit(int database) {
+        beginWrite(database);
+        inUnit = true;
         log.beginUnit(database);
     }
 
     @Override
     public void endUnit() {
+        inUnit = false;
         log.endUnit();
     }
 

@@ -2,6 +2,9 @@
 package dev.dunlin.node.command.server;
 
 import dev.dunlin.base.cluster.DataPosition;
+import dev.dunlin.base.feed.FeedStatus;
+import dev.dunlin.clusterbus.engine.membership.Membership;
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.acl.Denial;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Client;
@@ -386,7 +389,11 @@ public final class NodeFacts implements InfoFacts {
                         new Backups(
                                 services.lastBackup().status(),
                                 settings.get(Directives.CLUSTER_BACKUP_MAX_AGE),
-                                services.heldSlots().current()))
+                                services.heldSlots().current()),
+                        FeedStatus.of(
+                                ctx.keyspace().feed().state(),
+                                ctx.keyspace().feed().position(),
+                                services.exactTime().toEpochMilli()))
                 : null;
     }
 

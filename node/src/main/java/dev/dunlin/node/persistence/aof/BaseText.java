@@ -4,6 +4,7 @@ package dev.dunlin.node.persistence.aof;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.dunlin.base.feed.FeedMarks;
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.rdb.DumpPayload;
 import dev.dunlin.formats.rdb.LongString;
@@ -28,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Set;
 
 /// Converts an RDB file into commands that create the same data, as in the append-only files of Redis 6 and older: `SET`,
 /// `RPUSH`, `SADD`, `ZADD`, `HMSET`, `XADD`... with up to 64 items each, and `PEXPIREAT` after each key that expires.
@@ -35,6 +37,10 @@ import java.util.List;
 /// Thread: one that may wait for the disk. Memory: one command, and the pending deliveries of one group of a stream.
 public final class BaseText {
     private static final int BUFFER_BYTES = 256 << 10;
+
+    /// The fields of a file that a mark in the log can set too.
+    private static final Set<String> OF_DATA_SET =
+            Set.of(MigratingSlots.NAME, OpenSlots.NAME, FeedMarks.STATE, FeedMarks.POSITION);
 
     private final Path rdb;
     private final OutputStream out;
@@ -78,8 +84,7 @@ public final class BaseText {
                 case RdbRecord.End _ -> {
                     return;
                 }
-                case RdbRecord.Aux(String name, String value)
-                        when name.equals(MigratingSlots.NAME) || name.equals(OpenSlots.NAME) ->
+                case RdbRecord.Aux(String name, String value) when OF_DATA_SET.contains(name) ->
                         commands.command("REPLCONF", "capa", name + ":" + value);
                 case RdbRecord.Aux _, RdbRecord.ResizeDb _, RdbRecord.ModuleAux _ -> {}
             }

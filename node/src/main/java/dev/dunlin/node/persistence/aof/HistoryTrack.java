@@ -28,6 +28,8 @@ public final class HistoryTrack {
 
     private boolean edited;
 
+    private final LogEnd logEnd = new LogEnd();
+
     /// Takes over what the base says of itself.
     public void base(SnapshotCut cut) {
         id = cut.id();
@@ -39,6 +41,7 @@ public final class HistoryTrack {
     public void beginFile(long start) {
         position = start;
         edited |= shifted;
+        logEnd.clear();
     }
 
     /// There is an annotation at `start`.
@@ -54,6 +57,10 @@ public final class HistoryTrack {
             }
         } else {
             shifted |= mark.position() != start;
+            // A SELECT directly before the mark is not in the stream, so it has not been counted.
+            if (!mark.id().equals(id) || mark.offset() < offset) {
+                logEnd.clear();
+            }
             id = mark.id();
             offset = mark.offset();
             marked = true;
@@ -72,7 +79,13 @@ public final class HistoryTrack {
         if (end > position && !marked) {
             id = ReplicationId.NONE;
         }
+        logEnd.add(position, offset, end - position);
         offset += end - position;
+    }
+
+    /// {@return the last commands of the current file}
+    public LogEnd logEnd() {
+        return logEnd;
     }
 
     /// {@return whether bytes were added to the current file or removed from it, so that its later checksum lines do not count}

@@ -2,6 +2,7 @@
 package dev.dunlin.node.persistence.snapshot;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.base.feed.FeedMarks;
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.rdb.LoadBatch;
@@ -226,6 +227,7 @@ public final class KeyspaceLoader {
                 }
             }
             case OpenSlots.NAME -> keyspace.openSlots().read(value);
+            case FeedMarks.STATE, FeedMarks.POSITION -> keyspace.feed().read(name, value);
             case MigratingSlots.REDIS_TASK -> keyspace.moving().readRedisTask(value, _ -> true);
             case "used-mem" -> usedMemoryThen = Math.max(0, number(value));
             default -> {}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.snapshot;
 
+import dev.dunlin.base.feed.FeedMarks;
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.formats.rdb.RdbWriter;
@@ -71,6 +72,10 @@ final class SnapshotFile implements AutoCloseable {
         OpenSlots open = keyspace.openSlots();
         if (!open.marks().isEmpty()) {
             writer.aux(OpenSlots.NAME, open.text(open.marks().keySet()));
+        }
+        if (keyspace.feed().isOn()) {
+            writer.aux(FeedMarks.STATE, keyspace.feed().state().toString());
+            writer.aux(FeedMarks.POSITION, keyspace.feed().position().toString());
         }
         form.functions().forEach(writer::function);
     }

@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.base.feed;
+
+import dev.dunlin.base.cluster.SlotSet;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What a shard's log says about itself while its change feed is on. It belongs to the data set, so replicas and files have it too.
+///
+/// The methods that return a state are the rules by which a primary changes it.
+///
+/// @param id names the feed, and stays through failovers and restarts; empty if the feed is off
+/// @param owned the slots whose writes in this log count. Writes to other slots are copies that a migration makes or deletes
+/// @param handovers the migrations that have released or brought slots, as long as this log has not changed their keys
+/// @param since the mark before which the log has owned no slot, or had its promotion. A follower that does not know the feed begins there
+/// @param history the replication id under which this state was logged
+/// @param ancestors where earlier histories of this log have ended, the newest first
+/// @param archivedMs up to which Unix time an archive has the writes; 0 without an archive
+public record FeedState(
+        String id,
+        SlotSet owned,
+        List<Handover> handovers,
+        LogPosition since,
+        String history,
+        List<LogPosition> ancestors,
+        Pairing pairing,
+        long archivedMs) {
+    public static final FeedState OFF = of("", "");
+
+    /// A follower can continue after so many failovers and restarts that it has not seen.
+    private static final int ANCESTORS_MAX = 8;
+
+    /// {@return the state of a new feed}
+    public static FeedState of(String id, String history) {
+        return new FeedState(
+                id,
+                SlotSet.EMPTY,
+                List.of(),
+                new LogPosition(history, 0),
+                history,
+                List.of(),
+                Pairing.NONE,
+                0);
+    }
+
+    public boolean isOn() {
+        return !id.isEmpty();
+    }
+
+    /// {@return the state in which the log owns exactly `slots`} A handover stays in the mark that takes its slots, and while they migrate.
+    public FeedState owning(SlotSet slots, SlotSet migrating) {
+        SlotSet pending = migrating.union(slots).minus(owned);
+        return with(
+                slots,
+                handovers.stream()
+                        .filter(handover -> handover.slots().intersects(pending))
+                        .toList());
+    }
+
+    /// {@return the state in which the log no longer owns the slots of a handover, or does not own them yet}
+    public FeedState handingOver(Handover handover) {
+        return with(owned.minus(handover.slots()), voiding(handover.slots()).adding(handover));
+    }
+
+    /// {@return the state of a standby that a switchover promotes}
+    public FeedState takingOver(Pairing promoted) {
+        return with(owned, List.of(Handover.ofSwitchover(owned, promoted))).paired(promoted);
+    }
+
+    /// {@return the state after keys of these slots have changed without an owner}
+    public FeedState voiding(SlotSet slots) {
+        return with(
+                owned,
+                handovers.stream()
+                        .filter(handover -> !handover.slots().intersects(slots))
+                        .toList());
+    }
+
+    /// {@return the slots that a handover names}
+    public SlotSet handedOver() {
+        return handovers.stream().map(Handover::slots).reduce(SlotSet.EMPTY, SlotSet::union);
+    }
+
+    /// {@return the state under a new replication id}
+    ///
+    /// @param fork where the history before it has ended; null if the new one continues none
+    public FeedState continued(String newHistory, @Nullable LogPosition fork) {
+        List<LogPosition> known =
+                fork == null
+                        ? List.of()
+                        : Stream.concat(Stream.of(fork), ancestors.stream())
+                                .limit(ANCESTORS_MAX)
+                                .toList();
+        return new FeedState(id, owned, handovers, since, newHistory, known, pairing, archivedMs);
+    }
+
+    public FeedState beginningAt(LogPosition mark) {
+        return new FeedState(id, owned, handovers, mark, history, ancestors, pairing, archivedMs);
+    }
+
+    public FeedState paired(Pairing next) {
+        return new FeedState(id, owned, handovers, since, history, ancestors, next, archivedMs);
+    }
+
+    public FeedState archived(long untilMs) {
+        return new FeedState(id, owned, handovers, since, history, ancestors, pairing, untilMs);
+    }
+
+    /// {@return up to which offset this log contains a history; -1 if it is not known to contain any of it}
+    public long endOf(String other) {
+        return other.equals(history)
+                ? Long.MAX_VALUE
+                : ancestors.stream()
+                        .filter(end -> end.history().equals(other))
+                        .mapToLong(LogPosition::offset)
+                        .findFirst()
+                        .orElse(-1);
+    }
+
+    private List<Handover> adding(Handover handover) {
+        return Stream.concat(handovers.stream(), Stream.of(handover)).toList();
+    }
+
+    private FeedState with(SlotSet slots, List<Handover> valid) {
+        return new FeedState(id, slots, valid, since, history, ancestors, pairing, archivedMs);
+    }
+
+    /// @throws IllegalArgumentException if it is not a text of [#toString]
+    public static FeedState parse(String text) {
+        if (text.isEmpty()) {
+            return OFF;
+        }
+        Fields fields = Fields.parse(text);
+        return new FeedState(
+                fields.text("id"),
+                fields.slots("owned"),
+                fields.all("handover", Handover::parse),
+                LogPosition.parse(fields.text("since")),
+                fields.text("history"),
+                fields.all("ancestor", LogPosition::parse),
+                Pairing.parse(fields.text("pairing")),
+                fields.number("archived"));
+    }
+
+    @Override
+    public String toString() {
+        return !isOn()
+                ? ""
+                : new Fields()
+                        .add("id", id)
+                        .add("owned", owned)
+                        .addAll("handover", handovers)
+                        .add("since", since)
+                        .add("history", history)
+                        .addAll("ancestor", ancestors)
+                        .add("pairing", pairing)
+                        .add("archived", archivedMs)
+                        .toString();
+    }
+}

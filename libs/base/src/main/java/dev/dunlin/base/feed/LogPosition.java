@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.base.feed;
+
+/// A place in a replication log.
+///
+/// @param history the replication id
+public record LogPosition(String history, long offset) {
+    public static LogPosition parse(String text) {
+        String[] parts = Fields.split(text, "@", 2);
+        return new LogPosition(parts[0], Long.parseLong(parts[1]));
+    }
+
+    @Override
+    public String toString() {
+        return history + "@" + offset;
+    }
+}

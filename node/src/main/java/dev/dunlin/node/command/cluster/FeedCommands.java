@@ -1,0 +1,234 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command.cluster;
+
+import static dev.dunlin.node.command.Command.command;
+import static dev.dunlin.node.command.Command.container;
+import static dev.dunlin.node.command.args.Flag.ADMIN;
+import static dev.dunlin.node.command.args.Flag.LOADING;
+import static dev.dunlin.node.command.args.Flag.MAY_REPLICATE;
+import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
+import static dev.dunlin.node.command.args.Flag.NO_MULTI;
+import static dev.dunlin.node.command.args.Flag.SKIP_SLOWLOG;
+import static dev.dunlin.node.command.args.Flag.STALE;
+
+import dev.dunlin.base.feed.FeedReport;
+import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.feed.StandbyPosition;
+import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.command.Command;
+import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.NodeServices;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.docs.HelpText;
+import dev.dunlin.node.feed.ChangeFeed;
+import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.replication.ReplicationLog;
+import dev.dunlin.node.resp.ReplyWriter;
+import dev.dunlin.node.resp.RespError;
+import dev.dunlin.store.keyspace.FeedData;
+import java.util.List;
+import java.util.function.Function;
+
+/// CHANGEFEED and STANDBY, which `clusterctl archive` and `clusterctl standby` send (ADR 63).
+///
+/// They lack the flag WRITE, because `+@write` must not allow them, and a standby must not refuse them. So they check the node themselves.
+/// Like scripts, they may change any key: they wait for the lease, for a commit, and for the last step of a migration.
+///
+/// Thread: handlers run on the node's loop and never block.
+public final class FeedCommands {
+    private static final RespError NOT_SERVING =
+            RespError.of("TRYAGAIN This node is not a primary that can accept writes now");
+    private static final RespError OTHER_ROLE =
+            RespError.of("CONFLICT This shard has another role or generation");
+
+    private FeedCommands() {}
+
+    /// {@return the family's rows, fresh for each node because a row counts its calls}
+    // spotless:off
+    public static List<Command> table() {
+        return List.of(
+            container("changefeed", -2, "", List.of(
+                //       name                   arity  handler                 category  flags
+                command("changefeed|archived",   3,    FeedCommands::archived, "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE),
+                command("changefeed|help",       2,    FeedCommands::feedHelp, "",       LOADING, STALE),
+                command("changefeed|off",        2,    FeedCommands::off,      "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts(),
+                command("changefeed|on",         2,    FeedCommands::on,       "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts(),
+                command("changefeed|state",      2,    FeedCommands::state,    "",       ADMIN, NOSCRIPT, NO_MULTI, STALE))),
+            container("standby", -2, "", List.of(
+                command("standby|apply",        -6,    StandbyBatch::apply,    "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE, SKIP_SLOWLOG).runningScripts(),
+                command("standby|clear",         4,    StandbyBatch::clear,    "",       ADMIN, NOSCRIPT, MAY_REPLICATE),
+                command("standby|demote",        3,    FeedCommands::demote,   "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts(),
+                command("standby|help",          2,    FeedCommands::standbyHelp, "",    LOADING, STALE),
+                command("standby|pair",          3,    FeedCommands::pair,     "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts(),
+                command("standby|role",         -4,    FeedCommands::role,     "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts())));
+    }
+    // spotless:on
+
+    /// {@return an argument as `parser` reads it}
+    static <T> T parsed(Args args, int argument, Function<String, T> parser) {
+        try {
+            return parser.apply(args.text(argument));
+        } catch (IllegalArgumentException _) {
+            throw new CommandException(RespError.SYNTAX);
+        }
+    }
+
+    /// {@return the feed of a primary whose log can take more} Throws otherwise.
+    static ChangeFeed changeable(CommandContext ctx) {
+        ClusterCommands.member(ctx);
+        ChangeFeed feed = ctx.services().changeFeed();
+        CommandException.check(feed.serves(), NOT_SERVING);
+        RespError refusal = ctx.runner().writeRefusal();
+        if (refusal != null && !refusal.equals(RespError.STANDBY)) {
+            throw new CommandException(refusal);
+        }
+        feed.refresh();
+        // The marks are the effects.
+        ctx.effects().none();
+        return feed;
+    }
+
+    private static Pairing pairing(CommandContext ctx) {
+        return ctx.keyspace().feed().state().pairing();
+    }
+
+    private static void state(CommandContext ctx, Args args, ReplyWriter reply) {
+        ClusterMember member = ClusterCommands.member(ctx);
+        NodeServices services = ctx.services();
+        services.changeFeed().refresh();
+        FeedData data = ctx.keyspace().feed();
+        Replication replication = services.replication();
+        ReplicationLog log = replication.log();
+        var shape =
+                new FeedReport.Shape(
+                        ctx.isUnsharded(),
+                        ctx.keyspace().databases(),
+                        services.appendOnly().isOn(),
+                        services.inSync().isLossless(),
+                        member.view().myReplicas().size(),
+                        replication.asPrimary().acks().countAcked(0),
+                        !ctx.keyspace().moving().slots().isEmpty()
+                                || !ctx.keyspace().openSlots().isEmpty());
+        // Until the first mark of a new history, the state does not say how that continues the old
+        // one.
+        boolean primary =
+                !replication.isReplica()
+                        && (!data.isOn()
+                                || data.state().history().equals(replication.historyId().hex()));
+        reply.bulk(
+                new FeedReport(
+                                data.state(),
+                                data.position(),
+                                primary,
+                                member.view().me().slots(),
+                                services.changeFeed().serves(),
+                                log.offset(),
+                                Math.max(0, log.streamDb()),
+                                log.backlogFirstByte() - 1,
+                                services.exactTime().toEpochMilli(),
+                                shape)
+                        .toString());
+    }
+
+    private static void on(CommandContext ctx, Args args, ReplyWriter reply) {
+        changeable(ctx).switchOn();
+        changed(ctx, reply);
+    }
+
+    private static void off(CommandContext ctx, Args args, ReplyWriter reply) {
+        ChangeFeed feed = changeable(ctx);
+        CommandException.check(pairing(ctx).equals(Pairing.NONE), OTHER_ROLE);
+        feed.switchOff();
+        changed(ctx, reply);
+    }
+
+    private static void archived(CommandContext ctx, Args args, ReplyWriter reply) {
+        long untilMs = args.longAt(2);
+        ChangeFeed feed = changeable(ctx);
+        if (ctx.keyspace().feed().isOn()) {
+            feed.archived(untilMs);
+        }
+        reply.ok();
+    }
+
+    /// Makes a shard without a role a part of an active cluster. It needs fewer rights than ROLE, because it changes nothing for clients.
+    private static void pair(CommandContext ctx, Args args, ReplyWriter reply) {
+        Pairing next = parsed(args, 2, Pairing::parse);
+        CommandException.check(next.role() == Pairing.Role.ACTIVE, RespError.SYNTAX);
+        changeRole(ctx, pairing(ctx).equals(Pairing.NONE), next, StandbyPosition.NONE, reply);
+    }
+
+    /// Stops the writes of an active shard, for a switchover or because the other cluster has a later generation.
+    private static void demote(CommandContext ctx, Args args, ReplyWriter reply) {
+        Pairing next = parsed(args, 2, Pairing::parse);
+        CommandException.check(next.role() == Pairing.Role.DEMOTED, RespError.SYNTAX);
+        Pairing now = pairing(ctx);
+        boolean allowed =
+                now.equals(Pairing.NONE)
+                        || (now.id().equals(next.id())
+                                && now.role() != Pairing.Role.STANDBY
+                                && now.generation() <= next.generation());
+        changeRole(ctx, allowed, next, StandbyPosition.NONE, reply);
+    }
+
+    private static void role(CommandContext ctx, Args args, ReplyWriter reply) {
+        CommandException.check(args.count() <= 5, RespError.SYNTAX);
+        changeRole(
+                ctx,
+                pairing(ctx).equals(parsed(args, 2, Pairing::parse)),
+                parsed(args, 3, Pairing::parse),
+                args.count() == 5 ? parsed(args, 4, StandbyPosition::parse) : StandbyPosition.NONE,
+                reply);
+    }
+
+    /// A shard that has the new role already agrees, so a command may be repeated after a lost reply.
+    private static void changeRole(
+            CommandContext ctx,
+            boolean allowed,
+            Pairing next,
+            StandbyPosition position,
+            ReplyWriter reply) {
+        ChangeFeed feed = changeable(ctx);
+        if (!pairing(ctx).equals(next)) {
+            CommandException.check(allowed, OTHER_ROLE);
+            feed.pair(next, position);
+        }
+        changed(ctx, reply);
+    }
+
+    /// The next save point must save the change.
+    private static void changed(CommandContext ctx, ReplyWriter reply) {
+        ctx.countChanges(1);
+        reply.ok();
+    }
+
+    private static void feedHelp(CommandContext ctx, Args args, ReplyWriter reply) {
+        HelpText.reply(
+                reply,
+                "CHANGEFEED",
+                List.of(
+                        "STATE",
+                                "    Return the state of this shard's change feed. clusterctl archive and clusterctl standby read it.",
+                        "ON", "    Log times and the owners of slots, and keep a longer backlog.",
+                        "OFF", "    Stop that. The shard must have no role in a pair of clusters.",
+                        "ARCHIVED <unix-time-milliseconds>",
+                                "    Record up to when the archive has the writes. 0 means that there is no archive."));
+    }
+
+    private static void standbyHelp(CommandContext ctx, Args args, ReplyWriter reply) {
+        HelpText.reply(
+                reply,
+                "STANDBY",
+                List.of(
+                        "PAIR <pairing>",
+                                "    Make a shard without a role a part of an active cluster. clusterctl standby sends these subcommands.",
+                        "DEMOTE <pairing>", "    Stop the writes of an active shard.",
+                        "ROLE <expected-pairing> <pairing> [<position>]",
+                                "    Give the shard any other role.",
+                        "APPLY <pairing> <expected-version> <slots> <position> [<db> <count> <word> ...]",
+                                "    Apply writes of the source, and store the position after them.",
+                        "CLEAR <slots> <db>",
+                                "    Delete the keys of slots. Allowed only within APPLY."));
+    }
+}

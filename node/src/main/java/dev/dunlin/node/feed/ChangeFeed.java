@@ -1,0 +1,341 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.feed;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.dunlin.base.cluster.Ids;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.FeedMarks;
+import dev.dunlin.base.feed.FeedState;
+import dev.dunlin.base.feed.Handover;
+import dev.dunlin.base.feed.LogPosition;
+import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.feed.StandbyPosition;
+import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.config.BufferShares;
+import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.replication.ReplicationHistory;
+import dev.dunlin.node.replication.ReplicationLog;
+import dev.dunlin.store.keyspace.FeedData;
+import dev.dunlin.store.keyspace.Keyspace;
+import java.util.Arrays;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Logs the marks of the change feed on a primary: which slots the log owns, the time, and the shard's role in a pair of clusters.
+///
+/// Every write passes [#beforeWrite], so no write precedes the mark that says whether it counts.
+///
+/// Thread: owned by the node's loop.
+public final class ChangeFeed {
+    private static final Logger LOG = LoggerFactory.getLogger(ChangeFeed.class);
+
+    /// How often an idle log tells its followers the time.
+    private static final long IDLE_MARK_MS = 150;
+
+    /// The backlog takes at most this part of `maxmemory`, and of the memory for the log.
+    private static final int BACKLOG_PART = 16;
+
+    private static final byte[] REPLCONF = "REPLCONF".getBytes(US_ASCII);
+    private static final byte[] CAPA = "capa".getBytes(US_ASCII);
+
+    /// What the feed needs to know about its node.
+    public interface Host {
+        /// {@return the node in its cluster, or null before it has joined}
+        @Nullable ClusterMember member();
+
+        /// {@return whether this is a primary whose log may grow now}
+        boolean mayChange();
+
+        /// {@return the slots that wait for a backup}
+        SlotSet heldSlots();
+
+        long unixMs();
+    }
+
+    private final Keyspace keyspace;
+    private final FeedData data;
+    private final Replication replication;
+    private final ReplicationLog log;
+    private final Settings settings;
+    private final Host host;
+    private final RandomGenerator random;
+
+    /// The slots that the target of a migration was asked to take.
+    private SlotSet released = SlotSet.EMPTY;
+
+    /// What the last update has seen; null if the next one is due anyway.
+    private @Nullable ClusterView seenView;
+
+    private @Nullable ReplicationHistory seenHistory;
+
+    /// Whether the state has changed without a mark.
+    private boolean unlogged;
+
+    private long writtenAtMs;
+    private long idleAtMs;
+
+    public ChangeFeed(
+            Keyspace keyspace,
+            Replication replication,
+            Settings settings,
+            Host host,
+            RandomGenerator random) {
+        this.keyspace = keyspace;
+        this.data = keyspace.feed();
+        this.replication = replication;
+        this.log = replication.log();
+        this.settings = settings;
+        this.host = host;
+        this.random = random;
+    }
+
+    /// {@return the command that logs a mark}
+    public static byte[][] mark(String name, Object text) {
+        return new byte[][] {REPLCONF, CAPA, (name + ":" + text).getBytes(ISO_8859_1)};
+    }
+
+    /// Logs the marks that must precede a write to this database.
+    @SuppressWarnings(
+            "ReferenceEquality") // Views and histories are immutable, and each change is a new one.
+    public void beforeWrite(int database) {
+        if (!data.isOn()) {
+            return;
+        }
+        ClusterMember member = host.member();
+        if (member != null && (member.view() != seenView || replication.history() != seenHistory)) {
+            update(member);
+        }
+        // The time of the loop's turn will not do: the process may have been stopped since.
+        long unixMs = host.unixMs();
+        if (Math.abs(unixMs - writtenAtMs) >= FeedMarks.TIME_STEP_MS) {
+            writtenAtMs = unixMs;
+            log.propagate(database, mark(FeedMarks.TIME, unixMs));
+        }
+    }
+
+    /// Called at each tick.
+    public void tick() {
+        replication.keepForFollowers(data.isOn() ? backlogBytes() : 0);
+        seenView = null;
+        refresh();
+        // A primary that may have been replaced must not say that nothing was written.
+        if (data.isOn() && replication.asPrimary().acks().followers() > 0 && serves()) {
+            markIdle();
+        }
+    }
+
+    /// Logs what has changed, unless the log must not grow now.
+    public void refresh() {
+        ClusterMember member = host.member();
+        if (member != null && (data.isOn() || unlogged) && host.mayChange()) {
+            update(member);
+            log.publish();
+        }
+    }
+
+    /// {@return whether this is the primary of its shard, and its cluster is up}
+    public boolean serves() {
+        ClusterMember member = host.member();
+        return member != null
+                && host.mayChange()
+                && member.isPrimary()
+                && member.mayServe()
+                && member.view().health().ok();
+    }
+
+    private long backlogBytes() {
+        long limit = settings.get(Directives.MAX_MEMORY);
+        return Math.min(
+                Math.min(
+                        settings.get(Directives.CHANGE_FEED_BACKLOG_BYTES),
+                        BufferShares.ofProcess().logBytes() / 2),
+                limit == 0 ? Long.MAX_VALUE : limit / BACKLOG_PART);
+    }
+
+    private void markIdle() {
+        long unixMs = host.unixMs();
+        if (Math.abs(unixMs - Math.max(writtenAtMs, idleAtMs)) >= IDLE_MARK_MS) {
+            idleAtMs = unixMs;
+            byte[][] words = mark(FeedMarks.IDLE, unixMs);
+            log.startControl(words.length);
+            Arrays.stream(words).forEach(log::bulk);
+            log.endControl();
+            log.publish();
+        }
+    }
+
+    private void update(ClusterMember member) {
+        if (!member.isPrimary()) {
+            return;
+        }
+        seenView = member.view();
+        FeedState state = data.state();
+        FeedState next = state;
+        if (state.isOn()) {
+            replication.asPrimary().startBacklog();
+            next = inPresentHistory(state.owning(ownedIn(member), keyspace.moving().slots()));
+            forgetPositions(next.owned().minus(state.owned()).minus(next.handedOver()));
+        }
+        seenHistory = replication.history();
+        if (unlogged || !next.equals(state)) {
+            store(next);
+        }
+    }
+
+    /// A slot that migrates key by key has no owner, because neither log has all of its writes.
+    private SlotSet ownedIn(ClusterMember member) {
+        var slots =
+                member.view().me().slots().toBuilder()
+                        .removeAll(released)
+                        .removeAll(host.heldSlots())
+                        .removeAll(member.stoppedSlots().minus(data.state().owned()));
+        member.view().migrating().keySet().forEach(slots::remove);
+        return slots.build();
+    }
+
+    private FeedState inPresentHistory(FeedState state) {
+        ReplicationHistory history = replication.history();
+        if (state.history().equals(history.id().hex())) {
+            return state;
+        }
+        return state.continued(
+                history.id().hex(),
+                history.forkOffset() < 0
+                        ? null
+                        : new LogPosition(history.previous().hex(), history.forkOffset() - 1));
+    }
+
+    /// These slots have come without their keys, so what a standby once knew of them is void.
+    private void forgetPositions(SlotSet slots) {
+        if (!data.position().within(slots).parts().isEmpty()) {
+            replacePosition(slots, StandbyPosition.NONE);
+        }
+    }
+
+    private void replacePosition(SlotSet slots, StandbyPosition other) {
+        data.position(
+                data.position()
+                        .replacing(slots, new StandbyPosition(Ids.random(random), other.parts())));
+        log.propagate(0, mark(FeedMarks.POSITION, data.position()));
+    }
+
+    private void store(FeedState next) {
+        FeedState before = data.state();
+        data.state(before.owned().isEmpty() && next.isOn() ? next.beginningAt(here()) : next);
+        unlogged = false;
+        log.propagate(0, mark(FeedMarks.STATE, data.state()));
+        replication.asPrimary().sendToFollowersNow();
+        if (!before.pairing().equals(next.pairing())) {
+            LOG.info(
+                    "role of the cluster changed role={} generation={}",
+                    next.pairing().role().word(),
+                    next.pairing().generation());
+        }
+    }
+
+    private LogPosition here() {
+        return new LogPosition(replication.history().id().hex(), log.offset());
+    }
+
+    // ---- Commands. Each needs a primary whose log may grow. ----
+
+    /// Does nothing if the feed is on already.
+    public void switchOn() {
+        if (!data.isOn()) {
+            replication.asPrimary().startBacklog();
+            store(FeedState.of(Ids.random(random), here().history()));
+            replication.keepForFollowers(backlogBytes());
+            LOG.info("change feed switched on id={}", data.state().id());
+        }
+        refresh();
+    }
+
+    /// Switches the feed off. Unlike the other changes, this may happen on a replica that is about to leave its shard.
+    public void switchOff() {
+        if (data.isOn()) {
+            data.state(FeedState.OFF);
+            unlogged = true;
+            LOG.info("change feed switched off");
+        }
+        refresh();
+    }
+
+    public void archived(long untilMs) {
+        store(data.state().archived(untilMs));
+    }
+
+    /// Gives the shard another role.
+    ///
+    /// @param position what a new standby has already
+    public void pair(Pairing next, StandbyPosition position) {
+        switchOn();
+        FeedState state = data.state();
+        boolean wasStandby = state.pairing().role() == Pairing.Role.STANDBY;
+        if (next.role() == Pairing.Role.STANDBY && !wasStandby) {
+            replacePosition(SlotSet.ALL, position);
+        }
+        boolean takesOver = wasStandby && next.role() == Pairing.Role.ACTIVE && !next.forced();
+        store(takesOver ? state.takingOver(next).beginningAt(here()) : state.paired(next));
+    }
+
+    // ---- Slot migrations ----
+
+    /// The source has sent all keys. {@return what the target must log before it takes the slots}
+    public Handover release(SlotSet slots) {
+        refresh();
+        var handover = new Handover(slots, data.state().id(), log.offset(), Ids.random(random));
+        released = released.union(slots);
+        store(data.state().handingOver(handover));
+        log.publish();
+        return handover;
+    }
+
+    /// {@return whether some slots wait for the answer of their target} No key may be evicted meanwhile.
+    public boolean isReleasing() {
+        return !released.isEmpty();
+    }
+
+    /// A migration from this node has ended. If the node still has the slots, the log takes them back.
+    public void migrationEnded(SlotSet slots) {
+        released = released.minus(slots);
+        seenView = null;
+    }
+
+    /// The target has all keys. A shard without a role or without slots takes the role of the source.
+    ///
+    /// @return false if the two shards have different roles
+    public boolean expect(Handover handover, Pairing ofSource, StandbyPosition position) {
+        switchOn();
+        FeedState state = data.state();
+        boolean adopts =
+                !ofSource.equals(Pairing.NONE)
+                        && (state.pairing().equals(Pairing.NONE) || state.owned().isEmpty());
+        if (!adopts
+                && (state.pairing().refusesWrites() || ofSource.refusesWrites())
+                && !state.pairing().equals(ofSource)) {
+            return false;
+        }
+        if (!position.parts().isEmpty() || !data.position().parts().isEmpty()) {
+            replacePosition(handover.slots(), position);
+        }
+        store(state.handingOver(handover).paired(adopts ? ofSource : state.pairing()));
+        return true;
+    }
+
+    /// Keys of these slots are about to change, although the log may not own them. No earlier handover says what they have then.
+    public void changesCopies(SlotSet slots) {
+        if (data.state().handedOver().intersects(slots)) {
+            data.state(data.state().voiding(slots));
+            // A replica gets here only by a flush, which its primary has seen too.
+            unlogged = !replication.isReplica();
+            seenView = null;
+        }
+    }
+}
