@@ -340,6 +340,8 @@ class ImportTest {
                                 "--from",
                                 source.address(),
                                 "--follow",
+                                "--wait",
+                                "5",
                                 "--seed",
                                 target.address())
                         .redirectErrorStream(true)

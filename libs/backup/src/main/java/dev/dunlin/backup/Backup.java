@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.IntStream;
 
 /// Makes a backup.
 ///
@@ -121,7 +122,7 @@ public final class Backup {
                             "shard-" + files.size() + ".rdb",
                             shard.slots().toString(),
                             shard.address().toString(),
-                            snapshot.offset()));
+                            snapshot.position().offset()));
         }
         put(
                 StoredBackup.MANIFEST,
@@ -137,7 +138,10 @@ public final class Backup {
                         each ->
                                 file(
                                         each.getValue().file(),
-                                        out -> each.getKey().copy(out, phase, false)));
+                                        out ->
+                                                IntStream.of(each.getKey().copy(out, phase, false))
+                                                        .asLongStream()
+                                                        .sum()));
         var lines = new StringBuilder();
         sums.forEach((name, sum) -> lines.append(sum).append("  ").append(name).append('\n'));
         put(StoredBackup.SUMS, lines.toString().getBytes(UTF_8));

@@ -3,7 +3,7 @@ package dev.dunlin.node.acl;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.store.value.string.Glob;
+import dev.dunlin.formats.codec.Glob;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ package dev.dunlin.node.pubsub;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.clusterbus.model.Bytes;
-import dev.dunlin.store.value.string.Glob;
+import dev.dunlin.formats.codec.Glob;
 import io.netty.buffer.ByteBuf;
 import java.util.LinkedHashSet;
 import java.util.Set;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.options;
 
+import dev.dunlin.backup.load.KeyPattern;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.LoadOptions;
 import dev.dunlin.cli.CliException;
@@ -62,6 +63,12 @@ public final class TargetOptions {
     public String stateBefore = "nothing was changed";
 
     public Load load(Session session, DataOptions cluster, DataRun run) throws IOException {
+        return load(session, cluster, null, run);
+    }
+
+    /// @param keys the only ones to take; null for all
+    public Load load(Session session, DataOptions cluster, @Nullable KeyPattern keys, DataRun run)
+            throws IOException {
         if (flush && merge) {
             throw CliException.usage("--flush and --merge are mutually exclusive", "leave one out");
         }
@@ -73,11 +80,12 @@ public final class TargetOptions {
                 new LoadOptions(
                         flush ? LoadOptions.Existing.FLUSH : existing,
                         database,
+                        keys,
                         skipModules,
                         skipMemoryCheck,
                         dryRun,
                         acceptsNewerVersions(),
-                        keys -> approve(session.terminal(), run, keys));
+                        count -> approve(session.terminal(), run, count));
         var load = new Load(cluster.servers(session, run), options, run.progress());
         run.stateNow(() -> Results.stateOf(load, stateBefore));
         return load;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
 import java.util.HashSet;
@@ -66,5 +67,10 @@ final class DryRunOutput implements Output {
         if (name.equals("FUNCTION")) {
             libraries.record(command);
         }
+    }
+
+    @Override
+    public void clear(SlotSet cleared, int database) {
+        // It needs no memory, and no command that a target may lack.
     }
 }

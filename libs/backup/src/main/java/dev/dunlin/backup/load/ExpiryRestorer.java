@@ -10,12 +10,11 @@ import dev.dunlin.backup.server.Shard;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.formats.rdb.ValueCommands;
 import java.io.IOException;
-import java.util.List;
 
 /// Restores the expiry times of keys and fields that [DeferredExpiry] has moved. A script does that
 /// for each key in one step, so clients may already use the target.
 final class ExpiryRestorer {
-    private static final int SCAN_KEYS = 1000;
+
     private static final String SCRIPT =
             """
             #!lua flags=allow-oom
@@ -73,27 +72,17 @@ final class ExpiryRestorer {
 
     private static void release(Target target, Shard shard, boolean fields, Progress.Phase phase)
             throws IOException {
-        try (Link link = target.servers().connect(shard.address());
-                var out = new Pipelines(target)) {
-            Object script = load(link);
-            for (int database : link.info().databases().keySet()) {
-                link.call("SELECT", database);
-                Object cursor = "0";
-                do {
-                    var page = (List<?>) link.call("SCAN", cursor, "COUNT", SCAN_KEYS);
-                    cursor = page.getFirst();
-                    for (byte[] key : ValueCommands.words(page.getLast())) {
-                        int slot = Slot.ofKey(key);
-                        if (shard.slots().contains(slot)) {
-                            out.send(
-                                    database,
-                                    slot,
-                                    ValueCommands.words("EVALSHA", script, 1, key, fields));
-                        }
+        Object script = target.servers().ask(shard.address(), ExpiryRestorer::load);
+        try (var out = new Pipelines(target)) {
+            target.forEachKey(
+                    shard,
+                    (database, key) -> {
+                        out.send(
+                                database,
+                                Slot.ofKey(key),
+                                ValueCommands.words("EVALSHA", script, 1, key, fields));
                         phase.done().increment();
-                    }
-                } while (!cursor.equals("0"));
-            }
+                    });
             out.drain();
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import dev.dunlin.backup.log.CommandText;
 import java.util.Arrays;
 import java.util.List;
 

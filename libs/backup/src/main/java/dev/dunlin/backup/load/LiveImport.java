@@ -66,6 +66,7 @@ public final class LiveImport {
     public LoadCounts follow(Cutover end) throws IOException {
         Target target = load.target();
         requireApart(target);
+        source.addSeeds(source.members());
         Pass pass;
         boolean atRest;
         try (var open = new Resources();
@@ -81,7 +82,7 @@ public final class LiveImport {
                                 open,
                                 progress,
                                 input -> {
-                                    start(threads, input::receiveWrites);
+                                    start(threads, () -> input.receiveWrites(source, progress));
                                     start(threads, input::acknowledge);
                                 });
                 Pass trial = load.check(target, inputs);
@@ -174,11 +175,7 @@ public final class LiveImport {
 
     /// Waits until the target has all that the source has now. {@return how long that took}
     private Duration catchUp(List<ServerInput> inputs) throws IOException {
-        Map<ServerInput, Long> goals = new LinkedHashMap<>();
-        for (ServerInput input : inputs) {
-            goals.put(input, source.info(input.shard()).offset());
-        }
-        source.requireUnchanged(inputs.stream().map(ServerInput::shard).toList());
+        Map<ServerInput, Long> goals = source.withRetries(progress, () -> offsets(inputs));
         long beganNs = System.nanoTime();
         long movedNs = beganNs;
         long before = 0;
@@ -206,6 +203,19 @@ public final class LiveImport {
             }
             pause(POLL_PERIOD);
         }
+    }
+
+    /// {@return how far the log of each shard is now}
+    private Map<ServerInput, Long> offsets(List<ServerInput> inputs) throws IOException {
+        List<Shard> shards = source.shards();
+        Map<ServerInput, Long> offsets = new LinkedHashMap<>();
+        for (ServerInput input : inputs) {
+            Shard primary = input.primaryIn(shards);
+            input.requirePrimary(primary);
+            offsets.put(input, source.info(primary).offset());
+        }
+        source.requireUnchanged(shards);
+        return offsets;
     }
 
     private void start(ExecutorService threads, Endless work) {

@@ -12,6 +12,7 @@ import dev.dunlin.base.cluster.NodeMemory;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// One restore or import: checks everything, then changes the target.
 ///
@@ -42,18 +43,33 @@ public final class Load {
         this.progress = progress;
     }
 
+    public LoadOptions options() {
+        return options;
+    }
+
     public State state() {
         return state;
     }
 
     /// {@return what was written, or would be in a dry run}
     public LoadCounts run(List<? extends Input> inputs) throws IOException {
-        Pass trial = check(target(), inputs);
+        return run(inputs, List.of());
+    }
+
+    /// Same, with a log that all `inputs` precede.
+    ///
+    /// @param log none or one
+    public LoadCounts run(List<? extends Input> inputs, List<? extends Input> log)
+            throws IOException {
+        Pass trial = check(target(), inputs, log);
         if (options.dryRun()) {
             return trial.tally();
         }
         Pass pass = prepare(trial, trial.tally().commands().sum() > 0);
         write(pass, inputs);
+        if (!log.isEmpty()) {
+            write(pass, log);
+        }
         confirm(pass);
         releaseTimes(pass);
         return pass.tally();
@@ -98,17 +114,24 @@ public final class Load {
 
     /// Reads all inputs to their end without writing.
     Pass check(Target target, List<? extends Input> inputs) throws IOException {
+        return check(target, inputs, List.of());
+    }
+
+    private Pass check(Target target, List<? extends Input> inputs, List<? extends Input> log)
+            throws IOException {
+        List<Input> all = Stream.<Input>concat(inputs.stream(), log.stream()).toList();
         var trial =
                 new Pass(
                         target,
                         options,
-                        inputs.size() == 1 && options.existing() != LoadOptions.Existing.MERGE,
+                        (inputs.size() == 1 || !log.isEmpty())
+                                && options.existing() != LoadOptions.Existing.MERGE,
                         null,
                         new LoadCounts(_ -> {}));
-        var phase = begin("checking", inputs);
+        var phase = begin("checking", all);
         List<DryRunOutput> dryRuns =
                 Parallel.map(
-                        inputs,
+                        all,
                         INPUTS_AT_ONCE,
                         input -> {
                             var dryRun = new DryRunOutput(target);
@@ -124,7 +147,7 @@ public final class Load {
                             + " of them");
         }
         List<SlotSet> slots = dryRuns.stream().map(DryRunOutput::slots).toList();
-        for (int i = 0; i < slots.size(); i++) {
+        for (int i = 0; i < inputs.size(); i++) {
             for (int j = 0; j < i; j++) {
                 // It is unknown which value is newer, and the DEL of a slot's old owner would
                 // delete the key of its new one.

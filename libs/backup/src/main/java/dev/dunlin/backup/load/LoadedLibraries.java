@@ -3,6 +3,7 @@ package dev.dunlin.backup.load;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.backup.log.CommandText;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

@@ -3,8 +3,11 @@ package dev.dunlin.backup.load;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.backup.log.CommandText;
+import dev.dunlin.backup.log.LogRecord;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.rdb.ValueCommands;
 import java.io.IOException;
 import java.util.List;
@@ -13,7 +16,7 @@ import java.util.Set;
 /// Decides what becomes of each command of an append-only file or a replication stream.
 ///
 /// Thread: that of its input.
-final class LogReplay {
+public final class LogReplay {
     private static final Set<String> SENT_BY_EXPIRY = Set.of("DEL", "UNLINK", "HDEL");
 
     private static final String SNAPSHOT_INSTEAD =
@@ -36,19 +39,42 @@ final class LogReplay {
         this.database = pass.database(0);
     }
 
-    void select(int ofSource) {
+    public void select(int ofSource) {
         database = pass.database(ofSource);
     }
 
-    void beginTransaction() {
+    public void beginTransaction() {
         transaction.begin();
     }
 
-    void endTransaction() throws IOException {
+    public void endTransaction() throws IOException {
         transaction.end();
     }
 
-    void accept(List<byte[]> command) throws IOException {
+    void accept(LogRecord record) throws IOException {
+        if (record.transaction()) {
+            beginTransaction();
+        }
+        for (List<byte[]> command : record.commands()) {
+            accept(command);
+        }
+        if (record.transaction()) {
+            endTransaction();
+        }
+    }
+
+    /// Deletes the keys of some slots, as FLUSHALL or FLUSHDB on their shard did.
+    ///
+    /// @param all whether in all databases, or only in the selected one
+    public void clear(SlotSet slots, boolean all) throws IOException {
+        if (all || database != Pass.LEFT_OUT) {
+            pass.tally().commands().increment();
+            transaction.flush();
+            out.clear(slots, all ? Output.ALL_DATABASES : database);
+        }
+    }
+
+    public void accept(List<byte[]> command) throws IOException {
         String name = CommandText.name(command);
         try {
             switch (name) {

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
 import java.util.List;
 
 /// Where a [Replay] sends its commands.
 interface Output {
+    int ALL_DATABASES = -1;
+
     record Write(int database, int slot, List<byte[]> command) {}
 
     /// Sends commands for one shard, which take effect together.
@@ -24,4 +27,7 @@ interface Output {
 
     /// Sends a command without keys to every shard.
     void sendToAll(int database, List<byte[]> command) throws IOException;
+
+    /// Deletes the keys that a database has in these slots.
+    void clear(SlotSet slots, int database) throws IOException;
 }

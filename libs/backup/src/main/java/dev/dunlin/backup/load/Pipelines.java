@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Shard;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.rdb.ValueCommands;
 import java.io.Closeable;
 import java.io.IOException;
@@ -54,6 +57,24 @@ final class Pipelines implements Output, Closeable {
         for (Pipeline pipeline : pipelines) {
             if (target.takesLibraries(pipeline.shard)) {
                 pipeline.send(database, command);
+            }
+        }
+    }
+
+    @Override
+    public void clear(SlotSet slots, int database) throws IOException {
+        drain();
+        for (Shard shard : target.shards()) {
+            if (shard.slots().intersects(slots)) {
+                target.forEachKey(
+                        shard,
+                        (number, key) -> {
+                            int slot = Slot.ofKey(key);
+                            if (slots.contains(slot)
+                                    && (database == ALL_DATABASES || database == number)) {
+                                send(number, slot, ValueCommands.words("UNLINK", key));
+                            }
+                        });
             }
         }
     }

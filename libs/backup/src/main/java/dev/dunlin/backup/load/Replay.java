@@ -3,39 +3,28 @@ package dev.dunlin.backup.load;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.formats.memory.Blob;
-import dev.dunlin.formats.rdb.LongString;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbReader;
 import dev.dunlin.formats.rdb.RdbRecord;
 import dev.dunlin.formats.rdb.RdbSource;
-import dev.dunlin.formats.rdb.RdbType;
 import dev.dunlin.formats.rdb.RdbValue;
-import dev.dunlin.formats.rdb.StreamPart;
 import dev.dunlin.formats.rdb.ValueCommands;
-import dev.dunlin.formats.rdb.VectorElements;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
 /// Turns one input into commands for the target: first its snapshot, then its log of writes
 /// ([LogReplay]).
 ///
-/// Values are rebuilt with ordinary commands of limited size, so neither their size nor the version
-/// of the file matters to the target.
-///
 /// Thread: that of its input.
 public final class Replay {
-    /// Up to this size a stream is sent with RESTORE, which also keeps pending deliveries of
-    /// entries that were deleted.
     private static final int WHOLE_STREAM_BYTES_MAX = 8 << 20;
-
-    private static final int PAYLOAD_BYTES_MAX = RdbLimits.DEFAULT.stringBytesMax();
 
     private static final Set<String> SINCE_REDIS_8_8 =
             Set.of("ARMSET", "XCFGSET", "XIDMPRECORD", "XNACK");
@@ -45,6 +34,7 @@ public final class Replay {
     private final Output out;
     private final LogReplay log;
     private final ValueCommands commands = new ValueCommands(this::send);
+    private final ValueRebuild values;
 
     // Of the key that is being written.
     private int database;
@@ -55,9 +45,16 @@ public final class Replay {
         this.input = input;
         this.out = out;
         this.log = new LogReplay(pass, input, out);
+        this.values =
+                new ValueRebuild(
+                        commands,
+                        input.name(),
+                        pass.target()::hasCommand,
+                        WHOLE_STREAM_BYTES_MAX,
+                        pass.tally().inexactStreams()::increment);
     }
 
-    LogReplay log() {
+    public LogReplay log() {
         return log;
     }
 
@@ -77,10 +74,11 @@ public final class Replay {
                         RdbSource.of(whole, bytes),
                         new RdbLimits(
                                 RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, verify, newer));
-        reader.keepPayloads(PAYLOAD_BYTES_MAX);
+        reader.keepPayloads(ValueRebuild.PAYLOAD_BYTES_MAX);
         while (true) {
             switch (reader.next()) {
                 case RdbRecord.Entry entry -> entry(entry, reader);
+                case RdbRecord.Function _ when pass.options().keys() != null -> {}
                 case RdbRecord.Function(byte[] source) ->
                         out.sendToAll(
                                 0, ValueCommands.words("FUNCTION", "LOAD", "REPLACE", source));
@@ -107,7 +105,7 @@ public final class Replay {
         if (!input.slots().contains(slot) || !pass.target().takesKeys(slot)) {
             return;
         }
-        if (database == Pass.LEFT_OUT) {
+        if (database == Pass.LEFT_OUT || !pass.options().takes(key)) {
             pass.tally().skipped().increment();
             return;
         }
@@ -131,81 +129,11 @@ public final class Replay {
                 && !(entry.value() instanceof RdbValue.StringBytes)) {
             commands.command("UNLINK", key);
         }
-        value(key, entry.value(), reader);
+        values.write(key, entry.value(), reader);
         if (expires) {
             commands.command("PEXPIREAT", key, entry.expireAtMs());
         }
         pass.tally().keys().increment();
-    }
-
-    private void value(byte[] key, RdbValue value, RdbReader reader) throws IOException {
-        switch (value) {
-            case RdbValue.StringBytes(byte[] bytes) -> commands.command("SET", key, bytes);
-            case LongString string -> {
-                // The last byte comes first, so that the target allocates once.
-                commands.command("SETRANGE", key, string.bytes() - 1, new byte[1]);
-                while (string.hasNext()) {
-                    commands.command("SETRANGE", key, string.position(), string.next());
-                }
-            }
-            case RdbValue.Sketch _, VectorElements _ -> restore(key, reader);
-            case RdbValue.Collection collection -> commands.collection(key, collection);
-            case RdbValue.StreamParts parts -> stream(key, parts, reader);
-            case RdbValue.Opaque(String module) ->
-                    throw new BackupException(
-                            BackupException.Kind.PRECONDITION,
-                            "the key "
-                                    + CommandText.shown(key)
-                                    + " of "
-                                    + input.name()
-                                    + " belongs to a module that Dunlin does not have ("
-                                    + module
-                                    + ")",
-                            "--skip-modules leaves such keys out");
-        }
-    }
-
-    private void stream(byte[] key, RdbValue.StreamParts parts, RdbReader reader)
-            throws IOException {
-        List<StreamPart> taken = new ArrayList<>();
-        long bytes = 0;
-        // These commands came with the releases of Redis that can read the newer forms.
-        boolean readable =
-                parts.type().code() < RdbType.STREAM_3.code()
-                        || pass.target()
-                                .hasCommand(parts.type() == RdbType.STREAM_3 ? "WAITAOF" : "XNACK");
-        while (readable && bytes <= WHOLE_STREAM_BYTES_MAX) {
-            StreamPart part = parts.next();
-            if (part == null) {
-                restore(key, reader);
-                return;
-            }
-            // The reader frees a long node when it moves on.
-            taken.add(
-                    part instanceof StreamPart.Node(long ms, long seq, Blob listpack)
-                            ? new StreamPart.Node(ms, seq, Blob.of(listpack.array()))
-                            : part);
-            bytes += part.bytes();
-        }
-        reader.dropPayload();
-        if (commands.stream(key, taken, parts)) {
-            pass.tally().inexactStreams().increment();
-        }
-    }
-
-    private void restore(byte[] key, RdbReader reader) throws IOException {
-        byte[] payload = reader.payload();
-        if (payload == null) {
-            throw new BackupException(
-                    BackupException.Kind.PRECONDITION,
-                    "the key "
-                            + CommandText.shown(key)
-                            + " of "
-                            + input.name()
-                            + " must be sent in one piece, and is longer than 512 MB",
-                    "start a node with that file as its dump.rdb");
-        }
-        commands.command("RESTORE", key, 0, payload);
     }
 
     private void send(List<Blob> command) throws IOException {

@@ -1,29 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import dev.dunlin.backup.log.LogRecord;
+import dev.dunlin.backup.log.ReceivedLog;
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.run.ScratchFile;
 import dev.dunlin.backup.server.ClusterSnapshot;
+import dev.dunlin.backup.server.LogLink;
+import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.backup.server.Snapshot;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.replication.ProtocolViolation;
-import dev.dunlin.formats.replication.ReplicaStreamParser;
-import dev.dunlin.formats.replication.ReplicatedCommand;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Queue;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 
 /// The data of one running primary. Its snapshot is kept on disk, so that it can be checked first
 /// and the source is done with it early.
@@ -31,21 +30,25 @@ import java.util.stream.IntStream;
 /// Thread: [#receiveWrites], [#acknowledge] and [#follow] each have one, and end only by an
 /// exception.
 final class ServerInput implements Input {
-    private static final long SPOOL_BYTES = 16L << 30;
-    private static final int BATCH_BYTES = 256 << 10;
+
     private static final Duration ACK_PERIOD = Duration.ofMillis(100);
     private static final long NOT_LOADED = -1;
 
     private final Snapshot snapshot;
     private final ScratchFile file;
-    private final Spool spool;
+    private final ReceivedLog log;
+    private volatile LogLink writes;
+    private volatile Shard shard;
     private long bytes;
     private volatile long applied = NOT_LOADED;
 
     private ServerInput(Snapshot snapshot, Path scratch, Resources open) throws IOException {
         this.snapshot = snapshot;
         this.file = open.add(new ScratchFile(scratch));
-        this.spool = new Spool(open.add(new ScratchFile(scratch)), SPOOL_BYTES);
+        this.log = open.add(new ReceivedLog(snapshot.position().offset(), scratch));
+        this.writes = snapshot.writes();
+        this.shard = snapshot.shard();
+        open.add(() -> writes.close());
     }
 
     /// {@return an input for each shard, once its snapshot is on disk}
@@ -81,8 +84,11 @@ final class ServerInput implements Input {
                 true);
     }
 
-    Shard shard() {
-        return snapshot.shard();
+    /// Makes [#receiveWrites] reconnect if the shard has another primary now.
+    void requirePrimary(Shard present) {
+        if (!present.equals(shard)) {
+            writes.close();
+        }
     }
 
     boolean isLoaded() {
@@ -96,7 +102,7 @@ final class ServerInput implements Input {
 
     @Override
     public String name() {
-        return shard().address().toString();
+        return shard.address().toString();
     }
 
     @Override
@@ -106,7 +112,7 @@ final class ServerInput implements Input {
 
     @Override
     public SlotSet slots() {
-        return shard().slots();
+        return shard.slots();
     }
 
     @Override
@@ -121,67 +127,77 @@ final class ServerInput implements Input {
         }
     }
 
-    void receiveWrites() throws IOException {
-        snapshot.copyWrites(spool::add);
+    /// After a lost connection or a failover, it continues where the stream has ended.
+    void receiveWrites(Servers source, Progress progress) throws IOException {
+        while (true) {
+            try {
+                // A primary whose clients are paused sends no pings.
+                writes.copy(log::add, Duration.ZERO);
+            } catch (BackupException e) {
+                requireLost(e);
+                writes.close();
+                writes = source.withRetries(progress, () -> resume(source));
+                progress.note("the slots " + slots() + " continue from " + name());
+            }
+        }
+    }
+
+    private LogLink resume(Servers source) throws IOException {
+        shard = primaryIn(source.shards());
+        return LogLink.resume(
+                source.connect(shard.address()),
+                new LogPosition(writes.history(), log.receivedOffset()),
+                false);
+    }
+
+    /// {@return the shard with the slots of this input}
+    Shard primaryIn(List<Shard> shards) throws BackupException {
+        return shards.stream()
+                .filter(each -> each.slots().equals(slots()))
+                .findAny()
+                .orElseThrow(() ->
+                        new BackupException(
+                                BackupException.Kind.PRECONDITION,
+                                "slots have moved in the cluster of " + name(),
+                                "import again when no slot migration is running"));
+    }
+
+    private static void requireLost(BackupException failure) throws IOException {
+        Parallel.giveWay();
+        if (failure.kind() != BackupException.Kind.LOST) {
+            throw failure;
+        }
     }
 
     void acknowledge() throws IOException {
         while (true) {
-            snapshot.acknowledge(Math.max(0, applied));
+            try {
+                writes.acknowledge(Math.max(0, applied));
+            } catch (BackupException e) {
+                // The thread that receives reconnects.
+                requireLost(e);
+            }
             Parallel.pause(ACK_PERIOD);
         }
     }
 
     /// Writes the snapshot to the target, and then whatever arrives.
     void follow(Pass pass, Progress.Phase phase) throws IOException {
-        var batch = new Batch();
-        try (var out = new Pipelines(pass.target());
-                var parser =
-                        new ReplicaStreamParser(
-                                snapshot.offset(), ReplicaStreamParser.HELD_BYTES_MAX, batch)) {
+        try (var out = new Pipelines(pass.target())) {
             var replay = new Replay(pass, this, out);
             read(replay, phase);
             file.close();
-            byte[] piece = new byte[BATCH_BYTES];
+            long sent = snapshot.position().offset();
             while (true) {
                 out.drain();
-                applied = parser.appliedOffset();
-                parser.feed(Unpooled.wrappedBuffer(piece, 0, spool.take(piece)));
-                while (!batch.steps.isEmpty()) {
-                    batch.steps.remove().run(replay.log());
+                applied = sent;
+                for (LogRecord record : log.take()) {
+                    replay.log().accept(record);
+                    sent = record.endOffset();
                 }
             }
         } catch (ProtocolViolation e) {
             throw snapshot.unreadable(e);
         }
-    }
-
-    /// The commands that one piece of the stream completes.
-    private static final class Batch implements ReplicaStreamParser.Handler {
-        private interface Step {
-            void run(LogReplay log) throws IOException;
-        }
-
-        final Queue<Step> steps = new ArrayDeque<>();
-
-        @Override
-        public void onCommand(ReplicatedCommand command) {
-            List<byte[]> words =
-                    IntStream.range(0, command.argumentCount()).mapToObj(command::bytes).toList();
-            steps.add(log -> log.accept(words));
-        }
-
-        @Override
-        public void onTransactionStart() {
-            steps.add(LogReplay::beginTransaction);
-        }
-
-        @Override
-        public void onTransactionEnd() {
-            steps.add(LogReplay::endTransaction);
-        }
-
-        @Override
-        public void onApplied(ByteBuf buffer, int index, int length) {}
     }
 }

@@ -37,15 +37,7 @@ public final class SlotLoad {
             Progress progress) {
         this.servers = servers;
         this.progress = progress;
-        options =
-                new LoadOptions(
-                        LoadOptions.Existing.MERGE,
-                        null,
-                        false,
-                        skipMemoryCheck,
-                        false,
-                        false,
-                        _ -> {});
+        options = LoadOptions.ofAll(LoadOptions.Existing.MERGE, skipMemoryCheck);
         load = new Load(servers, options, progress);
         slotsByNode.forEach((node, slots) ->
                 planned.add(

@@ -54,6 +54,7 @@ public final class Survey {
                 new LoadOptions(
                         LoadOptions.Existing.REFUSE,
                         null,
+                        null,
                         true,
                         true,
                         true,

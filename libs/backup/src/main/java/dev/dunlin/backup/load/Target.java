@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: any.
 final class Target {
+    private static final int SCAN_KEYS = 1000;
+
     /// Where a command has its keys, as COMMAND INFO says.
     ///
     /// @param movable whether that depends on its arguments
@@ -137,6 +139,31 @@ final class Target {
             sum += number.applyAsLong(servers.info(shard));
         }
         return sum;
+    }
+
+    /// Gets the keys of a shard.
+    @FunctionalInterface
+    interface KeyVisitor {
+        void visit(int database, byte[] key) throws IOException;
+    }
+
+    /// Scans the keys of a shard's own slots, in all databases.
+    void forEachKey(Shard shard, KeyVisitor visitor) throws IOException {
+        try (Link link = servers.connect(shard.address())) {
+            for (int database : link.info().databases().keySet()) {
+                link.call("SELECT", database);
+                Object cursor = "0";
+                do {
+                    var page = (List<?>) link.call("SCAN", cursor, "COUNT", SCAN_KEYS);
+                    cursor = page.getFirst();
+                    for (byte[] key : ValueCommands.words(page.getLast())) {
+                        if (shard.slots().contains(Slot.ofKey(key))) {
+                            visitor.visit(database, key);
+                        }
+                    }
+                } while (!cursor.equals("0"));
+            }
+        }
     }
 
     void flush() throws IOException {

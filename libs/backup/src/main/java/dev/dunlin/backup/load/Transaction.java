@@ -2,6 +2,7 @@
 package dev.dunlin.backup.load;
 
 import dev.dunlin.backup.load.Output.Write;
+import dev.dunlin.backup.log.CommandText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -21,7 +21,10 @@ public final class ClusterSnapshot implements Closeable {
         DATA,
         /// The data, which each server first saves on its own disk.
         SAVED_DATA,
-        DATA_AND_WRITES
+        DATA_AND_WRITES,
+
+        /// Same as [#SAVED_DATA], for a follower of the change feed. A replica that needs a snapshot ends it.
+        FOR_FOLLOWER
     }
 
     private final Resources links = new Resources();

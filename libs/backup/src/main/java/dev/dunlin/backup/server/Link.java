@@ -13,6 +13,7 @@ import dev.dunlin.formats.resp.RespClient;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +32,16 @@ public final class Link implements Closeable {
     private final Wire wire;
     private final RespClient client;
 
-    Link(HostPort address, @Nullable SSLContext tls) throws IOException {
+    Link(HostPort address, @Nullable SSLContext tls, Duration silenceMax) throws IOException {
         this.address = address;
-        this.wire = new Wire(address, tls);
+        this.wire = new Wire(address, tls, silenceMax);
         this.client =
                 new RespClient(
                         wire.input(), wire.output(), wire, RdbLimits.DEFAULT.stringBytesMax());
+    }
+
+    public HostPort address() {
+        return address;
     }
 
     Wire wire() {
@@ -96,17 +101,20 @@ public final class Link implements Closeable {
                     new BackupException(
                             BackupException.Kind.DENIED,
                             text,
-                            "check --password-file and --user; for the source of an import, --from-password-file and --from-user");
+                            "check --password-file and --user; for the server of --from, --from-password-file and --from-user");
             case "NOPERM" ->
                     new BackupException(
                             BackupException.Kind.DENIED,
                             text,
-                            "give the user the rights that docs/backup.md lists");
+                            "give the user the rights that docs/backup.md or docs/disaster-recovery.md lists");
             case "LOADING", "CLUSTERDOWN", "MOVED", "ASK", "TRYAGAIN", "NOMASTERLINK", "BUSY" ->
                     new BackupException(
                             BackupException.Kind.UNSETTLED,
                             text,
                             "try again when clusterctl check finds nothing and no slot migration is running");
+            case "CONFLICT" ->
+                    new BackupException(
+                            BackupException.Kind.UNSETTLED, text, "clusterctl standby status");
             case "OOM" ->
                     new BackupException(
                             BackupException.Kind.FAILED, text, "raise maxmemory, or add shards");

@@ -17,11 +17,13 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +40,10 @@ public final class Servers implements Closeable {
         T run() throws IOException;
     }
 
-    private final List<HostPort> seeds = new ArrayList<>();
+    private static final Duration SILENCE_MAX = Duration.ofMinutes(2);
+
+    private final List<HostPort> seeds = new CopyOnWriteArrayList<>();
+    private final Duration silenceMax;
     private final String user;
     private final List<String> passwords;
     private final @Nullable SSLContext tls;
@@ -62,11 +67,40 @@ public final class Servers implements Closeable {
         this.passwords = login.passwords().all();
         this.tls = login.tls() == null ? null : login.tls().load().context();
         this.retryTimeout = retryTimeout;
+        this.silenceMax = SILENCE_MAX;
+    }
+
+    private Servers(Servers other, Duration silenceMax) {
+        this.seeds.addAll(other.seeds);
+        this.user = other.user;
+        this.passwords = other.passwords;
+        this.tls = other.tls;
+        this.retryTimeout = other.retryTimeout;
+        this.silenceMax = silenceMax;
+    }
+
+    /// {@return the same servers with connections of their own, which fail after so much silence} The caller closes them.
+    public Servers impatient(Duration limit) {
+        return new Servers(this, limit);
+    }
+
+    public List<HostPort> seeds() {
+        return List.copyOf(seeds);
+    }
+
+    /// Lets these nodes stand in for seeds that do not answer.
+    public synchronized void addSeeds(Collection<HostPort> nodes) {
+        nodes.stream().filter(node -> !seeds.contains(node)).forEach(seeds::add);
+    }
+
+    /// {@return the ACL user that it logs in as}
+    public String user() {
+        return user.isEmpty() ? "default" : user;
     }
 
     /// {@return a new connection, which the caller closes}
     public Link connect(HostPort address) throws IOException {
-        var link = new Link(address, tls);
+        var link = new Link(address, tls, silenceMax);
         try {
             logIn(link);
             return link;
@@ -234,14 +268,15 @@ public final class Servers implements Closeable {
     }
 
     private HostPort seed() {
-        for (HostPort seed : seeds.subList(0, seeds.size() - 1)) {
+        List<HostPort> all = seeds();
+        for (HostPort seed : all.subList(0, all.size() - 1)) {
             try {
                 return ask(seed, _ -> seed);
             } catch (IOException _) {
                 // If none answers, the caller gets the error of the last.
             }
         }
-        return seeds.getLast();
+        return all.getLast();
     }
 
     private static Shard shard(HostPort address, ServerInfo info, SlotSet slots)
@@ -270,7 +305,7 @@ public final class Servers implements Closeable {
         return own.slots();
     }
 
-    private static List<ClusterNode> nodes(Link link) throws IOException {
+    public static List<ClusterNode> nodes(Link link) throws IOException {
         try {
             return ClusterNodesParser.parse(link.call("CLUSTER", "NODES").toString());
         } catch (IllegalArgumentException _) {
@@ -278,7 +313,7 @@ public final class Servers implements Closeable {
         }
     }
 
-    static BackupException unsettled(String what) {
+    public static BackupException unsettled(String what) {
         return new BackupException(
                 BackupException.Kind.UNSETTLED,
                 what,

@@ -3,17 +3,16 @@ package dev.dunlin.backup.server;
 
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
-import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbReader;
 import dev.dunlin.formats.rdb.RdbRecord;
 import dev.dunlin.formats.rdb.RdbSource;
-import dev.dunlin.formats.rdb.ValueCommands;
 import dev.dunlin.formats.replication.ProtocolViolation;
 import dev.dunlin.formats.replication.RdbTransferParser;
 import dev.dunlin.formats.replication.SnapshotSink;
@@ -30,7 +29,7 @@ import java.util.regex.Pattern;
 ///
 /// Thread: one reader; another thread may acknowledge.
 public final class Snapshot {
-    private static final Pattern FULL_SYNC = Pattern.compile("FULLRESYNC \\w+ (\\d{1,18})");
+    private static final Pattern FULL_SYNC = Pattern.compile("FULLRESYNC (\\w+) (\\d{1,18})");
 
     /// The reader takes long strings in pieces only from a source that names its length.
     private static final long BYTES_MAX = 1L << 50;
@@ -38,10 +37,10 @@ public final class Snapshot {
     private final Shard shard;
     private final Link link;
     private final long keys;
-    private final long offset;
+    private final LogPosition position;
 
     /// Returns when the server has begun the snapshot.
-    Snapshot(Shard shard, Link link, ClusterSnapshot.Content content) throws IOException {
+    public Snapshot(Shard shard, Link link, ClusterSnapshot.Content content) throws IOException {
         this.shard = shard;
         this.link = link;
         ServerInfo before = link.info();
@@ -51,20 +50,10 @@ public final class Snapshot {
         }
         keys = before.keys();
         boolean withWrites = content == ClusterSnapshot.Content.DATA_AND_WRITES;
-        if (content != ClusterSnapshot.Content.SAVED_DATA) {
+        if (withWrites || content == ClusterSnapshot.Content.DATA) {
             link.call("REPLCONF", "capa", "eof");
         }
-        link.call(
-                "REPLCONF",
-                "capa",
-                "psync2",
-                "capa",
-                "dunlin-field-times",
-                "capa",
-                "dunlin-rdb-14");
-        // Valkey sends the times of hash fields only to its own version. Servers that refuse these
-        // two options work without them.
-        link.attempt("REPLCONF", "version", "9.0.0");
+        LogLink.announce(link, content == ClusterSnapshot.Content.FOR_FOLLOWER);
         if (!withWrites) {
             link.attempt("REPLCONF", "rdb-only", 1);
         }
@@ -72,8 +61,8 @@ public final class Snapshot {
         if (!answer.matches()) {
             throw link.notRedis();
         }
-        offset = Long.parseLong(answer.group(1));
-        if (!withWrites && offset < before.offset()) {
+        position = new LogPosition(answer.group(1), Long.parseLong(answer.group(2)));
+        if (!withWrites && position.offset() < before.offset()) {
             throw Servers.unsettled(
                     shard.address()
                             + " offers an older snapshot, which it is making for a replica");
@@ -89,8 +78,8 @@ public final class Snapshot {
     }
 
     /// {@return where in the replication stream the snapshot was taken}
-    public long offset() {
-        return offset;
+    public LogPosition position() {
+        return position;
     }
 
     /// Passes the RDB file to `out`. It is read on the way, so that what cannot be restored is not
@@ -98,8 +87,8 @@ public final class Snapshot {
     ///
     /// @param phase counts keys
     /// @param newerVersions see [RdbLimits]
-    /// @return how many keys of the shard's own slots it has
-    public long copy(BlockInput.Tap out, Progress.Phase phase, boolean newerVersions)
+    /// @return how many keys it has in each slot; none outside the shard's own
+    public int[] copy(BlockInput.Tap out, Progress.Phase phase, boolean newerVersions)
             throws IOException {
         InputStream file =
                 BlockInput.tapped(
@@ -116,14 +105,15 @@ public final class Snapshot {
                                 Integer.MAX_VALUE,
                                 false,
                                 newerVersions));
-        long own = 0;
+        int[] own = new int[Slot.COUNT];
         try {
             for (RdbRecord next = reader.next();
                     !(next instanceof RdbRecord.End);
                     next = reader.next()) {
                 if (next instanceof RdbRecord.Entry entry) {
                     phase.done().increment();
-                    own += shard.slots().contains(Slot.ofKey(entry.key())) ? 1 : 0;
+                    int slot = Slot.ofKey(entry.key());
+                    own[slot] += shard.slots().contains(slot) ? 1 : 0;
                 }
             }
         } catch (RdbFormatException e) {
@@ -133,23 +123,9 @@ public final class Snapshot {
         return own;
     }
 
-    /// Passes the writes that follow the file to `out`, until the connection fails or is closed.
-    public void copyWrites(BlockInput.Tap out) throws IOException {
-        // A primary whose clients are paused sends no pings.
-        link.wire().allowSilence();
-        while (true) {
-            ByteBuffer bytes = link.wire().received();
-            out.accept(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
-            bytes.position(bytes.limit());
-            Parallel.giveWay();
-        }
-    }
-
-    /// Tells the server how much has been applied. It sends no writes before it hears that, and
-    /// drops a replica that stays silent.
-    public void acknowledge(long applied) throws IOException {
-        link.send(ValueCommands.words("REPLCONF", "ACK", applied));
-        link.flush();
+    /// {@return the writes that follow the file}
+    public LogLink writes() {
+        return new LogLink(link, position.history());
     }
 
     /// {@return the error for data of this server that makes no sense}

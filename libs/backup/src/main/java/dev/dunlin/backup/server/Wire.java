@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
@@ -23,10 +24,11 @@ import org.jspecify.annotations.Nullable;
 /// Thread: one reader and one writer.
 final class Wire implements Closeable {
     private static final int CONNECT_MS = 10_000;
-    private static final int SILENCE_MS = 120_000;
+
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final HostPort address;
+    private final int silenceMs;
     private final Socket socket = new Socket();
     private final InputStream in;
     private final OutputStream out;
@@ -35,12 +37,15 @@ final class Wire implements Closeable {
 
     /// Nodes are reached by address. As between nodes, the CA of a certificate is verified, but not
     /// its names.
-    Wire(HostPort address, @Nullable SSLContext tls) throws IOException {
+    Wire(HostPort address, @Nullable SSLContext tls, Duration silenceMax) throws IOException {
+        silenceMs = (int) silenceMax.toMillis();
         this.address = address;
         try {
-            socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MS);
+            socket.connect(
+                    new InetSocketAddress(address.host(), address.port()),
+                    Math.min(CONNECT_MS, silenceMs));
             socket.setTcpNoDelay(true);
-            socket.setSoTimeout(SILENCE_MS);
+            socket.setSoTimeout(silenceMs);
         } catch (IOException e) {
             socket.close();
             throw new BackupException(
@@ -57,9 +62,9 @@ final class Wire implements Closeable {
         out = top.getOutputStream();
     }
 
-    /// For a peer that may have nothing to say, and whose health the caller watches in another way.
-    void allowSilence() throws IOException {
-        socket.setSoTimeout(0);
+    /// Sets how long a read may wait; zero for a peer whose health the caller watches in another way.
+    void silenceMax(Duration time) throws IOException {
+        socket.setSoTimeout((int) time.toMillis());
     }
 
     /// {@return the bytes that have arrived, at least one} The caller moves the position past those
@@ -133,7 +138,7 @@ final class Wire implements Closeable {
         }
         // Sockets have no timeout for writing.
         var written = new CompletableFuture<Boolean>();
-        written.orTimeout(SILENCE_MS, TimeUnit.MILLISECONDS)
+        written.orTimeout(silenceMs, TimeUnit.MILLISECONDS)
                 .exceptionally(_ -> {
                     close();
                     return false;

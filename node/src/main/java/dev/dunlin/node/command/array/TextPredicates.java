@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
+import dev.dunlin.formats.codec.Glob;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.store.value.string.Glob;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

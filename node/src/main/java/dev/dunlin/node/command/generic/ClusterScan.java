@@ -5,6 +5,7 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
+import dev.dunlin.formats.codec.Glob;
 import dev.dunlin.node.cluster.ClientPorts;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.CommandContext;
@@ -14,7 +15,6 @@ import dev.dunlin.node.command.support.ScanOptions;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.Database;
-import dev.dunlin.store.value.string.Glob;
 import org.jspecify.annotations.Nullable;
 
 /// CLUSTERSCAN of Valkey 9.1 iterates over the keys of a whole cluster, in the order of the slots.

@@ -4,6 +4,7 @@ package dev.dunlin.node.command.generic;
 import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.args.Flag.READONLY;
 
+import dev.dunlin.formats.codec.Glob;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
@@ -12,7 +13,6 @@ import dev.dunlin.node.command.support.ScanOptions;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.offheap.Entry;
-import dev.dunlin.store.value.string.Glob;
 import java.util.List;
 
 /// SCAN and KEYS: iterate over all keys, in steps or at once. CLUSTERSCAN is in [ClusterScan]; HSCAN, SSCAN and ZSCAN are with

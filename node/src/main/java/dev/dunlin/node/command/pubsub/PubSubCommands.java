@@ -14,6 +14,7 @@ import dev.dunlin.base.HeapBudget;
 import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.clusterbus.wire.BusCodec;
 import dev.dunlin.clusterbus.wire.PublishBody;
+import dev.dunlin.formats.codec.Glob;
 import dev.dunlin.node.acl.Need;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Command;
@@ -30,7 +31,6 @@ import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.pubsub.Subscriber;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.store.value.string.Glob;
 import java.util.ArrayList;
 import java.util.List;
 

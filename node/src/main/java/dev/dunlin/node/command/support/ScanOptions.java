@@ -4,12 +4,12 @@ package dev.dunlin.node.command.support;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.formats.codec.Glob;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
-import dev.dunlin.store.value.string.Glob;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.backup.load;
+package dev.dunlin.backup.log;
 
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
@@ -28,7 +28,7 @@ final class Spool {
                     "the target has fallen "
                             + (capacity >> 20)
                             + " MB behind the writes of the source",
-                    "import at a quieter time, or from a machine closer to the target");
+                    "use a faster target, or a machine closer to it");
         }
         long end = (start + waiting) % capacity;
         int first = (int) Math.min(count, capacity - end);
@@ -36,6 +36,10 @@ final class Spool {
         file.write(0, bytes, index + first, count - first);
         waiting += count;
         notifyAll();
+    }
+
+    synchronized boolean isEmpty() {
+        return waiting == 0;
     }
 
     /// Waits for bytes. {@return how many were put into `target`}

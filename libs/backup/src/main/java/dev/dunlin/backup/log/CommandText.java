@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.backup.load;
+package dev.dunlin.backup.log;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -7,29 +7,29 @@ import java.util.List;
 import java.util.Locale;
 
 /// Reads the words of commands.
-final class CommandText {
+public final class CommandText {
     private static final int SHOWN_BYTES_MAX = 80;
 
     private CommandText() {}
 
-    static String name(List<byte[]> command) {
+    public static String name(List<byte[]> command) {
         return word(command, 0);
     }
 
     /// {@return a name, option or number in upper case; empty when the command is shorter}
-    static String word(List<byte[]> command, int index) {
+    public static String word(List<byte[]> command, int index) {
         return index < command.size() ? start(command.get(index)).toUpperCase(Locale.ROOT) : "";
     }
 
     /// {@return a key as a message may show it}
-    static String shown(byte[] key) {
+    public static String shown(byte[] key) {
         return '"'
                 + start(key).replaceAll("[^ -~]", "?")
                 + (key.length > SHOWN_BYTES_MAX ? "...\"" : "\"");
     }
 
     /// {@return the name and the first argument, for a message}
-    static String shown(List<byte[]> command) {
+    public static String shown(List<byte[]> command) {
         return name(command) + (command.size() > 1 ? " " + shown(command.get(1)) : "");
     }
 

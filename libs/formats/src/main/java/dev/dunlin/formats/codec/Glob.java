@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.store.value.string;
+package dev.dunlin.formats.codec;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
