@@ -6,10 +6,13 @@ import dev.dunlin.backup.BackupReport;
 import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.Retention;
 import dev.dunlin.backup.StoredBackup;
+import dev.dunlin.backup.archive.ArchiveIndex;
+import dev.dunlin.backup.archive.ArchiveLog;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.command.options.DataOptions;
+import dev.dunlin.cli.command.options.EncryptionOptions;
 import dev.dunlin.cli.command.options.PlaceOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.data.DataRun;
@@ -18,7 +21,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,18 +42,7 @@ final class BackupCommand implements Callable<Integer> {
 
     @Mixin PlaceOptions place = new PlaceOptions();
 
-    @Option(
-            names = "--s3-sse",
-            paramLabel = "KIND",
-            description =
-                    "Ask for server-side encryption: AES256, aws:kms or aws:kms:dsse. Default: that of the bucket.")
-    @Nullable String sse;
-
-    @Option(
-            names = "--s3-kms-key-id",
-            paramLabel = "KEY",
-            description = "Encrypt with this KMS key. Without --s3-sse, it means aws:kms.")
-    @Nullable String kmsKeyId;
+    @Mixin EncryptionOptions encryption = new EncryptionOptions();
 
     @Option(
             names = "--keep",
@@ -71,7 +62,10 @@ final class BackupCommand implements Callable<Integer> {
                     "If the cluster is down, save the shards whose primaries answer. Such a backup is marked as partial, and replaces no other.")
     boolean partial;
 
-    @Option(names = "--list", description = "Only list the backups in PLACE.")
+    @Option(
+            names = "--list",
+            description =
+                    "Only list the backups in PLACE, and the times that its archive can restore.")
     boolean list;
 
     @Option(
@@ -106,7 +100,10 @@ final class BackupCommand implements Callable<Integer> {
 
     private Results.Result work(DataRun run) throws IOException {
         if (list) {
-            return Results.list(new Catalog(store(run)).states());
+            Store store = store(run);
+            return Results.withArchive(
+                    Results.list(new Catalog(store).states()),
+                    new ArchiveLog(store).index(run.progress()).map(ArchiveIndex::restorable));
         }
         if (verify) {
             StoredBackup backup = new Catalog(store(run)).chosen();
@@ -117,7 +114,7 @@ final class BackupCommand implements Callable<Integer> {
     }
 
     private Store store(DataRun run) throws IOException {
-        return place.store(session.environment(), run, sse, kmsKeyId);
+        return place.store(session.environment(), run, encryption.sse, encryption.kmsKeyId);
     }
 
     private Results.Result make(DataRun run) throws IOException {
@@ -126,6 +123,13 @@ final class BackupCommand implements Callable<Integer> {
         try {
             store = store(run);
             run.stateNow(() -> "no backup was made, and none was deleted");
+            if (prunes() && new ArchiveLog(store).newest() >= 0) {
+                throw new BackupException(
+                        BackupException.Kind.USAGE,
+                        store.address("")
+                                + " has an archive, whose base backups --keep would delete",
+                        "leave out --keep and --keep-days, or use another place");
+            }
             made = Backup.take(cluster.servers(session, run), store, partial, run.progress());
         } catch (IOException e) {
             throw reported(e, run);

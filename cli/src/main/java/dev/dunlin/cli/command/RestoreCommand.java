@@ -3,23 +3,36 @@ package dev.dunlin.cli.command;
 
 import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.StoredBackup;
+import dev.dunlin.backup.archive.PointInTime;
+import dev.dunlin.backup.archive.RestoreTime;
+import dev.dunlin.backup.load.KeyPattern;
+import dev.dunlin.backup.load.LiveImport;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.LoadCounts;
+import dev.dunlin.backup.load.LoadOptions;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.backup.store.Store;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.command.options.DataOptions;
+import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.command.options.PlaceOptions;
 import dev.dunlin.cli.command.options.RestoreConfigurationOptions;
 import dev.dunlin.cli.command.options.TargetOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.Results;
+import dev.dunlin.cli.data.ScratchNode;
 import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.Plan;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /// `clusterctl restore`.
 @Command(
@@ -27,13 +40,15 @@ import picocli.CommandLine.Mixin;
         description = "Check a backup, then write it into a cluster of any size.",
         footer = {
             "",
-            "Exit status: 4 when the target has keys or too little memory, 5 when the",
-            "backup is damaged.",
+            "Exit status: 4 when the target has keys or too little memory, or the archive",
+            "lacks the time; 5 when the backup or the archive is damaged.",
             "",
             "Examples:",
             "  clusterctl restore backups           the newest, into an empty cluster",
             "  clusterctl restore backups/20260301T020000.123Z --flush",
             "  clusterctl restore backups --with-config --except olduser",
+            "  clusterctl restore archive --to-time 2026-03-01T10:15:00Z --flush",
+            "  clusterctl restore archive --to-time TIME --match 'order:*' --merge",
             "  clusterctl restore s3://bucket/shop --seed 10.0.0.5:6379"
         })
 final class RestoreCommand implements Callable<Integer> {
@@ -41,7 +56,23 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Mixin PlaceOptions place = new PlaceOptions();
 
+    @Option(
+            names = "--to-time",
+            paramLabel = "TIME",
+            description =
+                    "Restore the data as it was at this time, from the archive in PLACE. RFC 3339, with a zone.")
+    @Nullable String time;
+
+    @Option(
+            names = "--match",
+            paramLabel = "PATTERN",
+            description =
+                    "Restore only the keys that match this pattern, as in SCAN, and no functions.")
+    @Nullable String match;
+
     @Mixin TargetOptions target = new TargetOptions();
+
+    @Mixin NodeOptions node = new NodeOptions();
 
     @Mixin RestoreConfigurationOptions configuration = new RestoreConfigurationOptions();
 
@@ -58,8 +89,24 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private Results.Result work(DataRun run) throws IOException {
-        Load load = target.load(session, cluster, run);
-        StoredBackup backup = new Catalog(place.store(session.environment(), run)).chosenWhole();
+        Instant instant = time == null ? null : RestoreTime.parse(time);
+        Load load =
+                target.load(session, cluster, match == null ? null : new KeyPattern(match), run);
+        Store store = place.store(session.environment(), run);
+        if (instant != null && !configuration.only) {
+            // Before the log is fetched, which may take long.
+            load.requireTarget();
+        }
+        PointInTime point =
+                instant == null
+                        ? null
+                        : PointInTime.open(
+                                store,
+                                instant,
+                                DataOptions.scratch(session.environment()),
+                                run.open(),
+                                run.progress());
+        StoredBackup backup = point == null ? new Catalog(store).chosenWhole() : point.backup();
         run.progress()
                 .note("reading " + backup.address() + " (" + Words.bytes(backup.bytes()) + ")");
         if (!configuration.only && !backup.missingSlots().isEmpty()) {
@@ -69,7 +116,7 @@ final class RestoreCommand implements Callable<Integer> {
                                     + backup.missingSlots());
         }
         if (!configuration.isWanted()) {
-            Results.Result result = data(load, backup, run);
+            Results.Result result = data(load, backup, point, run);
             run.progress()
                     .note(
                             backup.hasConfiguration()
@@ -88,13 +135,49 @@ final class RestoreCommand implements Callable<Integer> {
         if (!target.dryRun && plan.getStepsCount() > 0) {
             target.stateBefore = "settings and users are restored, and no data was changed";
         }
-        return Results.withConfiguration(data(load, backup, run), plan);
+        return Results.withConfiguration(data(load, backup, point, run), plan);
     }
 
-    private Results.Result data(Load load, StoredBackup backup, DataRun run) throws IOException {
-        LoadCounts tally = load.run(backup.inputs());
+    /// @param point null to restore the backup alone
+    private Results.Result data(
+            Load load, StoredBackup backup, @Nullable PointInTime point, DataRun run)
+            throws IOException {
+        if (point == null) {
+            return Results.loaded(
+                    "Restore",
+                    List.of(backup.address()),
+                    target.dryRun,
+                    load.run(backup.inputs()),
+                    run.seconds());
+        }
+        LoadCounts tally =
+                load.takesAll() ? point.loadInto(load) : throughScratchNode(load, point, run);
         return Results.loaded(
-                "Restore", List.of(backup.address()), target.dryRun, tally, run.seconds());
+                "Restore",
+                List.of(backup.address(), "the log up to " + point.time()),
+                target.dryRun,
+                tally,
+                run.seconds());
+    }
+
+    /// A logged command may depend on any key, and on no key that was not there. So the log needs a server of its own.
+    private LoadCounts throughScratchNode(Load load, PointInTime point, DataRun run)
+            throws IOException {
+        Path scratch = DataOptions.scratch(session.environment());
+        run.progress().begin("starting a temporary node", 0);
+        Servers temporary =
+                run.open()
+                        .add(
+                                new ScratchNode(
+                                        node.launcher(session.environment()).binary(), scratch))
+                        .await();
+        var _ =
+                point.loadInto(
+                        new Load(
+                                temporary,
+                                LoadOptions.ofAll(LoadOptions.Existing.REFUSE, true),
+                                run.progress()));
+        return new LiveImport(temporary, load, scratch, run.progress()).copy();
     }
 
     private Plan restore(byte[] content, StoredBackup backup, DataRun run) {

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// One run of `backup`, `restore`, `import` or `recover --from`, from its progress line to its exit status.
+/// One run of a command that talks to the nodes itself, such as `backup` or `standby`, from its progress line to its exit status.
 ///
 /// Thread: the command's. A timer draws the progress, and a shutdown hook handles Ctrl-C and
 /// SIGTERM.
@@ -73,6 +73,10 @@ public final class DataRun {
     /// Sets the description of the state that an error would leave behind.
     public void stateNow(Supplier<String> text) {
         stateNow = text;
+    }
+
+    public void stateNow(String text) {
+        stateNow = () -> text;
     }
 
     /// @param request asks the work to finish cleanly, and returns whether it can; if not, the work

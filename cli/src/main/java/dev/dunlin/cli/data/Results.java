@@ -3,6 +3,7 @@ package dev.dunlin.cli.data;
 
 import dev.dunlin.backup.Backup;
 import dev.dunlin.backup.StoredBackup;
+import dev.dunlin.backup.archive.ArchiveIndex;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.backup.load.Omissions;
@@ -11,11 +12,13 @@ import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.Plan;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// What `backup`, `restore` and `import` print at their end.
@@ -78,6 +81,38 @@ public final class Results {
         return new Result(
                 table.isEmpty() ? "No backups\n" : table.render(),
                 Document.list("BackupList", documents));
+    }
+
+    /// {@return the result, followed by the times that an archive can restore}
+    ///
+    /// @param restorable empty without an archive
+    public static Result withArchive(
+            Result result, Optional<List<ArchiveIndex.Interval>> restorable) {
+        if (restorable.isEmpty()) {
+            return result;
+        }
+        var table = new Table("RESTORABLE FROM", "TO", "LENGTH");
+        List<Map<String, Object>> intervals = new ArrayList<>();
+        for (ArchiveIndex.Interval interval : restorable.get()) {
+            Instant from = Instant.ofEpochMilli(interval.fromMs());
+            Instant to = Instant.ofEpochMilli(interval.untilMs() - 1);
+            table.row(from, to, Words.duration((interval.untilMs() - interval.fromMs()) / 1e3));
+            intervals.add(Document.map("from", from.toString(), "to", to.toString()));
+        }
+        var document = new LinkedHashMap<>(result.document());
+        document.put("restorable", intervals);
+        return new Result(
+                result.text()
+                        + "\n"
+                        + (table.isEmpty()
+                                ? "The archive can restore no time yet\n"
+                                : table.render()),
+                document);
+    }
+
+    /// {@return a result that is one line for people}
+    public static Result line(String kind, String text) {
+        return new Result(text + "\n", Document.of(kind));
     }
 
     private static Map<String, Object> document(StoredBackup backup, Map<String, Object> more) {

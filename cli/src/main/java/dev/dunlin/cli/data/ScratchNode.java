@@ -18,10 +18,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 
-/// An empty node on loopback, which `import --check` asks for its commands. It has a random password and saves nothing.
+/// An empty node on loopback. `import --check` asks it for its commands, and `restore --to-time` may replay a log in it. It has a random password and saves nothing.
 ///
 /// Thread: the command's.
-final class ScratchNode implements Closeable {
+public final class ScratchNode implements Closeable {
     private static final Duration START_MAX = Duration.ofMinutes(2);
     private static final Duration POLL_PERIOD = Duration.ofMillis(100);
 
@@ -33,7 +33,7 @@ final class ScratchNode implements Closeable {
     private final Process process;
     private final Servers servers;
 
-    ScratchNode(Path program, Path scratch) throws IOException {
+    public ScratchNode(Path program, Path scratch) throws IOException {
         int port;
         try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = probe.getLocalPort();
@@ -61,13 +61,14 @@ final class ScratchNode implements Closeable {
                             "port " + port,
                             "save \"\"",
                             "databases " + DATABASES,
+                            "repl-diskless-sync-delay 0",
                             "requirepass " + password);
             configuration.write(lines.getBytes(UTF_8));
         }
     }
 
     /// {@return the node, once it answers}
-    Servers await() throws IOException {
+    public Servers await() throws IOException {
         long beganNs = System.nanoTime();
         while (true) {
             try {
@@ -77,7 +78,7 @@ final class ScratchNode implements Closeable {
                 if (!process.isAlive() || System.nanoTime() - beganNs > START_MAX.toNanos()) {
                     throw new BackupException(
                             BackupException.Kind.FAILED,
-                            "cannot start a node for the check: "
+                            "cannot start a temporary node: "
                                     + Files.readString(log)
                                             .lines()
                                             .reduce(

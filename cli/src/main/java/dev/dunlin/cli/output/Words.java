@@ -164,4 +164,9 @@ public final class Words {
     public static String count(long count, String noun) {
         return count + " " + noun + (count == 1 ? "" : "s");
     }
+
+    /// {@return a lag or a pause, with a finer unit than [#duration] for short ones}
+    public static String lag(long ms) {
+        return ms < 10_000 ? String.format(Locale.ROOT, "%.2f s", ms / 1e3) : duration(ms / 1e3);
+    }
 }

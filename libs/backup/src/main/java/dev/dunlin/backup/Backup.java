@@ -17,6 +17,7 @@ import dev.dunlin.backup.store.Digests;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.StoredConfiguration;
+import dev.dunlin.base.feed.LogPosition;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.time.Instant;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /// Makes a backup.
@@ -83,6 +85,21 @@ public final class Backup {
         }
     }
 
+    /// Adds a backup of all shards for an archive. Its snapshots do not slow clients down, however slow the store is.
+    ///
+    /// @param onStart gets the positions of the snapshots as soon as they have begun
+    public static Made takeBase(
+            Servers servers, Store store, Progress progress, Consumer<List<LogPosition>> onStart)
+            throws IOException {
+        Optional<StoredConfiguration> configuration =
+                ServerConfiguration.forBackup(servers, servers.shards(), progress);
+        try (ClusterSnapshot snapshots =
+                ClusterSnapshot.take(servers, ClusterSnapshot.Content.FOR_FOLLOWER, progress)) {
+            onStart.accept(snapshots.snapshots().stream().map(Snapshot::position).toList());
+            return store(snapshots, configuration, store, progress);
+        }
+    }
+
     private static Made attempt(
             Servers servers,
             Servers.Attempt<List<Shard>> shards,
@@ -93,17 +110,25 @@ public final class Backup {
             throws IOException {
         try (ClusterSnapshot clusterSnapshot =
                 ClusterSnapshot.take(servers, shards, content, progress)) {
-            var backup =
-                    new Backup(
-                            store,
-                            Catalog.folderAt(
-                                    Instant.now(), !clusterSnapshot.slots().equals(SlotSet.ALL)));
-            try {
-                return backup.write(clusterSnapshot, configuration, progress);
-            } catch (IOException e) {
-                backup.discard(progress);
-                throw e;
-            }
+            return store(clusterSnapshot, configuration, store, progress);
+        }
+    }
+
+    private static Made store(
+            ClusterSnapshot snapshots,
+            Optional<StoredConfiguration> configuration,
+            Store store,
+            Progress progress)
+            throws IOException {
+        var backup =
+                new Backup(
+                        store,
+                        Catalog.folderAt(Instant.now(), !snapshots.slots().equals(SlotSet.ALL)));
+        try {
+            return backup.write(snapshots, configuration, progress);
+        } catch (IOException e) {
+            backup.discard(progress);
+            throw e;
         }
     }
 

@@ -58,6 +58,11 @@ public final class Catalog {
                 .toList();
     }
 
+    /// {@return the backup of this name, whether or not it exists}
+    public StoredBackup named(String name) throws IOException {
+        return StoredBackup.at(store, name + "/");
+    }
+
     /// {@return all backups with their states, the oldest first}
     public Map<StoredBackup, StoredBackup.State> states() throws IOException {
         store.requireExisting();

@@ -148,7 +148,7 @@ public final class StoredBackup {
     }
 
     /// Keeps files that are not part of the backup.
-    void delete() throws IOException {
+    public void delete() throws IOException {
         store.delete(folder, SUMS::equals);
         store.delete(folder, SHARD_FILE.or(MANIFEST::equals).or(CONFIGURATION::equals));
     }

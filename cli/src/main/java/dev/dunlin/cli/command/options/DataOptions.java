@@ -20,13 +20,14 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The cluster of `backup`, `restore` and `import`. They talk to its nodes themselves, so they work
+/// The cluster of `backup`, `archive`, `restore`, `import` and `standby`. They talk to its nodes themselves, so they work
 /// when no control plane is left.
 public final class DataOptions extends LocalOptions {
     @Option(
             names = "--seed",
             paramLabel = "HOST:PORT",
-            description = "A node of the cluster, or a single server. Default: the local cluster.")
+            description =
+                    "A node of the cluster, several with commas, or a single server. Default: the local cluster.")
     @Nullable String seed;
 
     @Option(
@@ -71,7 +72,7 @@ public final class DataOptions extends LocalOptions {
         NodeLogin login =
                 run.ask(() -> password.login(session, nodeTls.files(session.environment())));
         if (seed != null) {
-            return new Access(List.of(seed), login);
+            return new Access(addresses(seed), login);
         }
         var local = new ClusterDirectory(session.directory(this));
         // A user who has set DUNLIN_SERVER does not mean the local cluster.
@@ -88,12 +89,20 @@ public final class DataOptions extends LocalOptions {
                                         "add --seed HOST:PORT, or start a local cluster with clusterctl up"));
         session.requireOurs(this, state);
         return new Access(
-                state.nodePorts().stream().map(port -> "127.0.0.1:" + port).toList(),
+                addresses(state),
                 password.isGiven() ? login : new ClusterSecrets(local).nodeLogin());
     }
 
     public Servers servers(List<String> seeds, NodeLogin login, DataRun run) throws IOException {
         return run.open().add(new Servers(seeds, login, Duration.ofSeconds(waitSeconds)));
+    }
+
+    static List<String> addresses(String list) {
+        return List.of(list.split(",", -1));
+    }
+
+    static List<String> addresses(ClusterState local) {
+        return local.nodePorts().stream().map(port -> "127.0.0.1:" + port).toList();
     }
 
     /// {@return the folder for temporary files}

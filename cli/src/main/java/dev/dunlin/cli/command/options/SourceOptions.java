@@ -1,15 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.options;
 
-import dev.dunlin.base.secrets.NodeLogin;
-import dev.dunlin.base.secrets.TlsFiles;
-import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.Environment;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The running server of an import. It never gets the target's password.
+/// The running server of an import.
 public final class SourceOptions {
     @Option(
             names = "--from",
@@ -28,55 +24,9 @@ public final class SourceOptions {
             description = "Follow, and stop after this many seconds without a write.")
     public @Nullable Integer quietSeconds;
 
-    @Option(
-            names = "--from-password-file",
-            paramLabel = "FILE",
-            description = "File with the source's password. Default: $DUNLIN_FROM_PASSWORD.")
-    @Nullable Path passwordFile;
-
-    @Option(names = "--from-user", paramLabel = "NAME", description = "ACL user for the source.")
-    String user = "";
-
-    @Option(
-            names = "--from-tls-ca",
-            paramLabel = "FILE",
-            description = "Connect to the source with TLS, and trust these CAs.")
-    @Nullable Path ca;
-
-    @Option(
-            names = "--from-tls-cert",
-            paramLabel = "FILE",
-            description = "Client certificate for the source.")
-    @Nullable Path certificate;
-
-    @Option(names = "--from-tls-key", paramLabel = "FILE", description = "Its private key.")
-    @Nullable Path key;
+    @Mixin public SourceLoginOptions login = new SourceLoginOptions();
 
     public boolean follows() {
         return follow || quietSeconds != null;
-    }
-
-    public NodeLogin login(Environment environment) {
-        if (ca == null && (certificate != null || key != null)) {
-            throw CliException.usage(
-                    "TLS needs the CA that signed the source's certificate",
-                    "add --from-tls-ca FILE");
-        }
-        return new NodeLogin(
-                user,
-                environment.variable("DUNLIN_FROM_PASSWORD"),
-                file(environment, passwordFile),
-                ca == null
-                        ? null
-                        : new TlsFiles(
-                                file(environment, certificate),
-                                file(environment, key),
-                                "",
-                                file(environment, ca),
-                                null));
-    }
-
-    private static @Nullable Path file(Environment environment, @Nullable Path option) {
-        return option == null ? null : environment.workingDirectory().resolve(option);
     }
 }

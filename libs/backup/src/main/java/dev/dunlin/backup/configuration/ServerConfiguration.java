@@ -88,7 +88,14 @@ public final class ServerConfiguration {
                     new ConfigItem(ConfigItem.Kind.SETTING, settings.get(i).toString()),
                     settings.get(i + 1).toString());
         }
-        for (Object line : list(shard, "ACL", "LIST")) {
+        values.putAll(users(list(shard, "ACL", "LIST")));
+        return values;
+    }
+
+    /// {@return the rules of each user in a reply to ACL LIST}
+    static Map<ConfigItem, String> users(List<?> lines) {
+        var values = new TreeMap<ConfigItem, String>();
+        for (Object line : lines) {
             // The flag is the default, and servers differ in whether they print it.
             String[] words =
                     line.toString().replaceFirst(" sanitize-payload(?= |$)", "").split(" ", 3);

@@ -66,7 +66,7 @@ public final class LiveImport {
     public LoadCounts follow(Cutover end) throws IOException {
         Target target = load.target();
         requireApart(target);
-        source.addSeeds(source.members());
+        source.knownNodes(source.members());
         Pass pass;
         boolean atRest;
         try (var open = new Resources();

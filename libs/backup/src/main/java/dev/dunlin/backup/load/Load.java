@@ -43,8 +43,11 @@ public final class Load {
         this.progress = progress;
     }
 
-    public LoadOptions options() {
-        return options;
+    /// {@return whether the target will have all keys of the input, and no others}
+    public boolean takesAll() {
+        return options.existing() != LoadOptions.Existing.MERGE
+                && options.keys() == null
+                && options.database() == null;
     }
 
     public State state() {

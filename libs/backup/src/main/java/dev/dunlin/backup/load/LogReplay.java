@@ -43,11 +43,11 @@ public final class LogReplay {
         database = pass.database(ofSource);
     }
 
-    public void beginTransaction() {
+    void beginTransaction() {
         transaction.begin();
     }
 
-    public void endTransaction() throws IOException {
+    void endTransaction() throws IOException {
         transaction.end();
     }
 
@@ -104,7 +104,7 @@ public final class LogReplay {
                     sendToAll(0, command);
                 }
             }
-            case "FUNCTION" -> sendToAll(0, repeatable(command));
+            case "FUNCTION" -> sendToAll(0, CommandText.repeatable(command));
             case "FLUSHALL", "SWAPDB" -> wholeDatabase(0, command);
             case "RESTORE-ASKING" ->
                     write(
@@ -211,18 +211,6 @@ public final class LogReplay {
         return name.equals("SWAPDB")
                 || name.equals("MOVE")
                 || (name.equals("COPY") && command.size() > 4);
-    }
-
-    /// Each shard of a source loads the same libraries, so the target gets them several times.
-    private static List<byte[]> repeatable(List<byte[]> function) {
-        return switch (CommandText.word(function, 1)) {
-            case "LOAD" -> ValueCommands.words("FUNCTION", "LOAD", "REPLACE", function.getLast());
-            case "RESTORE" ->
-                    function.size() < 3 || CommandText.word(function, 3).equals("FLUSH")
-                            ? function
-                            : ValueCommands.words(function.subList(0, 3), "REPLACE");
-            default -> function;
-        };
     }
 
     private BackupException refused(List<byte[]> command, String why) {

@@ -3,6 +3,7 @@ package dev.dunlin.backup.log;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.formats.rdb.ValueCommands;
 import java.util.List;
 import java.util.Locale;
 
@@ -35,5 +36,17 @@ public final class CommandText {
 
     private static String start(byte[] word) {
         return new String(word, 0, Math.min(word.length, SHOWN_BYTES_MAX), ISO_8859_1);
+    }
+
+    /// {@return a FUNCTION command that may run twice} Each shard of a source loads the same libraries, so the target gets them several times.
+    public static List<byte[]> repeatable(List<byte[]> function) {
+        return switch (word(function, 1)) {
+            case "LOAD" -> ValueCommands.words("FUNCTION", "LOAD", "REPLACE", function.getLast());
+            case "RESTORE" ->
+                    function.size() < 3 || word(function, 3).equals("FLUSH")
+                            ? function
+                            : ValueCommands.words(function.subList(0, 3), "REPLACE");
+            default -> function;
+        };
     }
 }

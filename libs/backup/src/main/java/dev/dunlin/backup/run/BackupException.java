@@ -30,6 +30,21 @@ public final class BackupException extends IOException {
         this.next = next;
     }
 
+    /// {@return any failure as one of these}
+    public static BackupException of(IOException failure) {
+        return failure instanceof BackupException known
+                ? known
+                : new BackupException(
+                        Kind.FAILED,
+                        failure.toString(),
+                        "check the paths, their permissions and their disks");
+    }
+
+    /// {@return whether it is about a node or a connection that may be back soon}
+    public boolean mayPass() {
+        return kind == Kind.UNSETTLED || kind == Kind.LOST;
+    }
+
     public Kind kind() {
         return kind;
     }

@@ -107,7 +107,14 @@ public final class Link implements Closeable {
                             BackupException.Kind.DENIED,
                             text,
                             "give the user the rights that docs/backup.md or docs/disaster-recovery.md lists");
-            case "LOADING", "CLUSTERDOWN", "MOVED", "ASK", "TRYAGAIN", "NOMASTERLINK", "BUSY" ->
+            case "LOADING",
+                    "CLUSTERDOWN",
+                    "MOVED",
+                    "ASK",
+                    "TRYAGAIN",
+                    "NOMASTERLINK",
+                    "NOREPLICAS",
+                    "BUSY" ->
                     new BackupException(
                             BackupException.Kind.UNSETTLED,
                             text,

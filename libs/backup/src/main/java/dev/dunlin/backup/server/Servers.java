@@ -17,13 +17,11 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +40,8 @@ public final class Servers implements Closeable {
 
     private static final Duration SILENCE_MAX = Duration.ofMinutes(2);
 
-    private final List<HostPort> seeds = new CopyOnWriteArrayList<>();
+    private final List<HostPort> seeds = new ArrayList<>();
+    private volatile List<HostPort> knownNodes = List.of();
     private final Duration silenceMax;
     private final String user;
     private final List<String> passwords;
@@ -85,12 +84,12 @@ public final class Servers implements Closeable {
     }
 
     public List<HostPort> seeds() {
-        return List.copyOf(seeds);
+        return Stream.concat(knownNodes.stream(), seeds.stream()).distinct().toList();
     }
 
-    /// Lets these nodes stand in for seeds that do not answer.
-    public synchronized void addSeeds(Collection<HostPort> nodes) {
-        nodes.stream().filter(node -> !seeds.contains(node)).forEach(seeds::add);
+    /// Sets nodes that are asked before the seeds, which may be gone by now.
+    public void knownNodes(List<HostPort> nodes) {
+        knownNodes = nodes;
     }
 
     /// {@return the ACL user that it logs in as}

@@ -17,6 +17,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -26,6 +27,7 @@ import java.util.function.Predicate;
 /// data.
 public final class DirectoryStore implements Store {
     private static final String UNFINISHED = ".part";
+    private static final String UNFINISHED_SUFFIX = "(\\.[0-9a-f-]{36})?\\.part$";
 
     /// Syncing along the way keeps gigabytes of dirty pages from stalling the nodes that share the
     /// disk.
@@ -78,16 +80,21 @@ public final class DirectoryStore implements Store {
 
     @Override
     public Upload write(String path) throws IOException {
-        return write(path, "rw-r-----");
+        return write(path, UNFINISHED, "rw-r-----");
     }
 
     @Override
     public Upload writePrivate(String path) throws IOException {
-        return write(path, "rw-------");
+        return write(path, UNFINISHED, "rw-------");
     }
 
-    private Upload write(String path, String permissions) throws IOException {
-        Path unfinished = root.resolve(path + UNFINISHED);
+    @Override
+    public Upload writeNew(String path) throws IOException {
+        return write(path, "." + UUID.randomUUID() + UNFINISHED, "rw-r-----");
+    }
+
+    private Upload write(String path, String suffix, String permissions) throws IOException {
+        Path unfinished = root.resolve(path + suffix);
         Path folder = Files.createDirectories(Objects.requireNonNull(unfinished.getParent()));
         FileChannel file =
                 FileChannel.open(
@@ -156,7 +163,7 @@ public final class DirectoryStore implements Store {
     @Override
     public void delete(String folder, Predicate<String> names) throws IOException {
         for (String name : list(folder).keySet()) {
-            if (names.test(name.replace(UNFINISHED, ""))) {
+            if (names.test(name.replaceFirst(UNFINISHED_SUFFIX, ""))) {
                 Files.deleteIfExists(root.resolve(folder + name));
             }
         }

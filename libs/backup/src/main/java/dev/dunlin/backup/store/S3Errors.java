@@ -66,6 +66,11 @@ final class S3Errors {
                             Kind.DENIED,
                             text,
                             "check the credentials and their permissions; if the store wants the bucket in the host name, add --s3-addressing virtual");
+            case 412 ->
+                    new BackupException(
+                            Kind.PRECONDITION,
+                            text,
+                            "run only one clusterctl archive for each place");
             case 404 ->
                     new BackupException(
                             Kind.NOT_FOUND, text, "check the name; the bucket must exist");

@@ -94,7 +94,13 @@ public final class S3Store implements Store {
 
     @Override
     public Upload write(String path) throws IOException {
-        return new S3Upload(this, options, path, new ScratchFile(scratch));
+        return new S3Upload(this, options, path, new ScratchFile(scratch), null);
+    }
+
+    /// A server that does not know conditional writes replaces the object.
+    @Override
+    public Upload writeNew(String path) throws IOException {
+        return new S3Upload(this, options, path, new ScratchFile(scratch), "*");
     }
 
     @Override

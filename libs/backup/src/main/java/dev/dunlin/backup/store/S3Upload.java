@@ -21,12 +21,20 @@ final class S3Upload implements Store.Upload {
     private final S3Options options;
     private final String path;
     private final ScratchFile part;
+    private final @Nullable String ifNoneMatch;
     private final MessageDigest md5 = Digests.md5();
     private final List<CompletedPart> sent = new ArrayList<>();
     private long filled;
     private @Nullable String uploadId;
 
-    S3Upload(S3Store store, S3Options options, String path, ScratchFile part) {
+    /// @param ifNoneMatch `*` if the object must not exist, else null
+    S3Upload(
+            S3Store store,
+            S3Options options,
+            String path,
+            ScratchFile part,
+            @Nullable String ifNoneMatch) {
+        this.ifNoneMatch = ifNoneMatch;
         this.store = store;
         this.options = options;
         this.path = path;
@@ -114,7 +122,8 @@ final class S3Upload implements Store.Upload {
                                                     .key(store.key(path))
                                                     .serverSideEncryption(options.encryption())
                                                     .ssekmsKeyId(options.kmsKeyId())
-                                                    .contentMD5(digest()),
+                                                    .contentMD5(digest())
+                                                    .ifNoneMatch(ifNoneMatch),
                                     body()));
             return;
         }
@@ -127,6 +136,7 @@ final class S3Upload implements Store.Upload {
                                 request.bucket(store.bucket())
                                         .key(store.key(path))
                                         .uploadId(uploadId)
+                                        .ifNoneMatch(ifNoneMatch)
                                         .multipartUpload(all -> all.parts(sent))));
         uploadId = null;
     }

@@ -43,6 +43,9 @@ public interface Store extends Closeable {
         return write(path);
     }
 
+    /// Same as [#write], but the commit fails if the file exists by then. What a killed writer has left does not count.
+    Upload writeNew(String path) throws IOException;
+
     /// Deletes the files of a directory whose names match, finished or not, and the directory if
     /// that leaves it empty.
     void delete(String folder, Predicate<String> names) throws IOException;

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.command;
+
+import dev.dunlin.backup.archive.Archiver;
+import dev.dunlin.backup.store.Store;
+import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.command.options.DataOptions;
+import dev.dunlin.cli.command.options.EncryptionOptions;
+import dev.dunlin.cli.command.options.StoreOptions;
+import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.data.DataRun;
+import dev.dunlin.cli.data.Results;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `clusterctl archive`.
+@Command(
+        name = "archive",
+        description = {
+            "Keep every write of a cluster, so that any second can be restored.",
+            "It runs until it is stopped, and writes base backups and a log. After a restart it continues where it ended."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  clusterctl archive archive --keep-days 7",
+            "  clusterctl archive s3://bucket/shop --seed 10.0.0.5:6379",
+            "  clusterctl backup archive --list     the times that can be restored",
+            "  clusterctl restore archive --to-time 2026-03-01T10:15:00Z",
+            "  clusterctl archive --end             this cluster has no archive any more"
+        })
+final class ArchiveCommand implements Callable<Integer> {
+    private static final double DAYS_MAX = 36_500;
+
+    private final Session session;
+
+    @Parameters(
+            paramLabel = "PLACE",
+            arity = "0..1",
+            description = "A directory, or s3://BUCKET/PREFIX, as for backup.")
+    @Nullable String place;
+
+    @Option(
+            names = "--keep-days",
+            paramLabel = "N",
+            defaultValue = "7",
+            description = "How far back times stay restorable. Default: ${DEFAULT-VALUE}.")
+    double keepDays;
+
+    @Option(
+            names = "--base-hours",
+            paramLabel = "N",
+            defaultValue = "6",
+            description =
+                    "The time between two base backups. A restore replays at most that much of the log. Default: ${DEFAULT-VALUE}.")
+    double baseHours;
+
+    @Option(
+            names = "--end",
+            description =
+                    "Only tell the nodes that the archive has ended, which ends its alert. Deletes nothing.")
+    boolean end;
+
+    @Mixin StoreOptions store = new StoreOptions();
+
+    @Mixin EncryptionOptions encryption = new EncryptionOptions();
+
+    @Mixin DataOptions cluster = new DataOptions();
+
+    ArchiveCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+        if (end == (place != null)) {
+            throw CliException.usage("name either a PLACE or --end", "clusterctl archive PLACE");
+        }
+        if (!(keepDays > 0
+                && keepDays <= DAYS_MAX
+                && baseHours > 0
+                && baseHours <= 24 * DAYS_MAX)) {
+            throw CliException.usage(
+                    "--keep-days and --base-hours must be above 0, and at most 100 years",
+                    "clusterctl archive PLACE --keep-days 7");
+        }
+        return new DataRun(session.terminal()).run(cluster.output, this::work);
+    }
+
+    private Results.Result work(DataRun run) throws IOException {
+        if (place == null) {
+            Archiver.end(cluster.servers(session, run), run.progress());
+            return Results.line("Archive", "The cluster has no archive any more");
+        }
+        Store opened =
+                store.store(place, session.environment(), run, encryption.sse, encryption.kmsKeyId);
+        var archiver =
+                new Archiver(
+                        cluster.servers(session, run),
+                        opened,
+                        new Archiver.Options(hours(24 * keepDays), hours(baseHours)),
+                        DataOptions.scratch(session.environment()),
+                        run.progress());
+        run.stateNow(() -> "the archive keeps what it has");
+        run.onSignal(() -> {
+            archiver.stop();
+            return true;
+        });
+        return Results.withArchive(
+                Results.line("Archive", "Stopped archiving to " + opened.address("")),
+                Optional.of(archiver.run()));
+    }
+
+    private static Duration hours(double count) {
+        return Duration.ofMillis((long) (count * Duration.ofHours(1).toMillis()));
+    }
+}

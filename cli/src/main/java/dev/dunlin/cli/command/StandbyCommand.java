@@ -1,0 +1,330 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.command;
+
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.backup.standby.PairStatus;
+import dev.dunlin.backup.standby.Promotion;
+import dev.dunlin.backup.standby.Rejoin;
+import dev.dunlin.backup.standby.StandbyFollower;
+import dev.dunlin.backup.standby.Switchover;
+import dev.dunlin.backup.store.Store;
+import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.Terminal;
+import dev.dunlin.cli.command.options.DataOptions;
+import dev.dunlin.cli.command.options.PartnerOptions;
+import dev.dunlin.cli.command.options.StoreOptions;
+import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.data.DataRun;
+import dev.dunlin.cli.data.Results;
+import dev.dunlin.cli.data.StandbyResults;
+import dev.dunlin.cli.output.Words;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `clusterctl standby`.
+@Command(
+        name = "standby",
+        description = {
+            "Keep a second cluster in another region, and switch to it.",
+            "Each verb acts on this cluster: the local one, or that of --seed. --from names the other.",
+            "",
+            "follow      Make this cluster the standby, and keep it in sync until stopped.",
+            "status      Show the role, and the lag of each shard.",
+            "switchover  Make this cluster active, and the other its standby. Loses nothing.",
+            "promote     Make this cluster active without the other. Loses the last writes.",
+            "rejoin      After that: save the old cluster, and make it the standby.",
+            "end         Make an active cluster forget its standby."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  clusterctl standby follow --seed west:6379 --from east:6379",
+            "  clusterctl standby status --seed west:6379",
+            "  clusterctl standby switchover --seed west:6379 --from east:6379",
+            "  clusterctl standby promote --seed west:6379 --accept-loss",
+            "  clusterctl standby rejoin --seed east:6379 --from west:6379 --save backups"
+        })
+final class StandbyCommand implements Callable<Integer> {
+    private final Session session;
+
+    /// What to do.
+    enum Verb {
+        follow,
+        status,
+        switchover,
+        promote,
+        rejoin,
+        end
+    }
+
+    @Parameters(index = "0", paramLabel = "VERB", description = "${COMPLETION-CANDIDATES}")
+    Verb verb = Verb.status;
+
+    @Mixin PartnerOptions partner = new PartnerOptions();
+
+    @Option(
+            names = {"-y", "--yes", "--accept-loss"},
+            description = "Do not ask for confirmation.")
+    boolean yes;
+
+    @Option(
+            names = "--dry-run",
+            description = "For switchover, promote and rejoin: show the plan, and change nothing.")
+    boolean dryRun;
+
+    @Option(
+            names = "--flush",
+            description =
+                    "For follow: replace the keys that this cluster has before it becomes a standby.")
+    boolean flush;
+
+    @Option(
+            names = "--active",
+            description =
+                    "For follow: never make this cluster a standby. It follows only after a switchover. Use it in the region that is active at first.")
+    boolean active;
+
+    @Option(
+            names = "--accept-source",
+            description =
+                    "For follow: copy the source even if it is another cluster, or has lost its data.")
+    boolean acceptSource;
+
+    @Option(
+            names = "--undo",
+            description =
+                    "For switchover: make the old cluster active again, after a switchover that was interrupted.")
+    boolean undo;
+
+    @Option(
+            names = "--accept-incomplete",
+            description = "For promote: also if slots lack keys, because their copy has not ended.")
+    boolean acceptIncomplete;
+
+    @Option(
+            names = "--save",
+            paramLabel = "PLACE",
+            description =
+                    "For rejoin: the directory or s3://BUCKET/PREFIX for the backup and the unshipped writes.")
+    @Nullable String save;
+
+    @Mixin StoreOptions store = new StoreOptions();
+
+    @Mixin DataOptions cluster = new DataOptions();
+
+    /// Ends a dry run after its plan.
+    private static final class PlanShown extends RuntimeException {}
+
+    StandbyCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+        requireFor(
+                flush || active || acceptSource,
+                "--flush, --active and --accept-source",
+                Verb.follow);
+        requireFor(undo, "--undo", Verb.switchover);
+        requireFor(acceptIncomplete, "--accept-incomplete", Verb.promote);
+        requireFor(save != null || store.isGiven(), "--save and the --s3 options", Verb.rejoin);
+        requireFor(dryRun, "--dry-run", Verb.switchover, Verb.promote, Verb.rejoin);
+        requireFor(
+                partner.isGiven(),
+                "--from",
+                Verb.follow,
+                Verb.status,
+                Verb.switchover,
+                Verb.rejoin);
+        if (undo && dryRun) {
+            throw CliException.usage("--undo has no dry run", "clusterctl standby status");
+        }
+        return new DataRun(session.terminal()).run(cluster.output, this::work);
+    }
+
+    private void requireFor(boolean given, String options, Verb... verbs) {
+        if (given && !List.of(verbs).contains(verb)) {
+            throw CliException.usage(
+                    "standby " + verb + " does not take " + options, "clusterctl standby --help");
+        }
+    }
+
+    private Results.Result work(DataRun run) throws IOException {
+        try {
+            return switch (verb) {
+                case follow -> follow(run);
+                case status -> status(run);
+                case switchover -> switchover(run);
+                case promote -> promote(run);
+                case rejoin -> rejoin(run);
+                case end -> end(run);
+            };
+        } catch (PlanShown _) {
+            return Results.line("StandbyPlan", "Nothing was changed");
+        }
+    }
+
+    private Results.Result follow(DataRun run) throws IOException {
+        Servers other = partner.servers(session, cluster, run);
+        var options =
+                new StandbyFollower.Options(!active, acceptSource, keys -> approveFlush(run, keys));
+        var follower =
+                new StandbyFollower(
+                        cluster.servers(session, run),
+                        other,
+                        options,
+                        DataOptions.scratch(session.environment()),
+                        run.progress());
+        run.stateNow(() -> "both clusters keep their roles and their data");
+        run.onSignal(() -> {
+            follower.stop();
+            return true;
+        });
+        follower.run();
+        return Results.line(
+                "Standby",
+                "Stopped following. The same command continues where this one has ended");
+    }
+
+    private void approveFlush(DataRun run, long keys) {
+        if (!flush) {
+            throw new CliException(
+                    ExitCode.PRECONDITION,
+                    "this cluster has "
+                            + Words.count(keys, "key")
+                            + ", and a standby has only those of its source",
+                    "nothing was changed",
+                    "check that --from names the active cluster; --flush replaces the keys");
+        }
+        confirm(
+                run,
+                "Plan: replace "
+                        + Words.count(keys, "key")
+                        + " of this cluster by those of the other.",
+                "--yes");
+    }
+
+    private Results.Result status(DataRun run) throws IOException {
+        PairStatus own = PairStatus.read(cluster.servers(session, run));
+        try {
+            return StandbyResults.status(
+                    own,
+                    partner.isGiven()
+                            ? Optional.of(PairStatus.read(partner.servers(session, cluster, run)))
+                            : Optional.empty());
+        } catch (BackupException e) {
+            if (!e.mayPass()) {
+                throw e;
+            }
+            run.progress().note("warning: the other cluster does not answer: " + e.getMessage());
+            return StandbyResults.status(own, Optional.empty());
+        }
+    }
+
+    private Results.Result switchover(DataRun run) throws IOException {
+        Servers other = partner.servers(session, cluster, run);
+        Servers own = cluster.servers(session, run);
+        return StandbyResults.switched(
+                undo
+                        ? Switchover.undo(own, other, run.progress(), run::stateNow)
+                        : Switchover.run(
+                                own,
+                                other,
+                                (from, to) ->
+                                        confirm(
+                                                run,
+                                                StandbyResults.switchoverPlan(from, to),
+                                                "--yes"),
+                                run.progress(),
+                                run::stateNow));
+    }
+
+    private Results.Result promote(DataRun run) throws IOException {
+        List<PairStatus> before = new ArrayList<>();
+        PairStatus after =
+                Promotion.force(
+                        cluster.servers(session, run),
+                        status -> {
+                            before.add(status);
+                            approvePromotion(run, status);
+                        },
+                        run.progress(),
+                        run::stateNow);
+        return StandbyResults.promoted(after, before.stream().anyMatch(PairStatus::isStandby));
+    }
+
+    private void approvePromotion(DataRun run, PairStatus status) {
+        if (status.incompleteSlots() > 0 && !acceptIncomplete && !dryRun) {
+            run.progress().note(StandbyResults.promotionPlan(status));
+            throw new CliException(
+                    ExitCode.PRECONDITION,
+                    Words.count(status.incompleteSlots(), "slot")
+                            + " lack keys, because their copy has not ended",
+                    "nothing was changed",
+                    "wait if clusterctl standby follow is still writing them; else add --accept-incomplete, or restore a backup");
+        }
+        confirm(run, StandbyResults.promotionPlan(status), "--accept-loss");
+    }
+
+    private Results.Result rejoin(DataRun run) throws IOException {
+        if (save == null) {
+            throw CliException.usage(
+                    "rejoin needs a place for the data that it replaces",
+                    "clusterctl standby rejoin --from HOST:PORT --save PLACE");
+        }
+        Servers other = partner.servers(session, cluster, run);
+        Store place = store.store(save, session.environment(), run, null, null);
+        String plan =
+                """
+                Plan: rejoin
+                  1. This cluster refuses writes.
+                  2. Its data, and the writes that the other cluster has not got, are saved in %s.
+                  3. It becomes the standby, and its keys are replaced by those of the other cluster.\
+                """
+                        .formatted(place.address(""));
+        return StandbyResults.rejoined(
+                Rejoin.run(
+                        cluster.servers(session, run),
+                        other,
+                        place,
+                        DataOptions.scratch(session.environment()),
+                        () -> confirm(run, plan, "--yes"),
+                        run.progress(),
+                        run::stateNow));
+    }
+
+    private Results.Result end(DataRun run) throws IOException {
+        confirm(
+                run,
+                "Plan: this cluster forgets its standby, which then gets no more writes.",
+                "--yes");
+        Promotion.end(cluster.servers(session, run), run.progress());
+        return Results.line("Standby", "This cluster has no standby any more");
+    }
+
+    /// Shows a plan on stderr, and throws unless it is approved.
+    private void confirm(DataRun run, String plan, String option) {
+        run.progress().note(plan);
+        if (dryRun) {
+            throw new PlanShown();
+        }
+        Terminal terminal = session.terminal();
+        if (!yes && !(terminal.interactive() && run.ask(() -> terminal.confirm("Go on?")))) {
+            throw new CliException(
+                    ExitCode.NEEDS_APPROVAL,
+                    "confirmation is needed",
+                    "nothing was changed",
+                    "the same with " + option);
+        }
+    }
+}

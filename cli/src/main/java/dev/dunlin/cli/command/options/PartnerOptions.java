@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.command.options;
+
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.secrets.NodeLogin;
+import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.data.DataRun;
+import dev.dunlin.cli.local.ClusterDirectory;
+import dev.dunlin.cli.local.ClusterSecrets;
+import dev.dunlin.cli.local.ClusterState;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The other cluster of `clusterctl standby`.
+public final class PartnerOptions {
+    @Option(
+            names = "--from",
+            paramLabel = "HOST:PORT",
+            description = "A node of the other cluster, or several with commas.")
+    @Nullable String address;
+
+    @Option(
+            names = "--from-dir",
+            paramLabel = "DIR",
+            description = "Instead of --from: the directory of another local cluster.")
+    @Nullable Path directory;
+
+    @Mixin SourceLoginOptions login = new SourceLoginOptions();
+
+    public boolean isGiven() {
+        return address != null || directory != null;
+    }
+
+    public Servers servers(Session session, DataOptions cluster, DataRun run) throws IOException {
+        if (address != null && directory == null) {
+            NodeLogin given = login.login(session.environment());
+            given.warning().ifPresent(text -> run.progress().note("warning: " + text));
+            return cluster.servers(DataOptions.addresses(address), given, run);
+        }
+        if (directory == null || address != null) {
+            throw CliException.usage(
+                    "name the other cluster, with either --from or --from-dir",
+                    "clusterctl standby --help");
+        }
+        var local =
+                new ClusterDirectory(
+                        session.environment().workingDirectory().resolve(directory).normalize());
+        ClusterState state =
+                local.load()
+                        .orElseThrow(() ->
+                                new CliException(
+                                        ExitCode.NOT_FOUND,
+                                        "there is no cluster in " + directory,
+                                        "nothing was changed",
+                                        "clusterctl up --dir " + directory));
+        return cluster.servers(
+                DataOptions.addresses(state), new ClusterSecrets(local).nodeLogin(), run);
+    }
+}

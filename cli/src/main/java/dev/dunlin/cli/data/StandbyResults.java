@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.data;
+
+import dev.dunlin.backup.standby.PairStatus;
+import dev.dunlin.backup.standby.Rejoin;
+import dev.dunlin.backup.standby.Switchover;
+import dev.dunlin.cli.output.Document;
+import dev.dunlin.cli.output.Table;
+import dev.dunlin.cli.output.Words;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/// What `clusterctl standby` prints.
+public final class StandbyResults {
+    private StandbyResults() {}
+
+    /// @param other empty without `--from`, or if that cluster does not answer
+    public static Results.Result status(PairStatus own, Optional<PairStatus> other) {
+        var document = Document.of("Standby");
+        document.put("status", document(own));
+        other.ifPresent(status -> document.put("other", document(status)));
+        return new Results.Result(
+                text("This cluster", own)
+                        + other.map(status -> "\n" + text("The other cluster", status)).orElse(""),
+                document);
+    }
+
+    private static String text(String subject, PairStatus status) {
+        if (status.generation() == 0) {
+            return subject + " has no standby, and is none.\n";
+        }
+        var text =
+                new StringBuilder(
+                        subject
+                                + " is "
+                                + (status.isStandby() ? "the standby" : status.role())
+                                + ", in generation "
+                                + status.generation()
+                                + ".\n");
+        if (!status.uniform()) {
+            text.append(
+                    "Its shards have different roles: a switchover or a promotion has not ended.\n");
+        }
+        if (!status.whole()) {
+            text.append("Some of its slots have no primary that serves them.\n");
+        }
+        var table =
+                new Table(
+                        "PRIMARY", "SLOTS", "ROLE", "HAS WRITES UP TO", "LAG", "INCOMPLETE SLOTS");
+        status.shards()
+                .forEach(shard ->
+                        table.row(
+                                shard.address(),
+                                shard.slots(),
+                                shard.role(),
+                                time(shard.appliedMs()),
+                                shard.lagMs() < 0 ? "-" : Words.lag(shard.lagMs()),
+                                shard.incompleteCount()));
+        return text
+                + (status.isStandby()
+                                ? table
+                                : table.without("HAS WRITES UP TO", "LAG", "INCOMPLETE SLOTS"))
+                        .render();
+    }
+
+    private static String time(long unixMs) {
+        return unixMs == 0 ? "-" : Instant.ofEpochMilli(unixMs).toString();
+    }
+
+    private static Map<String, Object> document(PairStatus status) {
+        var map =
+                Document.map(
+                        "role",
+                        status.role(),
+                        "generation",
+                        status.generation(),
+                        "uniform",
+                        status.uniform(),
+                        "whole",
+                        status.whole(),
+                        "incompleteSlots",
+                        status.incompleteSlots());
+        if (status.lagMs() >= 0) {
+            map.put("lagSeconds", status.lagMs() / 1e3);
+        }
+        map.put("shards", status.shards().stream().map(StandbyResults::document).toList());
+        return map;
+    }
+
+    private static Map<String, Object> document(PairStatus.Shard shard) {
+        var map =
+                Document.map(
+                        "primary",
+                        shard.address(),
+                        "slots",
+                        shard.slots(),
+                        "role",
+                        shard.role(),
+                        "incompleteSlots",
+                        shard.incompleteSlots());
+        if (shard.appliedMs() > 0) {
+            map.put("appliedUntil", time(shard.appliedMs()));
+        }
+        if (shard.lagMs() >= 0) {
+            map.put("lagSeconds", shard.lagMs() / 1e3);
+        }
+        return map;
+    }
+
+    public static String switchoverPlan(PairStatus active, PairStatus standby) {
+        return """
+        Plan: switchover
+          1. The cluster of %s refuses writes.
+          2. This cluster gets its last writes. It is %s behind.
+          3. This cluster becomes active, and the other one follows it.
+        No write is lost. Clients must then connect to this cluster.\
+        """
+                .formatted(
+                        active.shards().getFirst().address(),
+                        standby.lagMs() < 0 ? "far" : Words.lag(standby.lagMs()));
+    }
+
+    public static Results.Result switched(Switchover.Outcome outcome) {
+        var document = Document.of("Switchover");
+        var status = Document.map("active", outcome.active(), "generation", outcome.generation());
+        if (outcome.pauseMs() >= 0) {
+            status.put("pauseSeconds", outcome.pauseMs() / 1e3);
+        }
+        document.put("status", status);
+        return new Results.Result(
+                "The cluster of "
+                        + outcome.active()
+                        + " is active, in generation "
+                        + outcome.generation()
+                        + "."
+                        + (outcome.pauseMs() < 0
+                                ? ""
+                                : " Writes paused for " + Words.lag(outcome.pauseMs()) + ".")
+                        + "\n",
+                document);
+    }
+
+    public static String promotionPlan(PairStatus status) {
+        return "Plan: forced promotion\n"
+                + (status.isStandby() ? missing(status) : "")
+                + """
+                Locks and idempotency keys may be among the missing writes, and fencing tokens may repeat.
+                The old cluster is not asked. Until it hears of this promotion, it accepts writes and passes the check /active.
+                So send no client there. It steps down when clusterctl standby follow reaches both clusters.\
+                """;
+    }
+
+    private static String missing(PairStatus status) {
+        var table = new Table("PRIMARY", "SLOTS", "MAY LACK WRITES SINCE", "SLOTS THAT LACK KEYS");
+        status.shards()
+                .forEach(shard ->
+                        table.row(
+                                shard.address(),
+                                shard.slots(),
+                                time(shard.appliedMs()),
+                                shard.incompleteSlots().isEmpty() ? "-" : shard.incompleteSlots()));
+        return (status.incompleteSlots() == 0 ? table.without("SLOTS THAT LACK KEYS") : table)
+                .render();
+    }
+
+    /// @param wasStandby whether this run has promoted a standby
+    public static Results.Result promoted(PairStatus status, boolean wasStandby) {
+        var document = Document.of("Promotion");
+        document.put("status", document(status));
+        return new Results.Result(
+                "This cluster is active, in generation "
+                        + status.generation()
+                        + ".\n"
+                        + (wasStandby
+                                ? missing(status)
+                                        + "When the old cluster is back, run clusterctl standby rejoin there.\n"
+                                : ""),
+                document);
+    }
+
+    public static Results.Result rejoined(Rejoin.Outcome outcome) {
+        var document = Document.of("Rejoin");
+        document.put(
+                "status",
+                Document.map(
+                        "backup",
+                        outcome.backup().stored().address(),
+                        "keys",
+                        outcome.backup().keys(),
+                        "unshippedFile",
+                        outcome.unshipped(),
+                        "unshippedCommands",
+                        outcome.commands(),
+                        "slotsWithoutLog",
+                        outcome.unknownSlots()));
+        return new Results.Result(
+                "Backed up "
+                        + Words.count(outcome.backup().keys(), "key")
+                        + " to "
+                        + outcome.backup().stored().address()
+                        + "\n"
+                        + "Saved "
+                        + Words.count(outcome.commands(), "unshipped command")
+                        + " in "
+                        + outcome.unshipped()
+                        + "\n"
+                        + (outcome.unknownSlots().isEmpty()
+                                ? ""
+                                : "The logs no longer have the unshipped writes of the slots "
+                                        + outcome.unknownSlots()
+                                        + "; only the backup has their result\n")
+                        + "This cluster is the standby now. clusterctl standby follow copies the data of the active one.\n",
+                document);
+    }
+}

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.archive;
+
+import dev.dunlin.backup.feed.Change;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// What an archive has up to the end of a segment. Fields may be added; any other change needs a new `format`.
+///
+/// All times are Unix times in milliseconds. Pure.
+///
+/// @param sequence the number of the segment
+/// @param previousSum the CRC-32C of the segment before it
+/// @param untilMs the log has every write before this time
+/// @param cursor from which the archiver continues
+/// @param bases the oldest first
+/// @param retired the bases that retention has dropped, and whose files a running restore may still need
+/// @param gaps the oldest first
+public record ArchiveIndex(
+        int format,
+        long sequence,
+        long previousSum,
+        long untilMs,
+        String cursor,
+        List<Base> bases,
+        List<Retired> retired,
+        List<Interval> gaps) {
+    static final int FORMAT = 1;
+    static final ArchiveIndex EMPTY =
+            new ArchiveIndex(FORMAT, -1, 0, 0, "", List.of(), List.of(), List.of());
+
+    /// Each segment repeats the gaps. Beyond this number the two oldest become one, with the time between them.
+    private static final int GAPS_MAX = 200;
+
+    /// A backup from which the log can be replayed.
+    ///
+    /// @param fromMs the earliest time that it can lead to
+    /// @param firstSegment the first that may have writes which the backup lacks
+    /// @param lastSegment the last that may have writes which the backup has
+    /// @param offsets by feed, where its snapshot was taken
+    public record Base(
+            String name,
+            long fromMs,
+            long firstSegment,
+            long lastSegment,
+            Map<String, Long> offsets) {
+        /// {@return whether the backup has a change of a segment already}
+        boolean contains(long sequence, Change change) {
+            return sequence <= lastSegment
+                    && change.offset() <= offsets.getOrDefault(change.feed(), -1L);
+        }
+    }
+
+    public record Retired(Base base, long sinceMs) {}
+
+    /// The times from `fromMs` on, and before `untilMs`.
+    public record Interval(long fromMs, long untilMs) {
+        public boolean contains(long timeMs) {
+            return timeMs >= fromMs && timeMs < untilMs;
+        }
+    }
+
+    /// {@return the times that can be restored, the oldest first}
+    public List<Interval> restorable() {
+        List<Interval> intervals = new ArrayList<>();
+        long fromMs = bases.isEmpty() ? untilMs : bases.getFirst().fromMs();
+        for (Interval gap :
+                gaps.stream().sorted(Comparator.comparingLong(Interval::fromMs)).toList()) {
+            intervals.add(new Interval(fromMs, Math.min(gap.fromMs(), untilMs)));
+            fromMs = Math.max(fromMs, gap.untilMs());
+        }
+        intervals.add(new Interval(fromMs, untilMs));
+        intervals.removeIf(interval -> interval.fromMs() >= interval.untilMs());
+        return intervals;
+    }
+
+    /// {@return the base from which a restorable time is reached soonest}
+    Base baseFor(long timeMs) {
+        return bases.stream().filter(base -> base.fromMs() <= timeMs).toList().getLast();
+    }
+
+    /// {@return the index of the next segment}
+    ArchiveIndex next(long sum, long completeMs, String newCursor) {
+        return new ArchiveIndex(
+                FORMAT,
+                sequence + 1,
+                sum,
+                Math.max(untilMs, completeMs),
+                newCursor,
+                bases,
+                retired,
+                gaps);
+    }
+
+    ArchiveIndex withGap(Interval gap) {
+        List<Interval> more = new ArrayList<>(gaps);
+        more.add(gap);
+        if (more.size() > GAPS_MAX) {
+            Interval first = more.removeFirst();
+            more.set(
+                    0,
+                    new Interval(
+                            Math.min(first.fromMs(), more.getFirst().fromMs()),
+                            Math.max(first.untilMs(), more.getFirst().untilMs())));
+        }
+        return with(bases, retired, more);
+    }
+
+    ArchiveIndex withBase(Base base) {
+        return with(Stream.concat(bases.stream(), Stream.of(base)).toList(), retired, gaps);
+    }
+
+    /// {@return the index without the bases that are not among these backups}
+    public ArchiveIndex onlyWith(Set<String> backups) {
+        return with(
+                bases.stream().filter(base -> backups.contains(base.name())).toList(),
+                retired,
+                gaps);
+    }
+
+    /// {@return the index without what only the times before `keepFromMs` need}
+    ArchiveIndex retiringBefore(long keepFromMs, long nowMs) {
+        int unneeded = (int) bases.stream().filter(base -> base.fromMs() <= keepFromMs).count() - 1;
+        if (unneeded <= 0) {
+            return this;
+        }
+        long fromMs = bases.get(unneeded).fromMs();
+        return with(
+                List.copyOf(bases.subList(unneeded, bases.size())),
+                Stream.concat(
+                                retired.stream(),
+                                bases.stream()
+                                        .limit(unneeded)
+                                        .map(base -> new Retired(base, nowMs)))
+                        .toList(),
+                gaps.stream().filter(gap -> gap.untilMs() > fromMs).toList());
+    }
+
+    ArchiveIndex withoutRetired(String name) {
+        return with(
+                bases,
+                retired.stream().filter(each -> !each.base().name().equals(name)).toList(),
+                gaps);
+    }
+
+    private ArchiveIndex with(
+            List<Base> newBases, List<Retired> newRetired, List<Interval> newGaps) {
+        return new ArchiveIndex(
+                format, sequence, previousSum, untilMs, cursor, newBases, newRetired, newGaps);
+    }
+}

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.feed;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.server.Link;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.HostPort;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Polls all nodes of a cluster, also those that join later.
+///
+/// Thread: any. Each node is polled by a thread of its own, so one that hangs delays nothing.
+public final class ClusterWatch implements Closeable {
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+    private static final Duration POLL_PERIOD = Duration.ofMillis(500);
+    private static final Duration WAIT_PERIOD = Duration.ofMillis(20);
+
+    /// An older answer does not count.
+    private static final Duration AGE_MAX = Duration.ofSeconds(3);
+
+    /// A node that the others have not listed for so long has left the cluster.
+    private static final Duration ABSENCE_MAX = Duration.ofSeconds(30);
+
+    private final Servers servers;
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+
+    /// When each node was last listed by another one.
+    private final Map<HostPort, Long> listedNs = new ConcurrentHashMap<>();
+
+    private final Map<HostPort, NodeReport> reports = new ConcurrentHashMap<>();
+    private final Map<HostPort, BackupException> failures = new ConcurrentHashMap<>();
+    private final AtomicLong listingNs = new AtomicLong(System.nanoTime() - AGE_MAX.toNanos());
+
+    public ClusterWatch(Servers cluster) {
+        servers = cluster.impatient(SILENCE_MAX);
+        servers.seeds().forEach(seed -> start(() -> pollSeed(seed)));
+    }
+
+    /// {@return the cluster, with connections that fail soon when a node hangs}
+    public Servers servers() {
+        return servers;
+    }
+
+    public ClusterReport report() {
+        List<NodeReport> recent =
+                reports.values().stream()
+                        .filter(node -> System.nanoTime() - node.askedNs() < AGE_MAX.toNanos())
+                        .toList();
+        return ClusterReport.of(
+                recent,
+                failures.values().stream()
+                        .min(Comparator.comparing(BackupException::mayPass))
+                        .orElse(null));
+    }
+
+    /// {@return a report in which each slot has a primary, as of this call or later}
+    ///
+    /// @throws BackupException after the cluster's retry timeout, or at once if waiting cannot help
+    public ClusterReport awaitWhole(Progress progress) throws IOException {
+        return servers.withRetries(progress, this::awaitWholeBriefly);
+    }
+
+    /// Same, but it gives up after a few seconds.
+    public ClusterReport awaitWholeBriefly() throws IOException {
+        long beganNs = System.nanoTime();
+        while (true) {
+            ClusterReport report = report();
+            if (report.problem() != null && !report.problem().mayPass()) {
+                throw report.problem();
+            }
+            if (report.isWhole()
+                    && report.primaries().stream()
+                            .allMatch(node -> node.askedNs() - beganNs >= 0)) {
+                return report;
+            }
+            if (System.nanoTime() - beganNs > AGE_MAX.plus(POLL_PERIOD).toNanos()) {
+                throw new BackupException(
+                        BackupException.Kind.UNSETTLED,
+                        String.valueOf(report.notWhole().getMessage()),
+                        report.notWhole().next());
+            }
+            Parallel.pause(WAIT_PERIOD);
+        }
+    }
+
+    @FunctionalInterface
+    private interface Poller {
+        void run() throws InterruptedIOException;
+    }
+
+    private void start(Poller poller) {
+        try {
+            threads.execute(() -> {
+                try {
+                    poller.run();
+                } catch (InterruptedIOException _) {
+                    // The watch is closed.
+                }
+            });
+        } catch (RejectedExecutionException _) {
+            // The same.
+        }
+    }
+
+    /// A seed may be a load balancer, so it is asked only for the list of nodes, and only while no node gives that.
+    private void pollSeed(HostPort seed) throws InterruptedIOException {
+        while (!threads.isShutdown()) {
+            if (System.nanoTime() - listingNs.get() >= AGE_MAX.toNanos()) {
+                try (Link link = servers.connect(seed)) {
+                    NodeReport _ = NodeReport.ask(link);
+                    list(link);
+                    failures.remove(seed);
+                } catch (IOException e) {
+                    failures.put(seed, BackupException.of(e));
+                }
+            } else if (!listedNs.containsKey(seed)) {
+                failures.remove(seed);
+            }
+            Parallel.pause(POLL_PERIOD);
+        }
+    }
+
+    private void list(Link link) throws IOException {
+        listingNs.set(System.nanoTime());
+        for (ClusterNode node : Servers.nodes(link)) {
+            HostPort address =
+                    node.flags().isMyself() && node.address() == null
+                            ? link.address()
+                            : node.address();
+            if (address != null && listedNs.put(address, System.nanoTime()) == null) {
+                start(() -> pollNode(address));
+            }
+        }
+    }
+
+    private void pollNode(HostPort address) throws InterruptedIOException {
+        while (isMember(address)) {
+            try (Link link = servers.connect(address)) {
+                while (isMember(address)) {
+                    reports.put(address, NodeReport.ask(link));
+                    failures.remove(address);
+                    if (sinceListing() >= POLL_PERIOD.toNanos()) {
+                        list(link);
+                    }
+                    Parallel.pause(POLL_PERIOD);
+                }
+            } catch (IOException e) {
+                reports.remove(address);
+                failures.put(address, BackupException.of(e));
+                Parallel.pause(threads.isShutdown() ? Duration.ZERO : POLL_PERIOD);
+            }
+        }
+        reports.remove(address);
+        failures.remove(address);
+        listedNs.remove(address);
+    }
+
+    /// While no node answers, none counts as having left.
+    private boolean isMember(HostPort address) {
+        return !threads.isShutdown()
+                && listingNs.get() - requireNonNull(listedNs.get(address)) < ABSENCE_MAX.toNanos();
+    }
+
+    private long sinceListing() {
+        return System.nanoTime() - listingNs.get();
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        threads.close();
+        servers.close();
+    }
+}

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.feed;
+
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.FeedState;
+import dev.dunlin.base.feed.Fields;
+
+/// How far one feed has been read.
+///
+/// @param history the replication id
+/// @param offset the end of the last record
+/// @param written the end of the last record that files keep too. A log that ends between this and `offset` lacks no write
+/// @param database the one that is selected there
+/// @param timeMs the newest time of a mark
+/// @param claimed the slots that the log owns there
+public record FeedPosition(
+        String history, long offset, long written, int database, long timeMs, SlotSet claimed) {
+    /// {@return whether a log has all writes up to here}
+    boolean isIn(FeedState log) {
+        return log.endOf(history) >= written;
+    }
+
+    static FeedPosition parse(String text) {
+        String[] parts = Fields.split(text, ",", 6);
+        return new FeedPosition(
+                parts[0],
+                Long.parseLong(parts[1]),
+                Long.parseLong(parts[2]),
+                Integer.parseInt(parts[3]),
+                Long.parseLong(parts[4]),
+                SlotSet.parse(parts[5]));
+    }
+
+    @Override
+    public String toString() {
+        return history + "," + offset + "," + written + "," + database + "," + timeMs + ","
+                + claimed;
+    }
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.feed;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
+
+import dev.dunlin.backup.log.CommandText;
+import dev.dunlin.backup.log.LogRecord;
+import dev.dunlin.backup.run.Notices;
+import dev.dunlin.base.feed.FeedMarks;
+import dev.dunlin.base.feed.FeedState;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Passes the records of one feed to the rules, and what they let through to the sink.
+///
+/// Thread: the follower's.
+final class FeedRecords {
+    /// A mark that is further in the future would keep the time of its slots there, long after the node's clock is right again.
+    private static final long CLOCK_AHEAD_MS_MAX = 60_000;
+
+    private final String id;
+    private final FeedRules rules;
+    private final Sink sink;
+    private final Notices notices;
+    private int database;
+    private boolean marked;
+
+    FeedRecords(String id, FeedRules rules, Sink sink, Notices notices) {
+        this.id = id;
+        this.rules = rules;
+        this.sink = sink;
+        this.notices = notices;
+        database = requireNonNull(rules.position(id)).database();
+    }
+
+    /// {@return whether a mark has changed the feed's state since the last call}
+    boolean takeMarked() {
+        boolean was = marked;
+        marked = false;
+        return was;
+    }
+
+    /// {@return the state that a record announces, or null}
+    static @Nullable FeedState stateOf(LogRecord record) {
+        String text = FeedMarks.textOf(FeedMarks.STATE, markOf(record));
+        return text == null ? null : FeedState.parse(text);
+    }
+
+    private static String markOf(LogRecord record) {
+        List<byte[]> words = record.transaction() ? List.of() : record.commands().getFirst();
+        return words.size() == 3
+                        && words.getFirst().length == "REPLCONF".length()
+                        && CommandText.name(words).equals("REPLCONF")
+                ? new String(words.get(2), ISO_8859_1)
+                : "";
+    }
+
+    void onState(LogRecord record, FeedState state) {
+        rules.onState(id, record.endOffset(), state);
+        marked = true;
+    }
+
+    /// Takes any record but a state.
+    void accept(LogRecord record) throws IOException {
+        String mark = markOf(record);
+        String written = FeedMarks.textOf(FeedMarks.TIME, mark);
+        String time = written != null ? written : FeedMarks.textOf(FeedMarks.IDLE, mark);
+        if (time != null) {
+            rules.onTime(
+                    id,
+                    record.endOffset(),
+                    database,
+                    plausible(Long.parseLong(time)),
+                    written != null);
+            return;
+        }
+        List<Write> writes = new ArrayList<>(record.commands().size());
+        boolean selects = false;
+        for (List<byte[]> words : record.commands()) {
+            selects = words.size() == 2 && CommandText.name(words).equals("SELECT");
+            if (selects) {
+                database = Integer.parseInt(CommandText.word(words, 1));
+            } else if (Write.of(database, words) instanceof Write write) {
+                writes.add(write);
+            }
+        }
+        // A SELECT counts with the record after it, which may be a mark that others wait for.
+        if (!selects || record.transaction()) {
+            Change change =
+                    rules.onWrites(id, record.endOffset(), database, writes, !writes.isEmpty());
+            if (change != null) {
+                sink.add(change);
+            }
+        }
+    }
+
+    private long plausible(long timeMs) {
+        long latestMs = System.currentTimeMillis() + CLOCK_AHEAD_MS_MAX;
+        if (timeMs > latestMs) {
+            notices.repeated(
+                    "warning: the clock of a primary is more than a minute ahead of this machine's, so the times of its writes are not exact. Next: set both clocks");
+        }
+        return Math.min(timeMs, latestMs);
+    }
+}

@@ -1,0 +1,383 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.feed;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.FeedReport;
+import dev.dunlin.base.feed.FeedState;
+import dev.dunlin.base.feed.Handover;
+import dev.dunlin.base.feed.LogPosition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which records of a cluster's logs a follower applies, and which slots it must copy (ADR 63).
+///
+/// Each slot *follows* at most one feed, and gets only that feed's writes. It stops following at the mark that releases it. It follows
+/// another feed from the mark that takes it with the same token. If a feed owns a slot that does not follow it, the slot is *stale* and is
+/// copied from a snapshot. That one remedy covers the first copy, a gap, a fork and a migration without a handover.
+///
+/// So a complete slot always has the data that some primary had at some point of its log.
+///
+/// Pure. Thread: the follower's.
+public final class FeedRules {
+    /// Why a feed is read from its present end, so that its slots must be copied.
+    public enum Restart {
+        /// No slot follows it.
+        NEW,
+
+        /// The primary no longer has the next bytes.
+        GAP,
+
+        /// The primary lacks writes that were applied, or may lack them.
+        FORK
+    }
+
+    /// Where to read a feed.
+    ///
+    /// @param restart null if it continues
+    public record Start(LogPosition from, @Nullable Restart restart) {}
+
+    private final SortedMap<String, Feed> feeds = new TreeMap<>();
+    private final List<StoppedSlots> stopped = new ArrayList<>();
+
+    /// Counts the times that slots have stopped or begun to follow a feed, and that a feed has got another history.
+    private long changes;
+
+    /// Continues where the slots of each cursor have stopped. Each feed is read again from the lowest of their positions.
+    public FeedRules(List<Cursor> cursors) {
+        var earliest = new TreeMap<String, FeedPosition>();
+        for (Cursor cursor : cursors) {
+            cursor.positions()
+                    .forEach((id, position) ->
+                            earliest.merge(
+                                    id, position, (a, b) -> a.written() <= b.written() ? a : b));
+        }
+        earliest.forEach((id, position) -> feeds.put(id, new Feed(position)));
+        for (Cursor cursor : cursors) {
+            cursor.positions()
+                    .forEach((id, position) ->
+                            resume(
+                                    feed(id),
+                                    cursor,
+                                    position,
+                                    cursor.following().getOrDefault(id, SlotSet.EMPTY)));
+            stopped.addAll(cursor.stopped());
+        }
+    }
+
+    private void resume(Feed feed, Cursor cursor, FeedPosition position, SlotSet following) {
+        // Two histories may have different writes at the same offsets. Only the primary can tell.
+        if (position.written() > feed.offset || !position.history().equals(feed.history)) {
+            feed.addAhead(cursor.slots(), position);
+        }
+        feed.following = feed.following.union(following);
+    }
+
+    private Feed feed(String id) {
+        return requireNonNull(feeds.get(id));
+    }
+
+    // ---- Connections ----
+
+    /// Prepares to read a feed from its primary.
+    ///
+    /// @return null if the feed cannot continue, and this node may not be the real primary
+    public @Nullable Start connect(FeedReport primary) {
+        FeedState log = primary.state();
+        Feed feed = feeds.get(log.id());
+        boolean contained = feed != null && feed.position().isIn(log);
+        if (feed != null
+                && contained
+                && Math.min(feed.offset, log.endOf(feed.history)) >= primary.backlogStart()) {
+            return continueIn(feed, primary);
+        }
+        if (!primary.serves()) {
+            return null;
+        }
+        changes++;
+        LogPosition since = log.since();
+        if (feed == null
+                && !complete().isEmpty()
+                && log.endOf(since.history()) >= since.offset()
+                && since.offset() >= primary.backlogStart()) {
+            feeds.put(
+                    log.id(),
+                    new Feed(
+                            new FeedPosition(
+                                    log.history(),
+                                    since.offset(),
+                                    since.offset(),
+                                    0,
+                                    0,
+                                    SlotSet.EMPTY)));
+            return new Start(new LogPosition(log.history(), since.offset()), null);
+        }
+        Restart reason =
+                feed == null || feed.following.isEmpty()
+                        ? Restart.NEW
+                        : contained ? Restart.GAP : Restart.FORK;
+        if (feed != null) {
+            stop(feed, feed.following, StoppedSlots.INTERRUPTED);
+        }
+        long timeMs = Math.max(primary.timeMs(), feed == null ? 0 : feed.timeMs);
+        feeds.put(
+                log.id(),
+                new Feed(
+                        new FeedPosition(
+                                log.history(),
+                                primary.offset(),
+                                primary.offset(),
+                                primary.database(),
+                                timeMs,
+                                log.owned())));
+        return new Start(new LogPosition(log.history(), primary.offset()), reason);
+    }
+
+    private @Nullable Start continueIn(Feed feed, FeedReport primary) {
+        FeedState log = primary.state();
+        Predicate<Feed.Ahead> forked = each -> !each.position().isIn(log);
+        SlotSet lost =
+                feed.ahead().stream()
+                        .filter(forked)
+                        .map(Feed.Ahead::slots)
+                        .reduce(SlotSet.EMPTY, SlotSet::union);
+        if (!lost.isEmpty() && !primary.serves()) {
+            return null;
+        }
+        boolean forks = feed.following.intersects(lost);
+        stop(feed, feed.following.intersect(lost), StoppedSlots.INTERRUPTED);
+        feed.offset = Math.min(feed.offset, log.endOf(feed.history));
+        feed.removeAhead(forked.or(each -> each.position().written() <= feed.offset));
+        changes += feed.history.equals(log.history()) ? 0 : 1;
+        feed.history = log.history();
+        return new Start(new LogPosition(feed.history, feed.offset), forks ? Restart.FORK : null);
+    }
+
+    /// Forgets the feeds that the cluster no longer has, unless slots still follow them.
+    public void retain(Set<String> present) {
+        feeds.entrySet()
+                .removeIf(feed ->
+                        !present.contains(feed.getKey()) && feed.getValue().following.isEmpty());
+    }
+
+    // ---- Records ----
+
+    /// {@return the feed that must be read further before a mark can take its slots, or null}
+    public @Nullable String awaitedFeed(String id, FeedState mark) {
+        SlotSet gained = gained(feed(id), mark);
+        for (Handover handover : mark.handovers()) {
+            Feed source = feeds.get(handover.feed());
+            boolean unread =
+                    !handover.feed().isEmpty()
+                            && !handover.feed().equals(id)
+                            && (source == null || source.offset <= handover.offset());
+            if (unread && !released(handover).containsAll(handover.slots().intersect(gained))) {
+                return handover.feed();
+            }
+        }
+        return null;
+    }
+
+    private static SlotSet gained(Feed feed, FeedState mark) {
+        return mark.owned().minus(feed.claimed).minus(feed.skipped()).minus(feed.following);
+    }
+
+    private SlotSet released(Handover handover) {
+        return slotsOf(stop -> stop.token().equals(handover.token()));
+    }
+
+    /// A mark says which slots the log owns from here on.
+    public void onState(String id, long endOffset, FeedState mark) {
+        Feed feed = feed(id);
+        SlotSet gained = gained(feed, mark);
+        SlotSet lost = feed.following.minus(feed.skipped()).minus(mark.owned());
+        for (Handover handover : mark.handovers()) {
+            if (handover.feed().equals(id)) {
+                stop(feed, lost.intersect(handover.slots()), handover.token());
+            }
+            follow(feed, gained.intersect(handover.slots()).intersect(released(handover)));
+        }
+        stop(feed, lost.intersect(feed.following), StoppedSlots.NO_HANDOVER);
+        changes += mark.owned().equals(feed.claimed) ? 0 : 1;
+        feed.claimed = mark.owned();
+        feed.database = 0;
+        feed.advance(endOffset, true);
+    }
+
+    /// @param kept whether files keep the mark
+    public void onTime(String id, long endOffset, int database, long timeMs, boolean kept) {
+        Feed feed = feed(id);
+        feed.timeMs = Math.max(feed.timeMs, timeMs);
+        feed.database = database;
+        feed.advance(endOffset, kept);
+    }
+
+    /// {@return the writes of a record that are to be applied; null if there are none}
+    ///
+    /// @param database the one that is selected after the record
+    /// @param kept whether files keep the record
+    public @Nullable Change onWrites(
+            String id, long endOffset, int database, List<Write> writes, boolean kept) {
+        Feed feed = feed(id);
+        List<Write> wanted = new ArrayList<>(writes.size());
+        for (Write write : writes) {
+            switch (write) {
+                case Write.OnKeys onKeys -> {
+                    if (feed.following.contains(onKeys.slot())
+                            && !feed.skipped().contains(onKeys.slot())) {
+                        wanted.add(write);
+                    }
+                }
+                case Write.OnSlots(int selected, SlotSet slots, List<byte[]> words) -> {
+                    SlotSet concerned = slots.intersect(feed.following).minus(feed.skipped());
+                    if (!concerned.isEmpty()) {
+                        wanted.add(new Write.OnSlots(selected, concerned, words));
+                    }
+                }
+            }
+        }
+        feed.database = database;
+        feed.advance(endOffset, kept);
+        return wanted.isEmpty() ? null : new Change(id, endOffset, feed.timeMs, wanted);
+    }
+
+    // ---- Copies ----
+
+    /// {@return the slots that a feed owns, and that must be copied from it}
+    public SlotSet stale(String id) {
+        Feed feed = feed(id);
+        return feed.claimed.minus(feed.following).minus(feed.skipped());
+    }
+
+    /// {@return whether the former owners of these slots have given them away, and have not just ended}
+    public boolean wereReleased(SlotSet slots) {
+        return slotsOf(stop -> !stop.token().equals(StoppedSlots.INTERRUPTED)).containsAll(slots);
+    }
+
+    /// The keys of these slots are about to be replaced by those of a snapshot at the feed's position.
+    public void beginCopy(String id, SlotSet slots) {
+        long sinceMs = times(slots).min().orElse(0);
+        Feed from = feed(id);
+        from.timeMs = Math.max(from.timeMs, times(slots).max().orElse(0));
+        feeds.values().forEach(feed -> feed.following = feed.following.minus(slots));
+        unstop(slots);
+        stopped.add(new StoppedSlots(slots, sinceMs, StoppedSlots.INTERRUPTED, false));
+        changes++;
+    }
+
+    public void endCopy(String id, SlotSet slots) {
+        follow(feed(id), slots);
+    }
+
+    private void follow(Feed feed, SlotSet slots) {
+        if (!slots.isEmpty()) {
+            feed.timeMs = Math.max(feed.timeMs, times(slots).max().orElse(0));
+            unstop(slots);
+            feed.following = feed.following.union(slots);
+            changes++;
+        }
+    }
+
+    private void stop(Feed feed, SlotSet slots, String token) {
+        if (!slots.isEmpty()) {
+            feed.following = feed.following.minus(slots);
+            stopped.add(new StoppedSlots(slots, feed.timeMs, token, true));
+            changes++;
+        }
+    }
+
+    private void unstop(SlotSet slots) {
+        stopped.replaceAll(stop -> stop.within(slots.complement()));
+        stopped.removeIf(stop -> stop.slots().isEmpty());
+    }
+
+    // ---- What a sink stores and shows ----
+
+    public @Nullable FeedPosition position(String id) {
+        return feeds.containsKey(id) ? feed(id).position() : null;
+    }
+
+    public Set<String> feeds() {
+        return Set.copyOf(feeds.keySet());
+    }
+
+    public long changes() {
+        return changes;
+    }
+
+    /// {@return the slots that get the writes of a feed}
+    public SlotSet following() {
+        return feeds.values().stream()
+                .map(feed -> feed.following)
+                .reduce(SlotSet.EMPTY, SlotSet::union);
+    }
+
+    /// {@return the slots that have all keys, as of some time}
+    public SlotSet complete() {
+        return following().union(slotsOf(StoppedSlots::complete));
+    }
+
+    /// {@return the slots that have had all keys at some time, even if they are being copied now}
+    public SlotSet everComplete() {
+        return following().union(slotsOf(stop -> stop.timeMs() > 0));
+    }
+
+    /// {@return up to which Unix time all of these slots have had every write} Those that were never complete do not count.
+    public long timeMs(SlotSet slots) {
+        return times(slots).min().orElse(0);
+    }
+
+    private LongStream times(SlotSet slots) {
+        return LongStream.concat(
+                        feeds.values().stream()
+                                .filter(feed -> feed.following.intersects(slots))
+                                .mapToLong(feed -> feed.timeMs),
+                        stopped.stream()
+                                .filter(stop -> stop.slots().intersects(slots))
+                                .mapToLong(StoppedSlots::timeMs))
+                .filter(timeMs -> timeMs > 0);
+    }
+
+    private SlotSet slotsOf(Predicate<StoppedSlots> chosen) {
+        return stopped.stream()
+                .filter(chosen)
+                .map(StoppedSlots::slots)
+                .reduce(SlotSet.EMPTY, SlotSet::union);
+    }
+
+    /// {@return what must be stored with the data of these slots} It is one cursor, unless some of them are ahead in a feed.
+    public List<Cursor> cursors(SlotSet slots) {
+        List<Cursor> cursors = new ArrayList<>();
+        for (SlotSet rest = slots; !rest.isEmpty(); rest = rest.minus(cursors.getLast().slots())) {
+            cursors.add(cursorOfFirst(rest));
+        }
+        return cursors;
+    }
+
+    /// {@return the cursor of the first slot, and of the others that have the same positions}
+    private Cursor cursorOfFirst(SlotSet slots) {
+        int first = slots.next(0);
+        SlotSet same = slots;
+        var positions = new TreeMap<String, FeedPosition>();
+        var following = new TreeMap<String, SlotSet>();
+        for (var entry : feeds.entrySet()) {
+            Feed feed = entry.getValue();
+            for (Feed.Ahead ahead : feed.ahead()) {
+                same =
+                        ahead.slots().contains(first)
+                                ? same.intersect(ahead.slots())
+                                : same.minus(ahead.slots());
+            }
+            positions.put(entry.getKey(), feed.positionOf(first));
+            following.put(entry.getKey(), feed.following);
+        }
+        return new Cursor(slots, positions, following, stopped).within(same);
+    }
+}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.feed;
+
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.FeedState;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// Where a [Follower] puts the writes: an archive, a standby, or a file.
+///
+/// Thread: the follower's.
+public interface Sink {
+    /// {@return whether the feed of this primary is one of its source}
+    default boolean accepts(FeedState feed) {
+        return true;
+    }
+
+    void add(Change change) throws IOException;
+
+    /// Stores the changes so far together with the cursors of `rules`, if that is due.
+    ///
+    /// @param marked whether a feed has changed its state since the last call
+    void flush(FeedRules rules, boolean marked) throws IOException;
+
+    /// {@return whether stale slots need their keys} If not, they follow their feed from here on as they are.
+    default boolean needsCopies() {
+        return true;
+    }
+
+    /// {@return why these slots must not be replaced by a snapshot with so many keys, or null}
+    default @Nullable String refusesCopy(FeedRules rules, SlotSet slots, long keys)
+            throws IOException {
+        return null;
+    }
+
+    /// Slots have been copied. The sink lacks their data for the times from `sinceMs` up to `untilMs`.
+    default void copied(SlotSet slots, long sinceMs, long untilMs) {}
+}

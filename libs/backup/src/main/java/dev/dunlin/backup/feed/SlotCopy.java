@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.feed;
+
+import dev.dunlin.backup.load.ValueRebuild;
+import dev.dunlin.backup.run.Notices;
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.run.ScratchFile;
+import dev.dunlin.backup.run.Task;
+import dev.dunlin.backup.server.ClusterSnapshot;
+import dev.dunlin.backup.server.Link;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.backup.server.Shard;
+import dev.dunlin.backup.server.Snapshot;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.LogPosition;
+import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.formats.rdb.RdbReader;
+import dev.dunlin.formats.rdb.RdbRecord;
+import dev.dunlin.formats.rdb.RdbSource;
+import dev.dunlin.formats.rdb.ValueCommands;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// A snapshot of one shard, from which stale slots are copied. It is downloaded and checked before any key is deleted.
+///
+/// Thread: the follower's. The download and the reading have threads of their own.
+final class SlotCopy implements Closeable {
+    private static final int CHUNK_BYTES = 256 << 10;
+    private static final int WORD_OVERHEAD_BYTES = 16;
+    private static final int WHOLE_STREAM_BYTES_MAX = 64 << 20;
+
+    /// @param keys how many each slot has
+    @SuppressWarnings("ArrayRecordComponent") // It is not compared.
+    private record Download(LogPosition position, int[] keys) {}
+
+    private final HostPort address;
+    private final ScratchFile file;
+    private final Task<Download> download;
+    private final Notices notices;
+    private final BlockingQueue<List<Write>> chunks = new ArrayBlockingQueue<>(4);
+    private @Nullable Task<Boolean> reading;
+
+    /// Used by the download, and then by the reading.
+    private long bytes;
+
+    // Used by the reading.
+    private List<Write> chunk = new ArrayList<>();
+    private long chunkBytes;
+    private int database;
+    private int slot;
+
+    SlotCopy(Servers servers, HostPort address, Path scratch, Notices notices) throws IOException {
+        this.address = address;
+        this.notices = notices;
+        file = new ScratchFile(scratch);
+        download = new Task<>(() -> download(servers));
+    }
+
+    private Download download(Servers servers) throws IOException {
+        try (Link link = servers.connect(address)) {
+            var snapshot =
+                    new Snapshot(
+                            new Shard(address, "", SlotSet.ALL),
+                            link,
+                            ClusterSnapshot.Content.FOR_FOLLOWER);
+            int[] keys =
+                    snapshot.copy(
+                            (piece, index, count) -> {
+                                file.write(bytes, piece, index, count);
+                                bytes += count;
+                            },
+                            new Progress(_ -> {}).phase(),
+                            false);
+            return new Download(snapshot.position(), keys);
+        }
+    }
+
+    /// {@return where in the log the snapshot was taken; null until it is downloaded} Throws if that has failed.
+    @Nullable LogPosition position() throws IOException {
+        return download.isDone() ? download.result().position() : null;
+    }
+
+    long keysIn(SlotSet slots) throws IOException {
+        int[] keys = download.result().keys();
+        return IntStream.range(0, Slot.COUNT)
+                .filter(slots::contains)
+                .mapToLong(each -> keys[each])
+                .sum();
+    }
+
+    /// Begins to turn the keys of these slots into writes.
+    ///
+    /// @param onChunk called by the reading thread
+    void read(SlotSet slots, Runnable onChunk) {
+        reading =
+                new Task<>(() -> {
+                    readAll(slots, onChunk);
+                    passChunk(onChunk);
+                    return true;
+                });
+    }
+
+    /// {@return the next writes, or null if none are ready}
+    @Nullable List<Write> poll() {
+        return chunks.poll();
+    }
+
+    /// {@return whether [#poll] has returned all writes} Throws if the file cannot be read.
+    boolean isRead() throws IOException {
+        return reading != null && reading.isDone() && reading.result() && chunks.isEmpty();
+    }
+
+    private void readAll(SlotSet slots, Runnable onChunk) throws IOException {
+        var commands =
+                new ValueCommands(command ->
+                        add(
+                                new Write.OnKeys(database, slot, ValueCommands.arrays(command)),
+                                onChunk));
+        var values =
+                new ValueRebuild(
+                        commands,
+                        address.toString(),
+                        _ -> true,
+                        WHOLE_STREAM_BYTES_MAX,
+                        () ->
+                                notices.repeated(
+                                        "warning: a stream of more than 64 MiB is copied without the pending entries whose messages were deleted"));
+        try (var reader =
+                new RdbReader(
+                        RdbSource.of(file.read(0, bytes), bytes),
+                        new RdbLimits(
+                                RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, true, false))) {
+            reader.keepPayloads(ValueRebuild.PAYLOAD_BYTES_MAX);
+            for (RdbRecord record = reader.next();
+                    !(record instanceof RdbRecord.End);
+                    record = reader.next()) {
+                if (record instanceof RdbRecord.Function(byte[] source)) {
+                    add(
+                            new Write.OnSlots(
+                                    0,
+                                    slots,
+                                    ValueCommands.words("FUNCTION", "LOAD", "REPLACE", source)),
+                            onChunk);
+                } else if (record instanceof RdbRecord.Entry entry
+                        && slots.contains(Slot.ofKey(entry.key()))) {
+                    database = entry.db();
+                    slot = Slot.ofKey(entry.key());
+                    values.write(entry.key(), entry.value(), reader);
+                    if (entry.expireAtMs() != RdbRecord.Entry.NEVER) {
+                        commands.command("PEXPIREAT", entry.key(), entry.expireAtMs());
+                    }
+                }
+            }
+        }
+    }
+
+    private void add(Write write, Runnable onChunk) throws IOException {
+        chunk.add(write);
+        write.words().forEach(word -> chunkBytes += WORD_OVERHEAD_BYTES + word.length);
+        if (chunkBytes >= CHUNK_BYTES) {
+            passChunk(onChunk);
+        }
+    }
+
+    private void passChunk(Runnable onChunk) throws IOException {
+        try {
+            chunks.put(chunk);
+        } catch (InterruptedException _) {
+            throw Parallel.interrupted();
+        }
+        chunk = new ArrayList<>();
+        chunkBytes = 0;
+        onChunk.run();
+    }
+
+    @Override
+    public void close() throws IOException {
+        download.close();
+        if (reading != null) {
+            reading.close();
+        }
+        file.close();
+    }
+}

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.standby;
+
+import dev.dunlin.backup.configuration.UserCopy;
+import dev.dunlin.backup.feed.ClusterReport;
+import dev.dunlin.backup.feed.ClusterWatch;
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.Resources;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.config.ConfigItem;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+
+/// The two clusters that a command is about: its own, and the one of `--from`.
+///
+/// Thread: any.
+final class ClusterPair implements Closeable {
+    private final ClusterWatch own;
+    private final ClusterWatch other;
+
+    ClusterPair(Servers own, Servers other) {
+        this.own = new ClusterWatch(own);
+        this.other = new ClusterWatch(other);
+    }
+
+    ClusterWatch at(PairRules.Side side) {
+        return side == PairRules.Side.OWN ? own : other;
+    }
+
+    /// Throws if both sides are the same cluster.
+    static void requireApart(ClusterReport own, ClusterReport other) throws BackupException {
+        if (own.primaries().stream()
+                .anyMatch(node ->
+                        other.primaries().stream()
+                                .anyMatch(each -> each.address().equals(node.address())))) {
+            throw new BackupException(
+                    BackupException.Kind.USAGE,
+                    "--from names a node of this cluster",
+                    "--from names the other cluster, and --seed or --dir this one");
+        }
+    }
+
+    /// Makes the changes at the same time, each only if its shard still has the role that was seen.
+    void apply(List<PairRules.RoleChange> changes) throws IOException {
+        var _ =
+                ShardLink.each(
+                        changes,
+                        change -> {
+                            try (var open = new Resources()) {
+                                ShardLink shard =
+                                        ShardLink.open(
+                                                at(change.side()).servers(),
+                                                change.shard().address(),
+                                                open);
+                                return shard.report().pairing().equals(change.shard().pairing())
+                                        ? shard.change(change.next(), change.position())
+                                        : shard.report();
+                            }
+                        });
+    }
+
+    /// Copies users and stored libraries to one side. {@return what has changed}
+    List<ConfigItem> copyUsers(PairRules.Side standby) throws IOException {
+        ClusterReport from = at(standby.opposite()).report();
+        ClusterReport to = at(standby).report();
+        if (!from.isWhole() || !to.isWhole()) {
+            return List.of();
+        }
+        at(standby).servers().knownNodes(to.addresses());
+        return UserCopy.run(
+                at(standby.opposite()).servers(),
+                from.addresses(),
+                at(standby).servers(),
+                to.addresses());
+    }
+
+    @Override
+    public void close() {
+        own.close();
+        other.close();
+    }
+}

@@ -1,0 +1,286 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.standby;
+
+import dev.dunlin.backup.feed.ClusterReport;
+import dev.dunlin.backup.feed.Cursor;
+import dev.dunlin.backup.feed.NodeReport;
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.feed.StandbyPosition;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Decides what a follower does about the roles of two clusters. Pure.
+///
+/// Each shard has its own role, so a change may have reached only some. The role of a cluster is that of its shard that has got furthest.
+public final class PairRules {
+    /// The cluster beside which the follower runs, or the one of `--from`.
+    enum Side {
+        OWN,
+        OTHER;
+
+        Side opposite() {
+            return this == OWN ? OTHER : OWN;
+        }
+    }
+
+    /// One shard gets another role.
+    ///
+    /// @param position what it has as a standby
+    record RoleChange(Side side, NodeReport shard, Pairing next, StandbyPosition position) {}
+
+    sealed interface Decision {
+        /// Apply the writes of one cluster to the other, and meanwhile make these changes.
+        record Follow(Side standby, Pairing pairing, List<RoleChange> changes)
+                implements Decision {}
+
+        record Change(List<RoleChange> changes) implements Decision {}
+
+        /// Make the own cluster the standby, if it is empty.
+        record Enroll(Pairing pairing) implements Decision {}
+
+        record Wait(String reason) implements Decision {}
+    }
+
+    /// @param enrolls whether a cluster without a role may become the standby
+    /// @param acceptsSource whether a source counts that is not the one which the standby has followed
+    /// @param newId for a new pair
+    record Options(boolean enrolls, boolean acceptsSource, String newId) {}
+
+    /// Within a generation a shard goes from ACTIVE through DEMOTED to STANDBY, never back.
+    private static final Comparator<Pairing> FURTHEST =
+            Comparator.comparingLong(Pairing::generation).thenComparing(Pairing::role);
+
+    private PairRules() {}
+
+    public static Pairing roleOf(ClusterReport cluster) {
+        return cluster.owners().stream()
+                .map(NodeReport::pairing)
+                .max(FURTHEST)
+                .orElse(Pairing.NONE);
+    }
+
+    /// {@return whether all shards have the role of their cluster}
+    public static boolean isUniform(ClusterReport cluster) {
+        return cluster.owners().stream().map(NodeReport::pairing).distinct().count() == 1;
+    }
+
+    static Decision decide(ClusterReport own, ClusterReport other, Options options) {
+        Pairing mine = roleOf(own);
+        Pairing theirs = roleOf(other);
+        List<RoleChange> outdated =
+                Stream.concat(outdated(Side.OWN, own, theirs), outdated(Side.OTHER, other, mine))
+                        .toList();
+        if (!outdated.isEmpty()) {
+            return new Decision.Change(outdated);
+        }
+        if (mine.role() == Pairing.Role.STANDBY) {
+            return follow(Side.OWN, own, other, options);
+        }
+        if (mine.equals(Pairing.NONE)) {
+            return enroll(own, other, options);
+        }
+        if (!mine.id().equals(theirs.id())) {
+            return new Decision.Wait(
+                    "this cluster is "
+                            + mine.role().word()
+                            + ", and the other one does not answer or is not its partner");
+        }
+        if (theirs.role() == Pairing.Role.STANDBY) {
+            return follow(Side.OTHER, other, own, new Options(false, false, ""));
+        }
+        List<RoleChange> reversed =
+                Stream.concat(
+                                afterSwitchover(Side.OWN, own, other),
+                                afterSwitchover(Side.OTHER, other, own))
+                        .toList();
+        return reversed.isEmpty()
+                ? new Decision.Wait(withoutStandby(mine, theirs))
+                : new Decision.Change(reversed);
+    }
+
+    /// A shard that is active in an earlier generation than the other cluster must step down.
+    private static Stream<RoleChange> outdated(Side side, ClusterReport cluster, Pairing ofOther) {
+        return cluster.primaries().stream()
+                .filter(shard ->
+                        ofOther.role() == Pairing.Role.ACTIVE
+                                && shard.pairing().role() == Pairing.Role.ACTIVE)
+                .filter(shard ->
+                        shard.pairing().id().equals(ofOther.id())
+                                && shard.pairing().generation() < ofOther.generation())
+                .map(shard ->
+                        new RoleChange(
+                                side,
+                                shard,
+                                ofOther.as(Pairing.Role.DEMOTED),
+                                StandbyPosition.NONE));
+    }
+
+    private static Decision enroll(ClusterReport own, ClusterReport other, Options options) {
+        Pairing theirs = roleOf(other);
+        if (!own.isWhole() || !other.isWhole()) {
+            return new Decision.Wait(
+                    String.valueOf((own.isWhole() ? other : own).notWhole().getMessage()));
+        }
+        if (!options.enrolls()) {
+            return new Decision.Wait("this cluster has no standby yet");
+        }
+        if (theirs.refusesWrites()) {
+            return new Decision.Wait(
+                    "the cluster of --from is not active, and this one has no role. If this one was active and has lost its data, promote the other");
+        }
+        return new Decision.Enroll(standbyOf(theirs, options));
+    }
+
+    private static Pairing standbyOf(Pairing source, Options options) {
+        return source.equals(Pairing.NONE)
+                ? new Pairing(options.newId(), Pairing.Role.STANDBY, 1, false)
+                : source.as(Pairing.Role.STANDBY);
+    }
+
+    private static Decision follow(
+            Side side, ClusterReport standby, ClusterReport source, Options options) {
+        Pairing pairing = roleOf(standby);
+        Pairing ofSource = roleOf(source);
+        if (source.owners().isEmpty()) {
+            return new Decision.Follow(side, pairing, List.of());
+        }
+        if (ofSource.role() == Pairing.Role.STANDBY) {
+            return new Decision.Wait(
+                    "both clusters are standbys; clusterctl standby promote makes one of them active");
+        }
+        if (!ofSource.id().equals(pairing.id())
+                && !options.acceptsSource()
+                && (hasData(standby) || !ofSource.equals(Pairing.NONE))) {
+            return new Decision.Wait(
+                    "the source is not the cluster that this standby has followed, or it has lost all its data. The standby keeps its data."
+                            + " Next: clusterctl standby promote to use that, or standby follow --accept-source to replace it");
+        }
+        if (!ofSource.id().equals(pairing.id()) && !ofSource.equals(Pairing.NONE)) {
+            return new Decision.Change(
+                    standby.owners().stream()
+                            .map(shard ->
+                                    new RoleChange(
+                                            side,
+                                            shard,
+                                            standbyOf(ofSource, options),
+                                            StandbyPosition.NONE))
+                            .toList());
+        }
+        List<RoleChange> late =
+                standby.owners().stream()
+                        .filter(shard -> !shard.pairing().equals(pairing))
+                        .map(shard -> toStandby(side, shard, pairing))
+                        .toList();
+        if (!late.isEmpty()) {
+            return new Decision.Change(late);
+        }
+        Pairing forSource =
+                ofSource.equals(Pairing.NONE) ? pairing.as(Pairing.Role.ACTIVE) : ofSource;
+        return new Decision.Follow(
+                side,
+                pairing,
+                source.owners().stream()
+                        .filter(shard -> shard.pairing().equals(Pairing.NONE))
+                        .map(shard ->
+                                new RoleChange(
+                                        side.opposite(), shard, forSource, StandbyPosition.NONE))
+                        .toList());
+    }
+
+    private static boolean hasData(ClusterReport standby) {
+        return standby.owners().stream()
+                .anyMatch(shard -> shard.feed().position().timeMs(shard.state().owned()) > 0);
+    }
+
+    /// The last step of a switchover, in case its command has ended before it.
+    private static Stream<RoleChange> afterSwitchover(
+            Side side, ClusterReport cluster, ClusterReport promoted) {
+        Pairing next = roleOf(promoted).as(Pairing.Role.STANDBY);
+        boolean finished =
+                roleOf(promoted).role() == Pairing.Role.ACTIVE
+                        && promoted.isWhole()
+                        && isUniform(promoted);
+        return finished
+                        && cluster.isWhole()
+                        && cluster.owners().stream()
+                                .allMatch(shard -> wasSwitchedOver(shard.pairing(), next))
+                ? cluster.owners().stream().map(shard -> toStandby(side, shard, next))
+                : Stream.empty();
+    }
+
+    /// {@return whether a shard was demoted by the switchover that has begun a generation} It then has the data of that moment.
+    static boolean wasSwitchedOver(Pairing shard, Pairing generation) {
+        return shard.role() == Pairing.Role.DEMOTED
+                && shard.id().equals(generation.id())
+                && shard.generation() + 1 == generation.generation()
+                && !generation.forced();
+    }
+
+    /// {@return the change that makes a shard a part of the standby} Unless a switchover has demoted it, its slots are copied.
+    static RoleChange toStandby(Side side, NodeReport shard, Pairing next) {
+        long timeMs = shard.feed().timeMs();
+        var equal =
+                new StandbyPosition.Part(
+                        shard.state().owned(),
+                        timeMs,
+                        SlotSet.EMPTY,
+                        Cursor.ofSwitchover(next, timeMs).toString());
+        return new RoleChange(
+                side,
+                shard,
+                next,
+                wasSwitchedOver(shard.pairing(), next)
+                        ? new StandbyPosition("", List.of(equal))
+                        : StandbyPosition.NONE);
+    }
+
+    private static String withoutStandby(Pairing mine, Pairing theirs) {
+        if (mine.role() == theirs.role()) {
+            return "both clusters are "
+                    + mine.role().word()
+                    + " in the same generation. Next: clusterctl standby promote on the one whose data counts";
+        }
+        Pairing active = mine.role() == Pairing.Role.ACTIVE ? mine : theirs;
+        Pairing demoted = mine.role() == Pairing.Role.ACTIVE ? theirs : mine;
+        return wasSwitchedOver(demoted, active)
+                ? "a switchover has not ended. If it is not running: clusterctl standby switchover"
+                : (demoted.equals(mine) ? "this cluster" : "the other cluster")
+                        + " has stepped down. Next: clusterctl standby rejoin there";
+    }
+
+    /// {@return why a standby cannot hold the data of a source, or null}
+    static @Nullable BackupException misfit(ClusterReport standby, ClusterReport source) {
+        int databases =
+                source.owners().stream()
+                        .mapToInt(shard -> shard.feed().shape().databases())
+                        .max()
+                        .orElse(0);
+        if (standby.owners().stream()
+                .anyMatch(shard -> shard.feed().shape().databases() < databases)) {
+            return new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "the source has " + databases + " databases, and the standby has fewer",
+                    "start the standby with cluster-databases " + databases);
+        }
+        if (source.owners().stream().anyMatch(shard -> shard.feed().shape().unsharded())
+                && standby.owners().size() > 1) {
+            return new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "the source has one shard, whose commands may span slots",
+                    "give the standby one shard too, as with clusterctl up --shards 1");
+        }
+        return null;
+    }
+
+    /// {@return whether a snapshot has so few keys that the source has probably lost its data}
+    ///
+    /// @param released whether the slots have left their former owner in good order
+    static boolean looksEmptied(long ofSnapshot, long ofStandby, boolean released) {
+        return 2 * ofSnapshot < ofStandby
+                && (ofStandby - ofSnapshot > 100 || (ofSnapshot == 0 && !released));
+    }
+}

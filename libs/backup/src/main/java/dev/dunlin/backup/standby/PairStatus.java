@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.standby;
+
+import dev.dunlin.backup.feed.ClusterReport;
+import dev.dunlin.backup.feed.ClusterWatch;
+import dev.dunlin.backup.feed.NodeReport;
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.FeedReport;
+import dev.dunlin.base.feed.FeedStatus;
+import dev.dunlin.base.feed.Pairing;
+import java.io.IOException;
+import java.util.List;
+
+/// The role of one cluster, and what a standby has of its source.
+///
+/// @param uniform whether all shards have that role
+/// @param whole whether each slot has a primary that answers and serves
+public record PairStatus(Pairing pairing, boolean uniform, boolean whole, List<Shard> shards) {
+    /// @param appliedMs the Unix time up to which its complete slots have all writes of the source; 0 if it has none
+    /// @param lagMs how long ago that was by its own clock; -1 unless it is a standby with complete slots
+    public record Shard(
+            String address,
+            String slots,
+            String role,
+            long appliedMs,
+            long lagMs,
+            String incompleteSlots,
+            int incompleteCount) {}
+
+    static PairStatus of(ClusterReport cluster) {
+        return new PairStatus(
+                PairRules.roleOf(cluster),
+                PairRules.isUniform(cluster),
+                cluster.isWhole(),
+                cluster.owners().stream().map(PairStatus::shard).toList());
+    }
+
+    /// Asks the nodes. A cluster that is down is shown as far as it answers.
+    public static PairStatus read(Servers servers) throws IOException {
+        try (var cluster = new ClusterWatch(servers)) {
+            try {
+                return of(cluster.awaitWholeBriefly());
+            } catch (BackupException e) {
+                if (!e.mayPass() || cluster.report().owners().isEmpty()) {
+                    throw e;
+                }
+                return of(cluster.report());
+            }
+        }
+    }
+
+    private static Shard shard(NodeReport node) {
+        FeedReport feed = node.feed();
+        SlotSet incomplete =
+                node.pairing().role() == Pairing.Role.STANDBY
+                        ? feed.position().incomplete(feed.slots())
+                        : SlotSet.EMPTY;
+        return new Shard(
+                node.address().toString(),
+                feed.slots().toString(),
+                node.pairing().role().word(),
+                feed.position().timeMs(feed.slots()),
+                FeedStatus.of(feed.state(), feed.position(), feed.timeMs()).lagMs(),
+                incomplete.toString(),
+                incomplete.count());
+    }
+
+    public String role() {
+        return pairing.role().word();
+    }
+
+    public long generation() {
+        return pairing.generation();
+    }
+
+    public boolean isStandby() {
+        return pairing.role() == Pairing.Role.STANDBY;
+    }
+
+    public int incompleteSlots() {
+        return shards.stream().mapToInt(Shard::incompleteCount).sum();
+    }
+
+    /// {@return the longest lag of a shard; -1 if none has one}
+    public long lagMs() {
+        return shards.stream().mapToLong(Shard::lagMs).max().orElse(-1);
+    }
+
+    /// {@return a few words about a standby}
+    String summary() {
+        return incompleteSlots() > 0
+                ? incompleteSlots() + " slots are not copied yet"
+                : lagMs() + " ms behind";
+    }
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.standby;
+
+import dev.dunlin.backup.feed.ClusterReport;
+import dev.dunlin.backup.feed.ClusterWatch;
+import dev.dunlin.backup.feed.NodeReport;
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.run.Resources;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.feed.StandbyPosition;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// The changes of role that need only one cluster: `clusterctl standby promote` and `standby end`.
+///
+/// Thread: the caller's.
+public final class Promotion {
+    private Promotion() {}
+
+    /// Makes a cluster active without asking the other one. Running it again finishes a promotion that has reached only some shards.
+    ///
+    /// @param approval gets the cluster as it is, and throws to prevent the promotion
+    /// @return the cluster afterwards; each shard shows the time up to which it has the writes of its source
+    public static PairStatus force(
+            Servers servers,
+            Consumer<PairStatus> approval,
+            Progress progress,
+            Consumer<String> stateNow)
+            throws IOException {
+        try (var cluster = new ClusterWatch(servers);
+                var open = new Resources()) {
+            ClusterReport report = cluster.awaitWhole(progress);
+            Pairing role = PairRules.roleOf(report);
+            if (role.equals(Pairing.NONE)) {
+                throw new BackupException(
+                        BackupException.Kind.PRECONDITION,
+                        "this cluster is not a standby",
+                        "name the standby with --seed or --dir");
+            }
+            if (role.role() == Pairing.Role.ACTIVE && PairRules.isUniform(report)) {
+                return PairStatus.of(report);
+            }
+            approval.accept(PairStatus.of(report));
+            stateNow.accept("some shards may be promoted; the same command promotes the others");
+            Pairing promoted = next(role);
+            List<ShardLink> shards =
+                    servers.withRetries(
+                            progress,
+                            () ->
+                                    ShardLink.openAll(
+                                            cluster.servers(), cluster.awaitWhole(progress), open));
+            List<NodeReport> after =
+                    ShardLink.each(shards, shard -> shard.change(promoted, StandbyPosition.NONE));
+            ShardLink.requireAllSlots(shards);
+            return PairStatus.of(ClusterReport.of(after, null));
+        }
+    }
+
+    /// A demoted cluster skips a generation, because a switchover may have given that to the other one.
+    static Pairing next(Pairing role) {
+        return switch (role.role()) {
+            case ACTIVE -> role;
+            case DEMOTED -> role.next(Pairing.Role.ACTIVE, true).next(Pairing.Role.ACTIVE, true);
+            case STANDBY, NONE -> role.next(Pairing.Role.ACTIVE, true);
+        };
+    }
+
+    /// Makes an active cluster forget its standby. Its feed stays on only for an archive.
+    public static void end(Servers servers, Progress progress) throws IOException {
+        try (var cluster = new ClusterWatch(servers);
+                var open = new Resources()) {
+            ClusterReport report = cluster.awaitWhole(progress);
+            if (report.owners().stream().anyMatch(shard -> shard.pairing().refusesWrites())) {
+                throw new BackupException(
+                        BackupException.Kind.PRECONDITION,
+                        "this cluster is not active",
+                        "clusterctl standby promote first, if clients are to write to it");
+            }
+            for (NodeReport primary : report.feeds().values()) {
+                ShardLink shard = ShardLink.open(cluster.servers(), primary.address(), open);
+                if (shard.change(Pairing.NONE, StandbyPosition.NONE).state().archivedMs() == 0) {
+                    shard.link().call("CHANGEFEED", "OFF");
+                }
+            }
+        }
+    }
+}

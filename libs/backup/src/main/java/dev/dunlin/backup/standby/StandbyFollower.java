@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.standby;
+
+import dev.dunlin.backup.feed.ClusterReport;
+import dev.dunlin.backup.feed.NodeReport;
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.Notices;
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.run.Task;
+import dev.dunlin.backup.server.Link;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.cluster.Ids;
+import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.feed.Pairing;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// `clusterctl standby follow`: keeps the standby of two clusters equal to the active one, whichever that is, until it is stopped. It also
+/// demotes a cluster that a forced promotion has replaced. It outlasts failures of both clusters, and reports them.
+///
+/// Thread: the caller's, which watches the roles and the thread of the [StandbySession].
+public final class StandbyFollower {
+    private static final Duration POLL_PERIOD = Duration.ofMillis(100);
+
+    /// After a change of roles, the answers of all nodes must be newer than it.
+    private static final Duration CHANGE_PAUSE = Duration.ofMillis(700);
+
+    private static final Duration USERS_PERIOD = Duration.ofSeconds(3);
+
+    /// @param enrolls whether a cluster without a role becomes the standby
+    /// @param acceptsSource whether a source replaces the standby's data although it seems to have lost its own
+    /// @param approveFlush is told how many keys a cluster has that is about to become a standby, and throws to prevent that
+    public record Options(boolean enrolls, boolean acceptsSource, LongConsumer approveFlush) {}
+
+    private final Servers own;
+    private final Servers other;
+    private final Options options;
+    private final Path scratch;
+    private final Progress progress;
+    private final Notices notices;
+    private final String id = Ids.random(new SecureRandom());
+
+    private @Nullable StandbySession session;
+    private @Nullable Task<List<ConfigItem>> users;
+    private long usersNs = System.nanoTime() - USERS_PERIOD.toNanos();
+    private volatile boolean stopping;
+
+    /// @param scratch the folder for temporary files
+    public StandbyFollower(
+            Servers own, Servers other, Options options, Path scratch, Progress progress) {
+        this.own = own;
+        this.other = other;
+        this.options = options;
+        this.scratch = scratch;
+        this.progress = progress;
+        this.notices = new Notices(progress);
+    }
+
+    /// Makes [#run] return soon. Any thread.
+    public void stop() {
+        stopping = true;
+    }
+
+    public void run() throws IOException {
+        try (var clusters = new ClusterPair(own, other);
+                Closeable _ = this::endSession) {
+            requireUsable(clusters);
+            progress.begin("following", 0);
+            var context =
+                    new StandbySession.Context(
+                            clusters, id, options.acceptsSource(), scratch, notices);
+            while (!stopping) {
+                try {
+                    attend(context);
+                } catch (BackupException e) {
+                    Parallel.giveWay();
+                    notices.warn(e);
+                    Parallel.pause(e.mayPass() ? Duration.ZERO : CHANGE_PAUSE);
+                }
+                Parallel.pause(POLL_PERIOD);
+            }
+        }
+    }
+
+    /// Mistakes in the options end the command. A cluster that has a role already must not need the other one for that: it may be lost.
+    private void requireUsable(ClusterPair clusters) throws IOException {
+        ClusterReport mine = clusters.at(PairRules.Side.OWN).awaitWhole(progress);
+        if (PairRules.roleOf(mine).equals(Pairing.NONE) && options.enrolls()) {
+            ClusterReport theirs = clusters.at(PairRules.Side.OTHER).awaitWhole(progress);
+            ClusterPair.requireApart(mine, theirs);
+            if (PairRules.misfit(mine, theirs) instanceof BackupException misfit) {
+                throw misfit;
+            }
+        }
+    }
+
+    private void attend(StandbySession.Context context) throws IOException {
+        ClusterPair clusters = context.clusters();
+        ClusterReport mine = clusters.at(PairRules.Side.OWN).report();
+        ClusterReport theirs = clusters.at(PairRules.Side.OTHER).report();
+        Stream.of(mine, theirs)
+                .filter(cluster -> !cluster.isWhole())
+                .flatMap(cluster -> Stream.ofNullable(cluster.problem()))
+                .forEach(notices::warn);
+        switch (PairRules.decide(
+                mine,
+                theirs,
+                new PairRules.Options(options.enrolls(), options.acceptsSource(), id))) {
+            case PairRules.Decision.Follow follow ->
+                    follow(
+                            context,
+                            follow,
+                            follow.standby() == PairRules.Side.OWN ? mine : theirs,
+                            follow.standby() == PairRules.Side.OWN ? theirs : mine);
+            case PairRules.Decision.Change(List<PairRules.RoleChange> changes) ->
+                    change(clusters, changes);
+            case PairRules.Decision.Enroll(Pairing pairing) -> enroll(clusters, mine, pairing);
+            case PairRules.Decision.Wait(String reason) -> await(reason);
+        }
+    }
+
+    private void await(String reason) {
+        endSession();
+        progress.detail("waiting");
+        notices.repeated("waiting: " + reason);
+    }
+
+    private void change(ClusterPair clusters, List<PairRules.RoleChange> changes)
+            throws IOException {
+        if (changes.isEmpty()) {
+            return;
+        }
+        clusters.apply(changes);
+        changes.forEach(change ->
+                notices.info(
+                        change.shard().address()
+                                + " has the role "
+                                + change.next().role().word()
+                                + " in generation "
+                                + change.next().generation()));
+        Parallel.pause(CHANGE_PAUSE);
+    }
+
+    private void enroll(ClusterPair clusters, ClusterReport mine, Pairing pairing)
+            throws IOException {
+        long keys = 0;
+        for (NodeReport shard : mine.owners()) {
+            keys += own.ask(shard.address(), Link::info).keys();
+        }
+        if (keys > 0) {
+            options.approveFlush().accept(keys);
+        }
+        if (mine.owners().stream().anyMatch(shard -> !shard.feed().shape().appendOnly())) {
+            notices.info(
+                    "warning: this cluster has no append-only file. A shard whose nodes all restart loses its role, and accepts writes until a follower restores that. Next: set appendonly yes");
+        }
+        change(
+                clusters,
+                mine.owners().stream()
+                        .map(shard -> PairRules.toStandby(PairRules.Side.OWN, shard, pairing))
+                        .toList());
+    }
+
+    private void follow(
+            StandbySession.Context context,
+            PairRules.Decision.Follow order,
+            ClusterReport standby,
+            ClusterReport source)
+            throws IOException {
+        if (PairRules.misfit(standby, source) instanceof BackupException misfit) {
+            endSession();
+            throw misfit;
+        }
+        if (session != null && !session.fits(order, standby)) {
+            endSession();
+        }
+        if (session == null && standby.isWhole()) {
+            session = new StandbySession(context, order, standby);
+        }
+        progress.detail(PairStatus.of(standby).summary());
+        if (session != null) {
+            try {
+                session.requireRunning();
+            } catch (IOException e) {
+                endSession();
+                throw BackupException.of(e);
+            }
+            if (session.isFollowing() && order.changes().isEmpty()) {
+                copyUsers(context.clusters(), order.standby());
+            }
+        }
+        change(context.clusters(), order.changes());
+    }
+
+    private void copyUsers(ClusterPair clusters, PairRules.Side standby) throws IOException {
+        Task<List<ConfigItem>> last = users;
+        if (last == null && System.nanoTime() - usersNs >= USERS_PERIOD.toNanos()) {
+            users = new Task<>(() -> clusters.copyUsers(standby));
+        } else if (last != null && last.isDone()) {
+            users = null;
+            usersNs = System.nanoTime();
+            List<ConfigItem> changed = last.result();
+            if (!changed.isEmpty()) {
+                notices.info("copied to the standby: " + ConfigItem.text(changed));
+            }
+        }
+    }
+
+    private void endSession() {
+        if (session != null) {
+            session.close();
+            session = null;
+        }
+        if (users != null) {
+            users.close();
+            users = null;
+        }
+    }
+}

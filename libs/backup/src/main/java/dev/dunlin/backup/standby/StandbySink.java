@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.standby;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.dunlin.backup.feed.Change;
+import dev.dunlin.backup.feed.Cursor;
+import dev.dunlin.backup.feed.FeedRules;
+import dev.dunlin.backup.feed.Sink;
+import dev.dunlin.backup.feed.Write;
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.Notices;
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.server.Link;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.FeedState;
+import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.feed.StandbyPosition;
+import dev.dunlin.formats.rdb.ValueCommands;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Sends each shard of a standby its writes, together with its position after them.
+///
+/// A shard takes a batch only at the position that the batch expects. So after a lost reply, a failover or a migration this sink fails,
+/// and a new one continues from what the shards have stored.
+///
+/// Thread: the follower's.
+final class StandbySink implements Sink {
+    /// How often a shard without writes is told the time.
+    private static final Duration IDLE_PERIOD = Duration.ofMillis(250);
+
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
+
+    /// Meanwhile the logs of the source are spooled. After that the follower starts over, and they may have a gap.
+    private static final Duration RETRY_TIME_MAX = Duration.ofMinutes(30);
+
+    /// The errors of a shard that has changed nothing, and may take the same batch later.
+    private static final Set<String> PASSING = Set.of("OOM", "MISCONF", "NOREPLICAS", "BUSY");
+
+    private static final class Shard {
+        final Link link;
+        final SlotSet slots;
+        final List<byte[]> writes = new ArrayList<>();
+        String version;
+        long sentNs = System.nanoTime() - IDLE_PERIOD.toNanos();
+
+        Shard(ShardLink opened) {
+            link = opened.link();
+            slots = opened.report().state().owned();
+            version = opened.report().feed().position().version();
+        }
+    }
+
+    private final List<Shard> shards;
+    private final Shard[] owners = new Shard[Slot.COUNT];
+    private final Pairing pairing;
+    private final String versionPrefix;
+    private final boolean acceptsSource;
+    private final Notices notices;
+    private long batches;
+
+    /// @param versionPrefix differs from that of any other sink
+    StandbySink(
+            List<ShardLink> links,
+            Pairing pairing,
+            String versionPrefix,
+            boolean acceptsSource,
+            Notices notices) {
+        this.shards = links.stream().map(Shard::new).toList();
+        this.pairing = pairing;
+        this.versionPrefix = versionPrefix;
+        this.acceptsSource = acceptsSource;
+        this.notices = notices;
+        shards.forEach(shard -> shard.slots.forEach(slot -> owners[slot] = shard));
+    }
+
+    @Override
+    public boolean accepts(FeedState feed) {
+        return feed.pairing().id().equals(pairing.id());
+    }
+
+    @Override
+    public void add(Change change) {
+        for (Write write : change.writes()) {
+            switch (write) {
+                case Write.OnKeys(int database, int slot, List<byte[]> words) ->
+                        add(owners[slot], database, words);
+                case Write.OnSlots onSlots ->
+                        shards.stream()
+                                .filter(shard -> shard.slots.intersects(onSlots.slots()))
+                                .forEach(shard -> add(shard, onSlots));
+            }
+        }
+    }
+
+    private static void add(Shard shard, Write.OnSlots write) {
+        add(
+                shard,
+                write.database(),
+                write.clears()
+                        ? ValueCommands.words(
+                                "STANDBY",
+                                "CLEAR",
+                                shard.slots.intersect(write.slots()),
+                                write.clearsAllDatabases() ? -1 : write.database())
+                        : write.words());
+    }
+
+    private static void add(Shard shard, int database, List<byte[]> words) {
+        shard.writes.add(Integer.toString(database).getBytes(US_ASCII));
+        shard.writes.add(Integer.toString(words.size()).getBytes(US_ASCII));
+        shard.writes.addAll(words);
+    }
+
+    @Override
+    public void flush(FeedRules rules, boolean marked) throws IOException {
+        long nowNs = System.nanoTime();
+        Map<Shard, List<byte[]>> sent = new LinkedHashMap<>();
+        for (Shard shard : shards) {
+            if (marked
+                    || !shard.writes.isEmpty()
+                    || nowNs - shard.sentNs >= IDLE_PERIOD.toNanos()) {
+                List<byte[]> batch = batch(shard, rules);
+                shard.sentNs = nowNs;
+                shard.link.send(batch);
+                shard.link.flush();
+                sent.put(shard, batch);
+            }
+        }
+        for (var batch : sent.entrySet()) {
+            awaitApplied(batch.getKey().link, batch.getValue());
+        }
+    }
+
+    private List<byte[]> batch(Shard shard, FeedRules rules) {
+        SlotSet complete = shard.slots.intersect(rules.complete());
+        var position =
+                new StandbyPosition(
+                        versionPrefix + "-" + ++batches,
+                        List.of(
+                                new StandbyPosition.Part(
+                                        shard.slots,
+                                        rules.timeMs(complete),
+                                        shard.slots.minus(complete),
+                                        Cursor.text(rules.cursors(shard.slots)))));
+        List<byte[]> batch =
+                ValueCommands.words(
+                        "STANDBY", "APPLY", pairing, shard.version, shard.slots, position);
+        batch.addAll(shard.writes);
+        shard.writes.clear();
+        shard.version = position.version();
+        return batch;
+    }
+
+    private void awaitApplied(Link link, List<byte[]> batch) throws IOException {
+        long beganNs = System.nanoTime();
+        while (link.reply() instanceof Link.Refusal refusal) {
+            BackupException error = link.error("the writes of the source", refusal);
+            if (!PASSING.contains(refusal.text().split(" ", 2)[0])
+                    || System.nanoTime() - beganNs > RETRY_TIME_MAX.toNanos()) {
+                throw error;
+            }
+            notices.warn(error);
+            Parallel.pause(RETRY_PAUSE);
+            link.send(batch);
+            link.flush();
+        }
+    }
+
+    @Override
+    public @Nullable String refusesCopy(FeedRules rules, SlotSet slots, long keys)
+            throws IOException {
+        if (acceptsSource) {
+            return null;
+        }
+        SlotSet copied = slots.intersect(rules.everComplete());
+        long present = 0;
+        for (Shard shard : shards) {
+            present += countKeys(shard.link, copied.intersect(shard.slots));
+        }
+        return !PairRules.looksEmptied(keys, present, rules.wereReleased(slots))
+                ? null
+                : "the source has "
+                        + keys
+                        + " keys in the slots "
+                        + slots
+                        + ", and the standby has "
+                        + present
+                        + ". The source may have lost its data, so these slots keep their keys"
+                        + " and get no more writes. Next: clusterctl standby promote to use them, or standby follow --accept-source to replace them";
+    }
+
+    private static long countKeys(Link link, SlotSet slots) throws IOException {
+        long keys = 0;
+        for (int database :
+                slots.isEmpty() ? Set.<Integer>of() : link.info().databases().keySet()) {
+            link.call("SELECT", database);
+            for (int slot = slots.next(0); slot >= 0; slot = slots.next(slot + 1)) {
+                link.send(ValueCommands.words("CLUSTER", "COUNTKEYSINSLOT", slot));
+            }
+            link.flush();
+            for (int i = 0; i < slots.count(); i++) {
+                Object count = link.reply();
+                if (count instanceof Link.Refusal refusal) {
+                    throw link.error("CLUSTER COUNTKEYSINSLOT", refusal);
+                }
+                keys += Long.parseLong(count.toString());
+            }
+        }
+        return keys;
+    }
+}
