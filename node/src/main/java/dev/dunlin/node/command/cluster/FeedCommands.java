@@ -84,8 +84,6 @@ public final class FeedCommands {
             throw new CommandException(refusal);
         }
         feed.refresh();
-        // The marks are the effects.
-        ctx.effects().none();
         return feed;
     }
 
@@ -200,6 +198,8 @@ public final class FeedCommands {
     /// The next save point must save the change.
     private static void changed(CommandContext ctx, ReplyWriter reply) {
         ctx.countChanges(1);
+        // The marks are the effects.
+        ctx.effects().none();
         reply.ok();
     }
 
