@@ -49,6 +49,8 @@ import picocli.CommandLine.Option;
             MovesRun.class,
             MoveFaultsRun.class,
             DrillsRun.class,
+            StandbyRun.class,
+            StandbyLagRun.class,
             KubernetesRun.class
         },
         sortOptions = false,

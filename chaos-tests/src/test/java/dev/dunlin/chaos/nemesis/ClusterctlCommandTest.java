@@ -28,17 +28,19 @@ class ClusterctlCommandTest {
     private static final Pattern VERBS = Pattern.compile("enum (?:Verb|Mode) \\{([^};]*)");
 
     private static final Map<String, String> NO_FAULTS =
-            Map.of(
-                    "up",
-                    "it creates a local cluster, and the suite forms its own",
-                    "down",
-                    "it stops a local cluster; the final restart stops all nodes",
-                    "accept-loss",
-                    "it gives up acknowledged writes",
-                    "recover",
-                    "all faults of a mix heal; the drills run it",
-                    "restore",
-                    "it replaces the keys of the workloads by older ones");
+            Map.ofEntries(
+                    Map.entry("up", "it creates a local cluster, and the suite forms its own"),
+                    Map.entry(
+                            "down", "it stops a local cluster; the final restart stops all nodes"),
+                    Map.entry("accept-loss", "it gives up acknowledged writes"),
+                    Map.entry("recover", "all faults of a mix heal; the drills run it"),
+                    Map.entry("restore", "it replaces the keys of the workloads by older ones"),
+                    Map.entry("archive", "chaos standby runs it"),
+                    Map.entry("standby follow", "chaos standby runs it"),
+                    Map.entry("standby switchover", "chaos standby runs it"),
+                    Map.entry("standby promote", "it gives up acknowledged writes"),
+                    Map.entry("standby rejoin", "it follows a promote"),
+                    Map.entry("standby end", "it ends the standby"));
 
     private static final Set<String> READ_ONLY =
             Set.of(
@@ -59,7 +61,8 @@ class ClusterctlCommandTest {
                     "function get",
                     "function history",
                     "workflow list",
-                    "workflow show");
+                    "workflow show",
+                    "standby status");
 
     @Test
     void givenTheCommandsOfClusterctl_whenOneChangesSomething_thenItIsAFaultOrHasAReason()

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.cluster;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -138,14 +135,7 @@ public final class ChaosNode {
 
     /// {@return its resident memory; 0 when it is gone}
     public long residentBytes() {
-        try (var lines = Files.lines(Path.of("/proc", Long.toString(pid()), "status"))) {
-            return lines.filter(line -> line.startsWith("VmRSS:"))
-                    .mapToLong(line -> 1024 * Long.parseLong(line.replaceAll("\\D", "")))
-                    .findFirst()
-                    .orElse(0);
-        } catch (IOException | UncheckedIOException _) {
-            return 0;
-        }
+        return ProcStat.statusBytes(pid(), "VmRSS");
     }
 
     synchronized void adoptServerPid(long pid) {

@@ -2,6 +2,7 @@
 package dev.dunlin.chaos.cluster;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,5 +37,17 @@ record ProcStat(char state, long startTicks) {
     /// {@return whether the process exists and is not a zombie; it may be frozen}
     static boolean alive(long pid) {
         return of(pid).map(stat -> stat.state() != 'Z' && stat.state() != 'X').orElse(false);
+    }
+
+    /// {@return a size in the `status` file of a process; 0 when it is gone}
+    static long statusBytes(long pid, String field) {
+        try (var lines = Files.lines(Path.of("/proc", Long.toString(pid), "status"))) {
+            return lines.filter(line -> line.startsWith(field + ":"))
+                    .mapToLong(line -> 1024 * Long.parseLong(line.replaceAll("\\D", "")))
+                    .findFirst()
+                    .orElse(0);
+        } catch (IOException | UncheckedIOException _) {
+            return 0;
+        }
     }
 }

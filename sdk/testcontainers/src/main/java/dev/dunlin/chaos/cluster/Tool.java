@@ -25,6 +25,11 @@ public final class Tool implements AutoCloseable {
         return process.isAlive();
     }
 
+    /// {@return the most resident memory that it has had; 0 when it is gone}
+    public long peakResidentBytes() {
+        return ProcStat.statusBytes(process.pid(), "VmHWM");
+    }
+
     /// {@return its exit code} Throws `HarnessException` if it still runs after `limit`.
     public int await(Duration limit) {
         if (!Cluster.await(limit, () -> !process.isAlive())) {

@@ -1,0 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
+/// `chaos standby` and `chaos standby-lag`: two clusters, a slow link between them, a follower and an archive.
+///
+/// Read [SlotLedger] first, which says what a slot must look like; then [Regions], the setup; then [StandbyTrial].
+@NullMarked
+package dev.dunlin.chaos.standby;
+
+import org.jspecify.annotations.NullMarked;
