@@ -50,7 +50,7 @@ public sealed interface Write {
                     cleared(
                             SlotSet.parse(new String(words.get(2), US_ASCII)),
                             Integer.parseInt(CommandText.word(words, 3)));
-            case "BITOP", "MSETEX", "XGROUP", "LMPOP", "ZMPOP" ->
+            case "BITOP", "MSETEX", "XGROUP", "LMPOP", "ZMPOP", "PFDEBUG" ->
                     new OnKeys(database, Slot.ofKey(words.get(2)), words);
             default -> new OnKeys(database, Slot.ofKey(words.get(1)), words);
         };

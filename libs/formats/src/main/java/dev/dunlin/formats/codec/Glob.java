@@ -3,8 +3,9 @@ package dev.dunlin.formats.codec;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.formats.memory.Memory;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// A pattern with `*`, `?`, `[a-z]`, `[^a]` and `\`, matched exactly as in Redis, including its odd cases.
 ///
@@ -45,21 +46,21 @@ public final class Glob {
         return matchesAll;
     }
 
-    /// {@return the slot of all keys that can match in a cluster, or -1 when they may be in several}
-    public int slot() {
+    /// {@return a key whose slot all keys have that can match, or null when they may be in several}
+    public byte @Nullable [] keyOfSlot() {
         int plain = 0;
         while (plain < pattern.length && "*?[\\".indexOf(pattern[plain]) < 0) {
             plain++;
         }
         if (plain == pattern.length) {
-            return Slot.ofKey(pattern);
+            return pattern.clone();
         }
         // The rest does not matter if there is a hash tag in front of it.
         String start = new String(pattern, 0, plain, ISO_8859_1);
         int open = start.indexOf('{');
         return open >= 0 && start.indexOf('}', open) > open + 1
-                ? Slot.ofKey(pattern, 0, plain)
-                : -1;
+                ? Arrays.copyOf(pattern, plain)
+                : null;
     }
 
     /// {@return whether the pattern matches all of these bytes}

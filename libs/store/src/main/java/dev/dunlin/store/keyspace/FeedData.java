@@ -11,11 +11,17 @@ import dev.dunlin.base.feed.StandbyPosition;
 ///
 /// Thread: owned by the node's loop. Any thread may call [#refusesWrites].
 public final class FeedData {
+    private final boolean inCluster;
     private FeedState state = FeedState.OFF;
     private StandbyPosition position = StandbyPosition.NONE;
     private boolean on;
     private SlotSet incomplete = SlotSet.EMPTY;
     private volatile boolean refusesWrites;
+
+    /// @param inCluster a single server has no feed, also if it loads the file of a standby. No command could make it writable again
+    FeedData(boolean inCluster) {
+        this.inCluster = inCluster;
+    }
 
     public FeedState state() {
         return state;
@@ -58,6 +64,9 @@ public final class FeedData {
     ///
     /// @throws IllegalArgumentException if the text is damaged. A standby must not become writable for that reason
     public void read(String name, String text) {
+        if (!inCluster) {
+            return;
+        }
         switch (name) {
             case FeedMarks.STATE -> state(FeedState.parse(text));
             case FeedMarks.POSITION -> position(StandbyPosition.parse(text));

@@ -42,7 +42,7 @@ public final class Keyspace implements AutoCloseable {
     private final MigratingSlots moving = new MigratingSlots();
     private final Redis88Data redis88Data = new Redis88Data();
     private final OpenSlots openSlots = new OpenSlots();
-    private final FeedData feed = new FeedData();
+    private final FeedData feed;
 
     private @Nullable SnapshotHook snapshot;
     private boolean currentMark;
@@ -73,6 +73,7 @@ public final class Keyspace implements AutoCloseable {
         this.idempotentIds = new IdempotentIds(index, idTrees, reclaimer, redis88Data);
         this.kept = new KeptTables(index);
         this.fieldHeaps = new ExpiryHeap(allocator, new ElementTimes(allocator));
+        this.feed = new FeedData(slots > 1);
         this.drafts = new Database(0, this, 1);
         this.databases = new Database[databases];
         for (int i = 0; i < databases; i++) {

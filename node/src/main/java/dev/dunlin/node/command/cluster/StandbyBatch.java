@@ -133,9 +133,7 @@ final class StandbyBatch {
                 row != null && row.isContainer() && write.count() > 1 ? row.subcommand(write) : row;
         if (command == null
                 || !command.acceptsArity(write.count())
-                || command.runsScripts(ctx.client())
-                || command.name().equals("migrate")
-                || !(KEYLESS.contains(command.name()) || hasOnlyOwnKeys(command))) {
+                || !(KEYLESS.contains(command.name()) || changesOnlyOwnKeys(command))) {
             throw new CommandException(
                     RespError.of(
                             "ERR This shard of the standby cannot apply "
@@ -144,7 +142,10 @@ final class StandbyBatch {
         return command;
     }
 
-    private boolean hasOnlyOwnKeys(Command command) {
+    private boolean changesOnlyOwnKeys(Command command) {
+        if (command.runsScripts(ctx.client()) || command.name().equals("migrate")) {
+            return false;
+        }
         boolean[] found = new boolean[2];
         command.forEachKey(write, key -> found[slots.contains(write.slot(key)) ? 0 : 1] = true);
         return command.hasKeys() && found[0] && !found[1];

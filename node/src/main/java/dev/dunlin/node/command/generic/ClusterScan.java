@@ -72,7 +72,8 @@ final class ClusterScan {
     private @Nullable ClusterCursor next(Args args, ScanOptions options, FoundKeys found) {
         int wanted = options.slot();
         Glob pattern = options.pattern();
-        int ofPattern = pattern == null ? ScanOptions.ALL_SLOTS : pattern.slot();
+        byte[] key = pattern == null ? null : pattern.keyOfSlot();
+        int ofPattern = key == null ? ScanOptions.ALL_SLOTS : Slot.ofKey(key);
         int only = wanted < 0 ? ofPattern : wanted;
         ClusterCursor cursor = args.is(1, END) ? null : ClusterCursor.parse(args, 1);
         if (cursor != null && wanted >= 0 && cursor.slot() != wanted) {
