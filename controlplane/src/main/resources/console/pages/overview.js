@@ -5,10 +5,21 @@ import { answers, findingsOf, owningShards, verdict } from '../cluster.js';
 import { h } from '../dom.js';
 import { followEvents } from '../events.js';
 import { findingRow } from '../findings.js';
-import { capital, count, words } from '../format.js';
+import { capital, count, rate, words } from '../format.js';
 import { metrics } from '../metrics.js';
 import { poll, state } from '../state.js';
 import { card, notice, pager, SYMBOLS } from '../widgets.js';
+
+/** @param {Api.ClusterStatus} status */
+function standbyAndArchive({ standby, archiveLagSeconds }) {
+  const parts = [];
+  if (standby) {
+    const role = standby.role === 'mixed' ? 'changing its role' : `${standby.role} cluster`;
+    parts.push(standby.lagSeconds === undefined ? role : `${role}, ${rate(standby.lagSeconds)} s behind`);
+  }
+  if (archiveLagSeconds !== undefined) parts.push(`archive at most ${rate(archiveLagSeconds)} s behind`);
+  return parts;
+}
 
 /** @type {PageSetup} */
 export function overview({ signal }) {
@@ -30,6 +41,7 @@ export function overview({ signal }) {
       count(status.nodes.length, 'node') + (silent > 0 ? `, ${silent} down` : ''),
       shards.every((shard) => answers(shard.primary)) ? count(keys, 'key') : 'number of keys unknown',
       `${status.durability?.mode ?? 'async'} durability`,
+      ...standbyAndArchive(status),
     ];
     return [
       h(

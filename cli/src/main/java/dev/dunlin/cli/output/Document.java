@@ -22,6 +22,7 @@ import dev.dunlin.controlplane.v1.RunCheckResponse;
 import dev.dunlin.controlplane.v1.ShardChange;
 import dev.dunlin.controlplane.v1.ShardCopy;
 import dev.dunlin.controlplane.v1.SlotRange;
+import dev.dunlin.controlplane.v1.StandbyStatus;
 import dev.dunlin.controlplane.v1.Workflow;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -117,6 +118,12 @@ public final class Document {
                             List.copyOf(endpoints.getSentinelsList()),
                             "sentinelPrimaryName",
                             endpoints.getSentinelPrimaryName()));
+        }
+        if (status.hasStandby()) {
+            state.put("standby", standby(status.getStandby()));
+        }
+        if (status.hasArchiveLagSeconds()) {
+            state.put("archiveLagSeconds", status.getArchiveLagSeconds());
         }
         if (!status.getUpkeep().isEmpty()) {
             state.put("upkeep", status.getUpkeep());
@@ -242,6 +249,21 @@ public final class Document {
                         ? durability(status.getDurability())
                         : map("mode", "async", "shards", List.of()));
         return document;
+    }
+
+    private static Map<String, Object> standby(StandbyStatus standby) {
+        var fields =
+                map(
+                        "role",
+                        standby.getRole(),
+                        "generation",
+                        standby.getGeneration(),
+                        "incompleteSlots",
+                        standby.getIncompleteSlots());
+        if (standby.hasLagSeconds()) {
+            fields.put("lagSeconds", standby.getLagSeconds());
+        }
+        return fields;
     }
 
     private static Map<String, Object> durability(ClusterDurability durability) {

@@ -90,6 +90,7 @@ final class ProtoMapper {
                         .addAllNodes(nodes(snapshot, drained));
         DurabilityMapper.of(snapshot).ifPresent(status::setDurability);
         EndpointsMapper.of(snapshot).ifPresent(status::setEndpoints);
+        FeedMapper.addTo(status, snapshot);
         findings.forEach(finding -> status.addFindings(finding(finding)));
         running.forEach(workflow -> status.addRunning(workflow(workflow)));
         return status.build();

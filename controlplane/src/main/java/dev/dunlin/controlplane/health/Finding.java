@@ -64,7 +64,11 @@ public record Finding(
         WRITES_REFUSED,
         COMMITS_WAITING,
         CONNECTIONS_REFUSED,
-        MEMORY_NEAR_LIMIT;
+        MEMORY_NEAR_LIMIT,
+        CLUSTER_DEMOTED,
+        STANDBY_BEHIND,
+        STANDBY_INCOMPLETE,
+        ARCHIVE_BEHIND;
 
         private int rank() {
             return switch (this) {

@@ -62,6 +62,7 @@ public final class HealthChecks {
         checks.findings.addAll(DurabilityChecks.run(snapshot, moving, checks.remedies));
         checks.findings.addAll(ClientChecks.run(snapshot));
         checks.findings.addAll(BackupChecks.run(snapshot));
+        checks.findings.addAll(FeedChecks.run(snapshot));
         checks.findings.addAll(PlaceChecks.warnings(snapshot));
         checks.findings.sort(Finding.ORDER);
         return List.copyOf(checks.findings);

@@ -69,6 +69,7 @@ public final class StatusView {
                                             + endpoints.getSentinelPrimaryName()))
                     .append('\n');
         }
+        text.append(standbyAndArchive(status));
         for (Workflow workflow : status.getRunningList()) {
             text.append("Work     ").append(WorkflowCommand.line(workflow)).append('\n');
         }
@@ -84,6 +85,29 @@ public final class StatusView {
             text.append(findings(terminal, status.getFindingsList()));
         }
         return text.toString();
+    }
+
+    private static String standbyAndArchive(ClusterStatus status) {
+        var text = new StringBuilder();
+        if (status.hasStandby()) {
+            var standby = status.getStandby();
+            text.append("Role     ")
+                    .append(Words.printable(standby.getRole()))
+                    .append("   generation ")
+                    .append(standby.getGeneration())
+                    .append(standby.hasLagSeconds() ? "   " + behind(standby.getLagSeconds()) : "")
+                    .append('\n');
+        }
+        if (status.hasArchiveLagSeconds()) {
+            text.append("Archive  at most ")
+                    .append(behind(status.getArchiveLagSeconds()))
+                    .append('\n');
+        }
+        return text.toString();
+    }
+
+    private static String behind(double seconds) {
+        return Words.lag(Math.round(seconds * 1000)) + " behind";
     }
 
     private static Terminal.Style style(Health health) {
