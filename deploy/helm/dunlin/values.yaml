@@ -165,7 +165,7 @@ backup:
     addressing: ""
     # -- A Secret whose ca.crt has the authority of the server's certificate; empty means the public authorities.
     caSecret: ""
-  # -- Resources of the pods that back up, restore and import. Half of the memory limit is their Java heap.
+  # -- Resources of the pods that back up, archive, restore, import and follow. Half of the memory limit is their Java heap.
   resources:
     requests:
       cpu: 500m
@@ -173,11 +173,39 @@ backup:
     limits:
       memory: 1Gi
 
+archive:
+  # -- Keep every write in the folder `archive` of the place under `backup`, so that any second can be restored.
+  enabled: false
+  # -- How many days back times stay restorable.
+  keepDays: 7
+  # -- Hours between two base backups.
+  baseHours: 6
+  # -- With 2, the second pod takes over when the first one's machine is lost.
+  pods: 1
+
+standby:
+  # -- HOST:PORT of the other region's cluster. Unless `active` is set, this release becomes its standby.
+  from: ""
+  # -- Set it in the region that is active at first. It follows only after a switchover.
+  active: false
+  # -- A Secret that appears as /etc/link, with the password and certificates for the other cluster.
+  existingSecret: ""
+  # -- How to log in there, such as [--from-user=link, --from-password-file=/etc/link/password, --from-tls-ca=/etc/link/ca.crt].
+  linkArgs: []
+  # -- Further options of `clusterctl standby follow`, such as [--accept-source].
+  args: []
+  # -- With 2, the second pod takes over when the first one's machine is lost.
+  pods: 1
+  # -- After a forced promotion of the other cluster: a Job saves this one in the folder `rejoin` of the place under `backup`, and makes it the standby. Unset it afterwards.
+  rejoin: false
+
 # Each of these two makes a Job that runs once. Empty the value afterwards: Kubernetes refuses upgrades that change a Job, and Helm runs a
 # deleted one again.
 restore:
   # -- Name of the backup to restore from the place under `backup`, or `newest`.
   backup: ""
+  # -- Instead: the time to restore from the archive, such as "2026-03-01T10:15:00Z".
+  toTime: ""
   # -- Further options of `clusterctl restore`. A cluster that has keys is refused without [--merge] or [--flush, --yes].
   args: []
 

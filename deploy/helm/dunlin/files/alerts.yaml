@@ -251,6 +251,38 @@ groups:
         annotations:
           summary: "The last whole backup of {{ $labels.job }} is older than cluster-backup-max-age"
           description: "See why clusterctl backup does not run, or raise that directive."
+      - alert: DunlinArchiveBehind
+        expr: max by (namespace, job) (dunlin_archive_lag_seconds{job=~".*dunlin.*"}) > 60
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The archive of {{ $labels.job }} lacks the last {{ $value | humanizeDuration }}"
+          description: "See that clusterctl archive runs, and read its warnings. If the archive is no longer wanted: clusterctl archive --end."
+      - alert: DunlinStandbyBehind
+        expr: max by (namespace, job) (dunlin_standby_lag_seconds{job=~".*dunlin.*"}) > 10
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The standby {{ $labels.job }} is {{ $value | humanizeDuration }} behind"
+          description: "A forced promotion would lose that much. See that clusterctl standby follow runs, and read its warnings."
+      - alert: DunlinStandbyIncomplete
+        expr: max by (namespace, job) (dunlin_standby_incomplete_slots{job=~".*dunlin.*"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Slots of the standby {{ $labels.job }} lack keys"
+          description: "Their copy has not ended. The output of clusterctl standby follow says why."
+      - alert: DunlinClusterDemoted
+        expr: max by (namespace, job) (dunlin_standby_demoted{job=~".*dunlin.*"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.job }} refuses writes, and follows no other cluster"
+          description: "Finish the switchover, or run clusterctl standby rejoin after a forced promotion."
   - name: dunlin-control-plane
     rules:
       - alert: DunlinClusterUnreachable

@@ -24,22 +24,36 @@
 {{- end -}}
 {{- end -}}
 
-{{/* The pod that runs clusterctl's `command` with `args`. It gets the `claim` as /backups or /files, and the `secret` as /etc/peer. */}}
+{{/* A node of this release, as clusterctl's option. */}}
+{{- define "dunlin.seedArg" -}}
+--seed={{ include "dunlin.seedService" . }}.{{ .Release.Namespace }}.svc.{{ .Values.cluster.domain }}:{{ int .Values.port }}
+{{- end -}}
+
+{{/*
+The pod that runs clusterctl's `command` with `args`. It gets the `claim` as /backups or /files, the `secret` as /etc/peer, and the Secret `link`
+as /etc/link. With `noStore`, it has no access to the backups. `options` become the file /etc/options/all, for `kubectl exec`.
+*/}}
 {{- define "dunlin.dataPod" -}}
 {{- $root := .root -}}
 {{- $backup := $root.Values.backup | default dict -}}
 {{- $imports := eq .command "import" -}}
-{{- $s3 := ternary (dict) ($backup.s3 | default dict) $imports -}}
+{{- $noStore := or $imports (.noStore | default false) -}}
+{{- $writes := has .command (list "backup" "archive" "standby") -}}
+{{- $s3 := ternary (dict) ($backup.s3 | default dict) $noStore -}}
 {{- $resources := $backup.resources | default (fromYaml "{requests: {cpu: 500m, memory: 256Mi}, limits: {memory: 1Gi}}") -}}
 {{- $heapMiB := div (include "dunlin.bytes" $resources.limits.memory | int64) 2097152 -}}
 {{- $secrets := dict "root" $root "component" .command -}}
 metadata:
   labels:
     {{- include "dunlin.selector" $root | nindent 4 }}
-    app.kubernetes.io/component: {{ .command }}
+    app.kubernetes.io/component: {{ .component | default .command }}
+  {{- with .options }}
+  annotations:
+    options: {{ join "\n" . | quote }}
+  {{- end }}
 spec:
-  restartPolicy: Never
-  serviceAccountName: {{ ternary "" (include "dunlin.backupAccount" $root) $imports | default (include "dunlin.serviceAccountName" $root) }}
+  restartPolicy: {{ .restartPolicy | default "Never" }}
+  serviceAccountName: {{ ternary "" (include "dunlin.backupAccount" $root) $noStore | default (include "dunlin.serviceAccountName" $root) }}
   automountServiceAccountToken: false
   {{- if $imports }}
   # SIGTERM ends `import --follow`, which then still has to visit every key.
@@ -58,13 +72,13 @@ spec:
         {{- range .args }}
         - {{ . | quote }}
         {{- end }}
-        - --seed={{ include "dunlin.seedService" $root }}.{{ $root.Release.Namespace }}.svc.{{ $root.Values.cluster.domain }}:{{ int $root.Values.port }}
+        - {{ include "dunlin.seedArg" $root }}
         - --wait=900
         {{- if $s3.url }}
         {{- with $s3.addressing }}
         - --s3-addressing={{ . }}
         {{- end }}
-        {{- if eq .command "backup" }}
+        {{- if has .command (list "backup" "archive") }}
         {{- with $s3.sse }}
         - "--s3-sse={{ . }}"
         {{- end }}
@@ -109,11 +123,21 @@ spec:
         {{- if .claim }}
         - name: files
           mountPath: {{ ternary "/files" "/backups" $imports }}
-          readOnly: {{ ne .command "backup" }}
+          readOnly: {{ not $writes }}
         {{- end }}
         {{- if .secret }}
         - name: peer
           mountPath: /etc/peer
+          readOnly: true
+        {{- end }}
+        {{- if .link }}
+        - name: link
+          mountPath: /etc/link
+          readOnly: true
+        {{- end }}
+        {{- if .options }}
+        - name: options
+          mountPath: /etc/options
           readOnly: true
         {{- end }}
   volumes:
@@ -133,6 +157,17 @@ spec:
         secretName: {{ . | quote }}
         defaultMode: 288 # 0440
     {{- end }}
+    {{- with .link }}
+    - name: link
+      secret:
+        secretName: {{ . | quote }}
+        defaultMode: 288 # 0440
+    {{- end }}
+    {{- if .options }}
+    - name: options
+      downwardAPI:
+        items: [{path: all, fieldRef: {fieldPath: "metadata.annotations['options']"}}]
+    {{- end }}
 {{- end -}}
 
 {{/* A Job with that pod. Its name depends on its arguments alone, so that no other change of the release runs it again. */}}
@@ -140,14 +175,39 @@ spec:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ include "dunlin.fullname" .root }}-{{ .command }}-{{ toJson .args | sha256sum | trunc 6 }}
+  name: {{ include "dunlin.fullname" .root }}-{{ .component | default .command }}-{{ toJson .args | sha256sum | trunc 6 }}
   namespace: {{ .root.Release.Namespace }}
   labels:
     {{- include "dunlin.labels" .root | nindent 4 }}
-    app.kubernetes.io/component: {{ .command }}
+    app.kubernetes.io/component: {{ .component | default .command }}
 spec:
   # A second attempt would find the keys of the first; a person decides whether they may go.
   backoffLimit: 0
   template:
     {{- include "dunlin.dataPod" . | nindent 4 }}
+{{- end -}}
+
+{{/* A Deployment with that pod, for the commands that run until they are stopped. Further pods wait until the working one ends. */}}
+{{- define "dunlin.dataDeployment" -}}
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ include "dunlin.fullname" .root }}-{{ .command }}
+  namespace: {{ .root.Release.Namespace }}
+  labels:
+    {{- include "dunlin.labels" .root | nindent 4 }}
+    app.kubernetes.io/component: {{ .command }}
+spec:
+  replicas: {{ .pods | default 1 | int }}
+  {{- if .claim }}
+  # A second pod may not get the volume.
+  strategy:
+    type: Recreate
+  {{- end }}
+  selector:
+    matchLabels:
+      {{- include "dunlin.selector" .root | nindent 6 }}
+      app.kubernetes.io/component: {{ .command }}
+  template:
+    {{- include "dunlin.dataPod" (set . "restartPolicy" "Always") | nindent 4 }}
 {{- end -}}

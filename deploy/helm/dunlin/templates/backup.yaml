@@ -4,6 +4,9 @@
 {{- if and (.Values.restore).backup (.Values.import).args }}
 {{- fail "restore.backup and import.args would write at the same time: set one of them." }}
 {{- end }}
+{{- if and (.Values.restore).toTime (or (.Values.restore).backup (.Values.import).args) }}
+{{- fail "restore.toTime would write at the same time as restore.backup or import.args: set one of them." }}
+{{- end }}
 {{- if and (eq (toString ($backup.s3).sse) "AES256") ($backup.s3).kmsKeyId }}
 {{- fail "AES256 uses no KMS key: remove backup.s3.sse or backup.s3.kmsKeyId." }}
 {{- end }}
@@ -48,6 +51,17 @@ spec:
 {{- $from := printf "%s/%s" (include "dunlin.backupPlace" $) . | trimSuffix "/newest" }}
 ---
 {{ include "dunlin.dataJob" (dict "root" $ "command" "restore" "args" (prepend ($.Values.restore.args | default list) $from) "claim" $backup.existingClaim "secret" $caSecret) }}
+{{- end }}
+{{- if (.Values.archive).enabled }}
+{{- $archive := .Values.archive }}
+{{- $args := list (printf "%s/archive" (include "dunlin.backupPlace" .)) (printf "--keep-days=%v" ($archive.keepDays | default 7)) (printf "--base-hours=%v" ($archive.baseHours | default 6)) }}
+---
+{{ include "dunlin.dataDeployment" (dict "root" . "command" "archive" "args" $args "pods" $archive.pods "claim" $backup.existingClaim "secret" $caSecret) }}
+{{- end }}
+{{- with (.Values.restore).toTime }}
+{{- $args := concat (list (printf "%s/archive" (include "dunlin.backupPlace" $)) (printf "--to-time=%s" .)) ($.Values.restore.args | default list) }}
+---
+{{ include "dunlin.dataJob" (dict "root" $ "command" "restore" "args" $args "claim" $backup.existingClaim "secret" $caSecret) }}
 {{- end }}
 {{- with (.Values.import).args }}
 ---

@@ -310,3 +310,35 @@ tests:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 20m
         exp_samples: [{labels: '{alertname="DunlinBackupOld",job="dunlin-bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_archive_lag_seconds{job="dunlin-bad",instance="a"}', values: 61+0x20}
+      - {series: 'dunlin_archive_lag_seconds{job="dunlin-good",instance="a"}', values: 60+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinArchiveBehind",job="dunlin-bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_standby_lag_seconds{job="dunlin-bad",instance="a"}', values: 11+0x20}
+      - {series: 'dunlin_standby_lag_seconds{job="dunlin-good",instance="a"}', values: 10+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinStandbyBehind",job="dunlin-bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_standby_incomplete_slots{job="dunlin-bad",instance="a"}', values: 1+0x20}
+      - {series: 'dunlin_standby_incomplete_slots{job="dunlin-good",instance="a"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinStandbyIncomplete",job="dunlin-bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_standby_demoted{job="dunlin-bad",instance="a"}', values: 1+0x20}
+      - {series: 'dunlin_standby_demoted{job="dunlin-good",instance="a"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinClusterDemoted",job="dunlin-bad"}', value: 1}]

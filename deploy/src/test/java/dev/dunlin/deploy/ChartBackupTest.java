@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.util.List;
@@ -98,6 +99,58 @@ class ChartBackupTest {
         assertThat(arguments(restore))
                 .filteredOn(word -> word.startsWith("--s3"))
                 .containsExactly("--s3-addressing=virtual");
+    }
+
+    @Test
+    void givenAnArchiveAndAStandby_whenRendered_thenOnlyTheArchiverHasTheBucket() {
+        var chart =
+                Chart.helm("secure.yaml")
+                        .set("backup.s3.url", "s3://safe")
+                        .set("backup.s3.existingSecret", "keys")
+                        .set("archive.enabled", "true")
+                        .set("standby.from", "east:31009")
+                        .set("standby.existingSecret", "link")
+                        .set("standby.linkArgs[0]", "--from-user=link")
+                        .render();
+
+        PodSpec archiver =
+                chart.named(Deployment.class, "orders-db-dunlin-archive")
+                        .getSpec()
+                        .getTemplate()
+                        .getSpec();
+        var follower =
+                chart.named(Deployment.class, "orders-db-dunlin-standby").getSpec().getTemplate();
+        assertThat(arguments(archiver)).startsWith("archive", "s3://safe/archive", "--keep-days=7");
+        assertThat(archiver.getContainers().getFirst().getEnvFrom()).hasSize(1);
+        assertThat(arguments(follower.getSpec()))
+                .startsWith("standby", "follow", "--from=east:31009", "--from-user=link")
+                .doesNotContain("--active");
+        assertThat(follower.getSpec().getContainers().getFirst().getEnvFrom()).isEmpty();
+        assertThat(follower.getMetadata().getAnnotations().get("options"))
+                .contains("--seed=", "--node-tls-ca\n", "--from=east:31009");
+    }
+
+    @Test
+    void givenATimeOrARejoin_whenRendered_thenEachJobHasItsOwnFolder() {
+        var restore =
+                Chart.helm("default.yaml")
+                        .set("backup.existingClaim", "safe")
+                        .set("restore.toTime", "2026-03-01T10:15:00Z");
+        var rejoin =
+                Chart.helm("default.yaml")
+                        .set("backup.existingClaim", "safe")
+                        .set("standby.from", "west:31009")
+                        .set("standby.rejoin", "true");
+
+        assertThat(arguments(job(restore).getSpec().getTemplate().getSpec()))
+                .startsWith("restore", "/backups/archive", "--to-time=2026-03-01T10:15:00Z");
+        assertThat(arguments(job(rejoin).getSpec().getTemplate().getSpec()))
+                .startsWith(
+                        "standby",
+                        "rejoin",
+                        "--yes",
+                        "--save=/backups/rejoin",
+                        "--from=west:31009");
     }
 
     private static Job job(HelmTemplate helm) {

@@ -150,6 +150,28 @@ class TerraformTest {
                         "PrometheusRule dunlin");
     }
 
+    @Test
+    void givenTheExampleWithTwoRegions_whenRendered_thenItHasAFollowerAndAnArchiver()
+            throws IOException {
+        String extra =
+                Files.readString(MODULE.resolve("examples/two-regions/values.yaml.tftpl"))
+                        .replace("${active}", "true")
+                        .replace("${backup_url}", "s3://safe")
+                        .replaceAll("\\$\\{(other_)?host}", "example.com");
+
+        Chart chart =
+                helmWith(defaults())
+                        .withValuesFile(Files.writeString(temp.resolve("extra.yaml"), extra))
+                        .render();
+
+        assertThat(chart.objects())
+                .map(object -> object.getKind() + " " + object.getMetadata().getName())
+                .contains(
+                        "Deployment dunlin-standby",
+                        "Deployment dunlin-archive",
+                        "Service dunlin-external");
+    }
+
     private HelmTemplate helmWith(Map<String, Object> values) throws IOException {
         Path file = temp.resolve("values.yaml");
         YAML.writeValue(file.toFile(), values);

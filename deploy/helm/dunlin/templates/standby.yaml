@@ -1,0 +1,18 @@
+{{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
+{{- $standby := .Values.standby | default dict }}
+{{- if and $standby.rejoin (not $standby.from) }}
+{{- fail "standby.rejoin needs the address of the active cluster: set standby.from." }}
+{{- end }}
+{{- if $standby.from }}
+{{- $link := prepend ($standby.linkArgs | default list) (printf "--from=%s" $standby.from) }}
+{{- $args := concat (list "follow") $link (ternary (list "--active") list ($standby.active | default false)) ($standby.args | default list) }}
+{{- $options := concat (list (include "dunlin.seedArg" .)) (include "dunlin.loginArgs" . | fromYamlArray) $link }}
+---
+{{ include "dunlin.dataDeployment" (dict "root" . "command" "standby" "args" $args "pods" $standby.pods "link" $standby.existingSecret "options" $options "noStore" true) }}
+{{- if $standby.rejoin }}
+{{- $backup := .Values.backup | default dict }}
+{{- $args := concat (list "rejoin" "--yes" (printf "--save=%s/rejoin" (include "dunlin.backupPlace" .))) $link }}
+---
+{{ include "dunlin.dataJob" (dict "root" . "command" "standby" "component" "rejoin" "args" $args "link" $standby.existingSecret "claim" $backup.existingClaim "secret" ($backup.s3).caSecret) }}
+{{- end }}
+{{- end }}
