@@ -4,9 +4,7 @@ package dev.dunlin.cli.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.backup.run.Resources;
-import dev.dunlin.cli.ClusterCtl;
 import dev.dunlin.testkit.Authority;
-import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.RespClient;
@@ -19,7 +17,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -297,9 +294,10 @@ class ImportTest {
     }
 
     @Test
-    void givenABusyCluster_whenFollowedUntilSigterm_thenNoWriteIsLostOrRepeated() throws Exception {
+    void givenABusyClusterThatDropsItsLinks_whenFollowedUntilSigterm_thenNoWriteIsLostOrRepeated()
+            throws Exception {
         cluster.fill();
-        Process process;
+        Background process;
         try (var writer =
                 new Writer(i ->
                         cluster.run(
@@ -307,10 +305,10 @@ class ImportTest {
             process = follow(cluster);
             cluster.each("FUNCTION", "DELETE", "lib");
             writer.awaitMore();
+            assertThat(cluster.each("CLIENT", "KILL", "TYPE", "replica")).containsOnly("1");
+            writer.awaitMore();
         }
-        process.destroy();
-
-        assertThat(ending(process, 0)).contains("clients can switch now");
+        assertThat(process.stop()).contains("clients can switch now");
         assertThat(target.contents()).isEqualTo(cluster.contents());
         assertThat(target.each("FUNCTION", "LIST")).containsOnly("");
     }
@@ -320,47 +318,16 @@ class ImportTest {
         TestServers source = redis();
         source.fill();
         Map<String, String> before = source.contents();
-        Process process = follow(source);
+        Background process = follow(source);
         source.close();
 
-        assertThat(ending(process, 1, 4)).contains(source.address(), "--release-times");
+        assertThat(process.ending(1, 4)).contains(source.address(), "--release-times");
         target.clusterctl(0, "import", "--release-times");
         assertThat(target.contents()).isEqualTo(before);
     }
 
-    private Process follow(TestServers source) throws Exception {
-        Process process =
-                Programs.builder(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-XX:TieredStopAtLevel=1",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                ClusterCtl.class.getName(),
-                                "import",
-                                "--from",
-                                source.address(),
-                                "--follow",
-                                "--wait",
-                                "5",
-                                "--seed",
-                                target.address())
-                        .redirectErrorStream(true)
-                        .redirectOutput(temp.resolve("output").toFile())
-                        .start();
-        open.add(process::destroyForcibly);
-        Await.until(
-                "it is in sync",
-                TestServers.DEADLINE_MS,
-                () ->
-                        !process.isAlive()
-                                || Files.readString(temp.resolve("output")).contains("in sync"));
-        return process;
-    }
-
-    private String ending(Process process, Integer... statuses) throws Exception {
-        assertThat(process.waitFor(TestServers.DEADLINE_MS, TimeUnit.MILLISECONDS)).isTrue();
-        String output = Files.readString(temp.resolve("output"));
-        assertThat(process.exitValue()).as(output).isIn(List.of(statuses));
-        return output;
+    private Background follow(TestServers source) throws Exception {
+        return open.add(target.start("import", "--from", source.address(), "--follow", "--wait", 5))
+                .awaitOutput("in sync");
     }
 }

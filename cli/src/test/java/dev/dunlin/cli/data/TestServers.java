@@ -38,13 +38,24 @@ final class TestServers implements Closeable {
         this.size = size;
     }
 
-    static TestServers ofDunlins(Path temp, int size) throws Exception {
+    static TestServers ofDunlins(Path temp, int size, Object... options) throws Exception {
         var flock = new TestServers(temp, size);
         flock.start(
                 NodeProgram.command(List.of("-Xmx128m")),
                 0,
-                List.of("--nodes", "" + size, "--cluster-databases", "2"));
+                List.of(Programs.words("--nodes", size, "--cluster-databases", 2, options)));
         return flock.join();
+    }
+
+    /// Starts a cluster of one node.
+    static TestServers ofOneShard(Path temp, Object... options) throws Exception {
+        var flock = new TestServers(temp, 1);
+        flock.start(
+                NodeProgram.command(List.of("-Xmx128m")),
+                0,
+                List.of(Programs.words("--cluster-enabled", "yes", options)));
+        flock.join().formCluster();
+        return flock;
     }
 
     static TestServers ofRedis(Path temp, int size, String... options) throws Exception {
@@ -205,6 +216,44 @@ final class TestServers implements Closeable {
         run("XGROUP CREATE XADD3 g 0", "XREADGROUP GROUP g c STREAMS XADD3 >", "XDEL XADD3 2-1");
     }
 
+    /// Writes what only Redis 8.8 has, and commands whose first argument is no key.
+    void fillWithTheRest() throws IOException {
+        run(
+                "HSETEX ttls PXAT 4000000000000 FIELDS 1 a 1",
+                "ARINSERT array a 1 2.5",
+                "VADD vectors VALUES 2 1 2 element",
+                "BF.ADD bloom a",
+                "XADD once IDMPAUTO producer * a b",
+                "BITOP NOT {text}not text",
+                "LMPOP 1 RPUSH3 LEFT",
+                "ZMPOP 1 ZADD3 MIN",
+                "MSETEX 2 {m}a 1 {m}b 2 EX 100000",
+                "SPOP SADD700 5",
+                "INCRBYFLOAT float 0.1");
+    }
+
+    /// Migrates all slots but one from a node to another.
+    void migrate(int from, int to) throws IOException {
+        assertThat(
+                        at(
+                                from,
+                                "CLUSTER",
+                                "MIGRATESLOTS",
+                                "SLOTSRANGE",
+                                Math.ceilDiv(from * Slot.COUNT, size) + 1,
+                                Math.ceilDiv((from + 1) * Slot.COUNT, size) - 1,
+                                "NODE",
+                                at(to, "CLUSTER", "MYID")))
+                .isEqualTo("OK");
+        Await.until(
+                "the migration has ended, and the old keys are gone",
+                () ->
+                        at(from, "CLUSTER", "GETSLOTMIGRATIONS").contains("success")
+                                && at(from, "INFO", "keyspace")
+                                        .lines()
+                                        .noneMatch(line -> line.startsWith("db")));
+    }
+
     /// {@return for each key, a digest of its value and when it expires}
     Map<String, String> contents() throws IOException {
         Map<String, String> contents = new TreeMap<>();
@@ -236,6 +285,16 @@ final class TestServers implements Closeable {
         var result = cli().run(Programs.words(arguments, "--seed", address()));
         assertThat(result.status()).as(result.err()).isEqualTo(status);
         return result.out() + result.err();
+    }
+
+    /// Starts a clusterctl on these servers that goes on running.
+    Background start(Object... arguments) throws IOException {
+        return new Background(
+                directory,
+                Map.of("XDG_STATE_HOME", directory.toString()),
+                arguments,
+                "--seed",
+                address());
     }
 
     @Override

@@ -33,12 +33,17 @@ public enum Judge {
     }
 
     private static Optional<Path> fromConda(String name, String version) {
+        return fromConda(name, version, name);
+    }
+
+    /// {@return a program of a package that `bin/dev setup` has installed from conda-forge}
+    public static Optional<Path> fromConda(String name, String version, String program) {
         String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
         Path base =
                 cache.isEmpty()
                         ? Path.of(System.getenv().getOrDefault("HOME", "/nonexistent"), ".cache")
                         : Path.of(cache);
-        return Optional.of(base.resolve("dunlin", "tools", name + "-" + version, "bin", name))
+        return Optional.of(base.resolve("dunlin", "tools", name + "-" + version, "bin", program))
                 .filter(Files::isExecutable);
     }
 

@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.backup.run.Resources;
+import dev.dunlin.cli.Cli;
+import dev.dunlin.cli.local.DunlinNode;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.SystemTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@SuppressWarnings("NullAway.Init")
+@SystemTest
+class ArchiveTest {
+    private static final String BASE_MADE = "made the base backup";
+
+    @TempDir static Path shared;
+    @AutoClose static TestServers source;
+    @AutoClose static TestServers target;
+
+    @AutoClose final Resources open = new Resources();
+    @TempDir Path temp;
+
+    @BeforeAll
+    static void start() throws Exception {
+        source = TestServers.ofDunlins(shared, 3);
+        target = TestServers.ofDunlins(shared, 2);
+    }
+
+    @BeforeEach
+    void empty() throws IOException {
+        source.empty();
+        target.empty();
+    }
+
+    /// {@return a time that is clear of the writes before and after it}
+    private static Instant between() {
+        Instant time = Instant.now().plusMillis(20);
+        Await.until("that time is over", () -> Instant.now().isAfter(time.plusMillis(20)));
+        return time;
+    }
+
+    @Test
+    void givenAMigrationAndThenFlushall_whenTheTimeBeforeIsRestored_thenOtherShardsHaveAllKeys()
+            throws Exception {
+        Path place = temp.resolve("archive");
+        source.run("SET early 1");
+        Background archive = open.add(source.start("archive", place)).awaitOutput(BASE_MADE);
+        source.fill();
+        source.migrate(0, 1);
+        source.fillWithTheRest();
+        source.run("RENAME early {early}renamed");
+        Map<String, String> before = source.contents();
+        Instant time = between();
+        source.each("FLUSHALL");
+        Instant flushed = between();
+        assertThat(archive.stop()).doesNotContain("copying", "cannot be restored");
+
+        assertThat(target.clusterctl(0, "backup", place, "--list", "-o", "json"))
+                .contains("restorable");
+        target.clusterctl(0, "restore", place, "--to-time", time);
+        assertThat(target.contents()).isEqualTo(before);
+        assertThat(target.each("FCALL", "seven", 0)).containsOnly("7");
+
+        assertThat(target.clusterctl(2, "restore", place, "--to-time", "2026-03-01T10:15:00"))
+                .contains("has no zone");
+        assertThat(
+                        target.clusterctl(
+                                4,
+                                "restore",
+                                place,
+                                "--to-time",
+                                time.plusSeconds(3600),
+                                "--flush",
+                                "--yes"))
+                .contains("does not have the time");
+        assertThat(target.contents()).isEqualTo(before);
+
+        target.clusterctl(0, "restore", place, "--to-time", flushed, "--flush", "--yes");
+        assertThat(target.contents()).isEmpty();
+
+        var some =
+                target.cli()
+                        .with("DUNLIN_NODE", DunlinNode.program(temp).toString())
+                        .run(
+                                Programs.words(
+                                        "restore",
+                                        place,
+                                        "--to-time",
+                                        time,
+                                        "--match",
+                                        "{early}*",
+                                        "--seed",
+                                        target.address()));
+        assertThat(some.status()).as(some.err()).isZero();
+        assertThat(target.contents()).containsOnlyKeys("{early}renamed");
+
+        damageEachSegmentButTheLast(place);
+        assertThat(target.clusterctl(5, "restore", place, "--to-time", time, "--flush", "--yes"))
+                .contains("the archive is damaged", "nothing was changed");
+        assertThat(target.contents()).containsOnlyKeys("{early}renamed");
+    }
+
+    private static void damageEachSegmentButTheLast(Path place) throws IOException {
+        try (Stream<Path> files = Files.list(place.resolve("log/00000000"))) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).skip(1).toList()) {
+                byte[] bytes = Files.readAllBytes(file);
+                bytes[bytes.length / 2] ^= 1;
+                Files.write(file, bytes);
+            }
+        }
+    }
+
+    @Test
+    void
+            givenARealS3Server_whenTheArchiverIsKilledAndOldBasesGo_thenItContinuesAndOnlyOldTimesAreRefused()
+                    throws Exception {
+        Map<String, String> variables = open.add(new SeaweedFs(temp)).variables();
+        String place = "s3://" + SeaweedFs.BUCKET + "/shop";
+        Cli cli = target.cli();
+        variables.forEach(cli::with);
+        Function<Instant, Cli.Result> restore =
+                time ->
+                        cli.run(
+                                Programs.words(
+                                        "restore",
+                                        place,
+                                        "--to-time",
+                                        time,
+                                        "--flush",
+                                        "--yes",
+                                        "--seed",
+                                        target.address()));
+        source.fill();
+        open.add(new Background(temp, variables, "archive", place, "--seed", source.address()))
+                .awaitOutput(BASE_MADE)
+                .close();
+        source.run("INCR number");
+        Map<String, String> before = source.contents();
+        Instant whileDown = between();
+        source.run("INCR number");
+
+        Background second =
+                open.add(
+                                new Background(
+                                        temp,
+                                        variables,
+                                        "archive",
+                                        place,
+                                        "--seed",
+                                        source.address()))
+                        .awaitOutput("continuing");
+        assertThat(second.stop()).doesNotContain("copying");
+        assertThat(restore.apply(whileDown)).matches(result -> result.status() == 0);
+        assertThat(target.contents()).isEqualTo(before);
+
+        Background third =
+                open.add(
+                                new Background(
+                                        temp,
+                                        variables,
+                                        "archive",
+                                        place,
+                                        "--keep-days",
+                                        1e-5,
+                                        "--base-hours",
+                                        1e-3,
+                                        "--seed",
+                                        source.address()))
+                        .awaitOutput("deleting the base backup");
+        Instant late = between();
+        third.stop();
+        assertThat(restore.apply(whileDown).err()).contains("does not have the time");
+        assertThat(restore.apply(late)).matches(result -> result.status() == 0);
+        assertThat(target.contents()).isEqualTo(source.contents());
+    }
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.cli.ClusterCtl;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Programs;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/// A clusterctl in a process of its own, for the commands that run until they get a signal.
+final class Background implements Closeable {
+    private final Path log;
+    private final Process process;
+
+    /// @param variables are added to the environment
+    Background(Path temp, Map<String, String> variables, Object... arguments) throws IOException {
+        log = Files.createTempFile(temp, "clusterctl", ".log");
+        ProcessBuilder builder =
+                Programs.builder(
+                        List.of(
+                                Programs.words(
+                                        Path.of(System.getProperty("java.home"), "bin", "java"),
+                                        "-XX:TieredStopAtLevel=1",
+                                        "-XX:+UseSerialGC",
+                                        "-cp",
+                                        System.getProperty("java.class.path"),
+                                        ClusterCtl.class.getName(),
+                                        arguments)));
+        builder.environment().putAll(variables);
+        process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    }
+
+    String output() throws IOException {
+        return Files.readString(log);
+    }
+
+    Background awaitOutput(String text) throws IOException {
+        await("it prints " + text, () -> output().contains(text));
+        return this;
+    }
+
+    /// Fails with what it has printed, if it ends first or the time is over.
+    void await(String what, Await.Condition condition) throws IOException {
+        try {
+            Await.until(what, () -> condition.holds() || !process.isAlive());
+            assertThat(process.isAlive()).as("it runs").isTrue();
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + "\n" + output(), e);
+        }
+    }
+
+    /// Sends SIGTERM, and expects success. {@return all that it has printed}
+    String stop() throws Exception {
+        process.destroy();
+        return ending(0);
+    }
+
+    String ending(Integer... statuses) throws Exception {
+        assertThat(process.waitFor(TestServers.DEADLINE_MS, TimeUnit.MILLISECONDS)).isTrue();
+        assertThat(process.exitValue()).as(output()).isIn(List.of(statuses));
+        return output();
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+}

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.archive;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.dunlin.backup.archive.ArchiveIndex.Interval;
+import dev.dunlin.backup.feed.Change;
+import dev.dunlin.backup.feed.Write;
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.base.cluster.SlotSet;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class ArchiveIndexTest {
+    private static final ArchiveIndex INDEX =
+            ArchiveIndex.EMPTY
+                    .next(0, 1000, "")
+                    .withBase(base("a", 100))
+                    .withBase(base("b", 400))
+                    .withBase(base("c", 700));
+
+    private static ArchiveIndex.Base base(String name, long fromMs) {
+        return new ArchiveIndex.Base(name, fromMs, 0, 0, Map.of());
+    }
+
+    @Test
+    void givenGapsThatOverlap_whenListed_thenNoTimeInAnyOfThemIsRestorable() {
+        ArchiveIndex index =
+                INDEX.withGap(new Interval(500, 600))
+                        .withGap(new Interval(450, 550))
+                        .withGap(new Interval(900, 1100));
+
+        assertThat(index.restorable())
+                .containsExactly(new Interval(100, 450), new Interval(600, 900));
+    }
+
+    @Test
+    void givenMoreGapsThanItKeeps_whenListed_thenNoneOfThemBecomesRestorable() {
+        ArchiveIndex index = INDEX;
+        for (int timeMs = 100; timeMs < 1000; timeMs += 2) {
+            index = index.withGap(new Interval(timeMs, timeMs + 1));
+        }
+
+        assertThat(index.gaps()).hasSize(200);
+        assertThat(index.restorable())
+                .isNotEmpty()
+                .allMatch(interval ->
+                        interval.fromMs() % 2 == 1 && interval.untilMs() == interval.fromMs() + 1);
+    }
+
+    @Test
+    void givenRetention_whenBasesRetire_thenTheOneBeforeTheKeptTimeStays() {
+        ArchiveIndex index = INDEX.retiringBefore(699, 1000);
+
+        assertThat(index.baseFor(699).name()).isEqualTo("b");
+        assertThat(index.retired()).map(retired -> retired.base().name()).containsExactly("a");
+        assertThat(INDEX.retiringBefore(5000, 5000).bases())
+                .map(ArchiveIndex.Base::name)
+                .containsExactly("c");
+    }
+
+    @Test
+    void givenASegment_whenAnyByteChangesOrItIsCut_thenItIsRefusedOrReadsTheSame()
+            throws IOException {
+        var segment = new Segment();
+        segment.add(
+                new Change(
+                        "feed",
+                        7,
+                        900,
+                        List.of(
+                                new Write.OnKeys(
+                                        0,
+                                        5,
+                                        List.of("DEL".getBytes(UTF_8), "key".getBytes(UTF_8))),
+                                Write.OnSlots.clear(SlotSet.ALL))));
+        byte[] object = segment.finish(INDEX);
+        int accepted = 0;
+
+        for (int at = 0; at < object.length; at++) {
+            byte[] cut = Arrays.copyOf(object, at);
+            assertThatThrownBy(() -> Segment.verify(cut)).isInstanceOf(IOException.class);
+            byte[] changed = object.clone();
+            changed[at] ^= 1;
+            try {
+                assertThat(Segment.verify(changed)).isEqualTo(INDEX);
+                accepted++;
+            } catch (IOException e) {
+                assertThat(e).isNotInstanceOf(BackupException.class);
+            }
+        }
+
+        assertThat(Segment.verify(object)).isEqualTo(INDEX);
+        assertThat(accepted).as("bytes of gzip's header that mean nothing").isLessThan(10);
+    }
+}

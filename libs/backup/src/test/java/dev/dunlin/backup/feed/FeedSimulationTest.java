@@ -1,0 +1,296 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.feed;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.FeedState;
+import dev.dunlin.base.feed.StandbyPosition;
+import dev.dunlin.testkit.Seeds;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Runs [FeedRules] between a simulated source and a simulated standby. Both fail over and migrate slots, and the follower restarts.
+class FeedSimulationTest {
+    private static final int SEEDS = Integer.getInteger("feed.seeds", 300);
+    private static final int STEPS = 400;
+
+    private enum Mode {
+        /// Failovers of the source lose nothing, and its backlog has everything.
+        LOSSLESS,
+        /// Failovers lose records, backlogs are cut, and waits for another feed time out.
+        LOSSY,
+        BATCH_APPLIED_TWICE,
+        MIGRATION_DELETE_APPLIED
+    }
+
+    /// What a shard of the standby has stored. It is not changed afterwards.
+    private record Stored(
+            SlotSet slots, Map<Integer, List<Integer>> data, StandbyPosition position) {}
+
+    private static final class World {
+        private final RandomGenerator random;
+        private final Mode mode;
+        private final SimulatedSource source;
+
+        /// For each shard of the standby, the versions that a failover may return to. The last one is current.
+        private final List<List<Stored>> standby = new ArrayList<>();
+
+        private FeedRules rules = new FeedRules(List.of());
+        private final Set<String> connected = new HashSet<>();
+        private final Map<String, SlotSet> loading = new HashMap<>();
+        private final List<Write.OnKeys> pending = new ArrayList<>();
+        private int copies;
+
+        World(RandomGenerator random, Mode mode) {
+            this.random = random;
+            this.mode = mode;
+            source = new SimulatedSource(random);
+            source.deletesWhileOwning = mode == Mode.MIGRATION_DELETE_APPLIED;
+            Stream.of("0-1", "2-3", "4-5")
+                    .forEach(slots ->
+                            standby.add(
+                                    new ArrayList<>(
+                                            List.of(
+                                                    new Stored(
+                                                            SlotSet.parse(slots),
+                                                            Map.of(),
+                                                            StandbyPosition.NONE)))));
+        }
+
+        /// {@return how many copies were made after the first}
+        int run() {
+            settle();
+            standby.forEach(versions -> versions.subList(0, versions.size() - 1).clear());
+            copies = 0;
+            for (int step = 0; step < STEPS; step++) {
+                step(random.nextInt(100));
+            }
+            source.endMigration();
+            settle();
+            for (List<Stored> versions : standby) {
+                Stored shard = versions.getLast();
+                assertThat(shard.position().incomplete(shard.slots())).isEqualTo(SlotSet.EMPTY);
+                shard.slots()
+                        .forEach(slot ->
+                                assertThat(dataOf(shard, slot))
+                                        .as("slot %d in the end", slot)
+                                        .isEqualTo(source.owners.get(slot).data(slot)));
+            }
+            return copies;
+        }
+
+        private void step(int dice) {
+            if (dice < 20) {
+                source.write();
+            } else if (dice < 32) {
+                source.migrate();
+            } else if (dice < 33) {
+                source.endMigration();
+            } else if (dice < 34) {
+                SimulatedSource.Shard shard = source.anyShard();
+                source.failOver(shard, mode == Mode.LOSSY ? random.nextInt(6) : 0);
+                connected.remove(shard.id);
+                loading.remove(shard.id);
+            } else if (dice < 35 && mode == Mode.LOSSY) {
+                SimulatedSource.Shard shard = source.anyShard();
+                shard.backlogStart = shard.log.size();
+                connected.remove(shard.id);
+                loading.remove(shard.id);
+            } else if (dice < 41) {
+                breakStandby(dice % 3);
+            } else if (dice < 55) {
+                flush(_ -> true);
+            } else {
+                SimulatedSource.Shard shard = source.anyShard();
+                IntStream.rangeClosed(0, random.nextInt(4)).forEach(_ -> follow(shard));
+            }
+        }
+
+        /// Only some shards take the last batch. Then one may fail over or give a slot away, and a new follower begins.
+        private void breakStandby(int kind) {
+            flush(_ -> random.nextBoolean());
+            List<Stored> versions = standby.get(random.nextInt(standby.size()));
+            if (kind == 0) {
+                versions.subList(Math.max(1, versions.size() - random.nextInt(4)), versions.size())
+                        .clear();
+            } else if (kind == 1 && versions.getLast().slots().count() > 1) {
+                move(versions, standby.get(random.nextInt(standby.size())));
+            }
+            rules =
+                    new FeedRules(
+                            standby.stream()
+                                    .map(List::getLast)
+                                    .flatMap(shard ->
+                                            Cursor.of(shard.position(), shard.slots()).stream())
+                                    .toList());
+            connected.clear();
+            loading.clear();
+        }
+
+        private static void move(List<Stored> from, List<Stored> to) {
+            Stored old = from.getLast();
+            int slot = old.slots().next(0);
+            SlotSet moved = SlotSet.of(slot);
+            from.clear();
+            from.add(new Stored(old.slots().minus(moved), old.data(), old.position()));
+            Stored target = to.getLast();
+            Map<Integer, List<Integer>> data = new HashMap<>(target.data());
+            data.put(slot, dataOf(old, slot));
+            to.clear();
+            to.add(
+                    new Stored(
+                            target.slots().union(moved),
+                            data,
+                            target.position().replacing(moved, old.position())));
+        }
+
+        private void settle() {
+            for (int round = 0; round < 10 * STEPS; round++) {
+                if (source.shards.stream().filter(this::follow).toList().isEmpty()) {
+                    break;
+                }
+            }
+            flush(_ -> true);
+        }
+
+        /// Does what `FeedInput` does next. {@return whether there was something to do}
+        private boolean follow(SimulatedSource.Shard shard) {
+            if (loading.remove(shard.id) instanceof SlotSet slots) {
+                slots.forEach(slot ->
+                        dataAtPosition(shard, slot)
+                                .forEach(write -> pending.add(write(slot, write))));
+                rules.endCopy(shard.id, slots);
+                return true;
+            }
+            if (connected.add(shard.id)) {
+                assertThat(rules.connect(shard.report())).isNotNull();
+                return true;
+            }
+            int offset = (int) requireNonNull(rules.position(shard.id)).offset();
+            if (offset < shard.log.size()) {
+                read(shard.id, offset + 1, shard.log.get(offset));
+                return true;
+            }
+            SlotSet stale = rules.stale(shard.id);
+            if (!stale.isEmpty() && loading.isEmpty()) {
+                copies++;
+                rules.beginCopy(shard.id, stale);
+                stale.forEach(slot -> pending.add(write(slot, SimulatedSource.DELETE)));
+                loading.put(shard.id, stale);
+            }
+            return !stale.isEmpty();
+        }
+
+        /// {@return the slot in the snapshot} The log rests at its offset during a copy.
+        private List<Integer> dataAtPosition(SimulatedSource.Shard shard, int slot) {
+            return shard.data(slot, (int) requireNonNull(rules.position(shard.id)).offset());
+        }
+
+        private void read(String feed, int endOffset, SimulatedSource.Entry entry) {
+            FeedState mark = entry.state();
+            if (mark == null) {
+                Change change =
+                        rules.onWrites(
+                                feed,
+                                endOffset,
+                                0,
+                                List.of(write(entry.slot(), entry.write())),
+                                true);
+                if (change != null) {
+                    change.writes().forEach(write -> pending.add((Write.OnKeys) write));
+                }
+            } else if (rules.awaitedFeed(feed, mark) == null
+                    || (mode == Mode.LOSSY && random.nextInt(20) == 0)) {
+                rules.onState(feed, endOffset, FeedState.parse(mark.toString()));
+            }
+        }
+
+        /// The number of the write stands in the place of the database.
+        private static Write.OnKeys write(int slot, int number) {
+            return new Write.OnKeys(number, slot, List.of());
+        }
+
+        private static List<Integer> dataOf(Stored shard, int slot) {
+            return shard.data().getOrDefault(slot, List.of());
+        }
+
+        private void flush(Predicate<Stored> takesBatch) {
+            standby.stream()
+                    .filter(versions -> takesBatch.test(versions.getLast()))
+                    .forEach(versions -> versions.add(checked(applyBatch(versions.getLast()))));
+            if (mode != Mode.BATCH_APPLIED_TWICE || random.nextInt(10) > 0) {
+                pending.clear();
+            }
+        }
+
+        private Stored applyBatch(Stored shard) {
+            Map<Integer, List<Integer>> data = new HashMap<>();
+            shard.slots().forEach(slot -> data.put(slot, new ArrayList<>(dataOf(shard, slot))));
+            for (Write.OnKeys write : pending) {
+                SimulatedSource.apply(
+                        data.getOrDefault(write.slot(), new ArrayList<>()), write.database());
+            }
+            var part =
+                    new StandbyPosition.Part(
+                            shard.slots(),
+                            1,
+                            shard.slots().minus(rules.complete()),
+                            Cursor.text(rules.cursors(shard.slots())));
+            return new Stored(shard.slots(), data, new StandbyPosition("", List.of(part)));
+        }
+
+        private Stored checked(Stored shard) {
+            shard.slots()
+                    .minus(shard.position().incomplete(shard.slots()))
+                    .forEach(slot -> {
+                        if (!source.states.get(slot).contains(dataOf(shard, slot))) {
+                            throw new AssertionError(
+                                    "slot "
+                                            + slot
+                                            + " is no prefix of a history: "
+                                            + dataOf(shard, slot));
+                        }
+                    });
+            return shard;
+        }
+    }
+
+    @Test
+    void givenASourceThatLosesNothing_whenAllFailsOverAndMigrates_thenNoSlotIsCopiedAgain() {
+        Seeds.forEach(SEEDS, random -> assertThat(new World(random, Mode.LOSSLESS).run()).isZero());
+    }
+
+    @Test
+    void givenForksAndGaps_whenFollowed_thenEachCompleteSlotIsAPrefixAndAllEndsEqual() {
+        var copies = new AtomicInteger();
+
+        Seeds.forEach(SEEDS, random -> copies.addAndGet(new World(random, Mode.LOSSY).run()));
+
+        assertThat(copies).hasPositiveValue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"BATCH_APPLIED_TWICE", "MIGRATION_DELETE_APPLIED"})
+    void givenAPlantedBug_whenSimulated_thenItIsFound(Mode bug) {
+        assertThatThrownBy(() ->
+                        IntStream.range(0, 20)
+                                .forEach(seed -> new World(new SplittableRandom(seed), bug).run()))
+                .hasMessageContaining("no prefix");
+    }
+}
