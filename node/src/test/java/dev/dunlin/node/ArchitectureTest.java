@@ -256,13 +256,15 @@ class ArchitectureTest {
                     "SlotMigrator",
                     "MigrationSource",
                     "RedisImport",
-                    "CheckRdb");
+                    "CheckRdb",
+                    "FeedCommands",
+                    "StandbyBatch");
 
     private static boolean isAboutDates(JavaClass subject) {
         String name = subject.getPackageName();
         boolean isCommand = name.startsWith(ENGINE);
         boolean isAboutClients = name.endsWith(".connection") || name.endsWith(".cluster");
-        return isCommand ? !isAboutClients : DATED.contains(outermost(subject).getSimpleName());
+        return (isCommand && !isAboutClients) || DATED.contains(outermost(subject).getSimpleName());
     }
 
     private static JavaClass outermost(JavaClass subject) {

@@ -76,7 +76,7 @@ class CompletionTest {
 
     @ParameterizedTest
     @CsvSource({
-        "clusterctl sta, status",
+        "clusterctl sta, status standby",
         "clusterctl status --wat, --watch",
         "clusterctl status -o y, yaml",
         "clusterctl workflow wa, watch",

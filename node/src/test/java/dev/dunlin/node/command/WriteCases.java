@@ -13,6 +13,15 @@ final class WriteCases {
                     // They have a test of their own.
                     "cluster|flushslot",
                     "trimslots",
+                    // They need a cluster. The trials of a standby check what they log.
+                    "changefeed|archived",
+                    "changefeed|off",
+                    "changefeed|on",
+                    "standby|apply",
+                    "standby|clear",
+                    "standby|demote",
+                    "standby|pair",
+                    "standby|role",
                     // It needs another node. One DEL is logged when the keys have arrived there.
                     "migrate",
                     // It is flagged as a write, as in RedisBloom, but only reads.

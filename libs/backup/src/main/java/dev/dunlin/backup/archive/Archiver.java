@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// `clusterctl archive`: follows a cluster into a store until it is stopped. It outlasts failures of both, and reports them.
@@ -127,11 +128,14 @@ public final class Archiver {
         long stoppedMs = System.currentTimeMillis();
         long beganNs = System.nanoTime();
         while (!follower.isDone()
-                && sink instanceof ArchiveSink open
-                && open.stored().untilMs() <= stoppedMs
+                && stored().filter(index -> index.untilMs() <= stoppedMs).isPresent()
                 && System.nanoTime() - beganNs < FINISH_TIME_MAX.toNanos()) {
             Parallel.pause(POLL_PERIOD);
         }
+    }
+
+    private Optional<ArchiveIndex> stored() {
+        return Optional.ofNullable(sink).map(ArchiveSink::stored);
     }
 
     /// Switches the feeds of new shards on, and tells all shards how far the archive is.
@@ -142,7 +146,7 @@ public final class Archiver {
             notices.warn(report.problem());
         }
         List<ArchiveIndex.Interval> restorable =
-                sink instanceof ArchiveSink open ? open.stored().restorable() : List.of();
+                stored().map(ArchiveIndex::restorable).orElse(List.of());
         boolean due =
                 !restorable.isEmpty() && System.nanoTime() - reportedNs >= REPORT_PERIOD.toNanos();
         reportedNs = due ? System.nanoTime() : reportedNs;

@@ -83,8 +83,11 @@ final class FeedRecords {
             selects = words.size() == 2 && CommandText.name(words).equals("SELECT");
             if (selects) {
                 database = Integer.parseInt(CommandText.word(words, 1));
-            } else if (Write.of(database, words) instanceof Write write) {
-                writes.add(write);
+            } else {
+                Write write = Write.of(database, words);
+                if (write != null) {
+                    writes.add(write);
+                }
             }
         }
         // A SELECT counts with the record after it, which may be a mark that others wait for.

@@ -11,7 +11,6 @@ import dev.dunlin.base.feed.StandbyPosition;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Decides what a follower does about the roles of two clusters. Pure.
 ///
@@ -252,8 +251,8 @@ public final class PairRules {
                         + " has stepped down. Next: clusterctl standby rejoin there";
     }
 
-    /// {@return why a standby cannot hold the data of a source, or null}
-    static @Nullable BackupException misfit(ClusterReport standby, ClusterReport source) {
+    /// Throws if a standby cannot hold the data of a source.
+    static void requireFit(ClusterReport standby, ClusterReport source) throws BackupException {
         int databases =
                 source.owners().stream()
                         .mapToInt(shard -> shard.feed().shape().databases())
@@ -261,19 +260,18 @@ public final class PairRules {
                         .orElse(0);
         if (standby.owners().stream()
                 .anyMatch(shard -> shard.feed().shape().databases() < databases)) {
-            return new BackupException(
+            throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "the source has " + databases + " databases, and the standby has fewer",
                     "start the standby with cluster-databases " + databases);
         }
         if (source.owners().stream().anyMatch(shard -> shard.feed().shape().unsharded())
                 && standby.owners().size() > 1) {
-            return new BackupException(
+            throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "the source has one shard, whose commands may span slots",
                     "give the standby one shard too, as with clusterctl up --shards 1");
         }
-        return null;
     }
 
     /// {@return whether a snapshot has so few keys that the source has probably lost its data}

@@ -116,9 +116,7 @@ public final class Rejoin {
                     "the cluster of --from has not replaced this one",
                     "run rejoin on the old cluster, and name the promoted one with --from; clusterctl standby status shows both");
         }
-        if (PairRules.misfit(old, active) instanceof BackupException misfit) {
-            throw misfit;
-        }
+        PairRules.requireFit(old, active);
         return theirs.as(Pairing.Role.STANDBY);
     }
 

@@ -96,9 +96,7 @@ public final class StandbyFollower {
         if (PairRules.roleOf(mine).equals(Pairing.NONE) && options.enrolls()) {
             ClusterReport theirs = clusters.at(PairRules.Side.OTHER).awaitWhole(progress);
             ClusterPair.requireApart(mine, theirs);
-            if (PairRules.misfit(mine, theirs) instanceof BackupException misfit) {
-                throw misfit;
-            }
+            PairRules.requireFit(mine, theirs);
         }
     }
 
@@ -175,9 +173,11 @@ public final class StandbyFollower {
             ClusterReport standby,
             ClusterReport source)
             throws IOException {
-        if (PairRules.misfit(standby, source) instanceof BackupException misfit) {
+        try {
+            PairRules.requireFit(standby, source);
+        } catch (BackupException e) {
             endSession();
-            throw misfit;
+            throw e;
         }
         if (session != null && !session.fits(order, standby)) {
             endSession();

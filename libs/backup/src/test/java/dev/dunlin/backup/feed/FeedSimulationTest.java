@@ -30,7 +30,7 @@ class FeedSimulationTest {
     private static final int SEEDS = Integer.getInteger("feed.seeds", 300);
     private static final int STEPS = 400;
 
-    private enum Mode {
+    enum Mode {
         /// Failovers of the source lose nothing, and its backlog has everything.
         LOSSLESS,
         /// Failovers lose records, backlogs are cut, and waits for another feed time out.
@@ -171,7 +171,8 @@ class FeedSimulationTest {
 
         /// Does what `FeedInput` does next. {@return whether there was something to do}
         private boolean follow(SimulatedSource.Shard shard) {
-            if (loading.remove(shard.id) instanceof SlotSet slots) {
+            SlotSet slots = loading.remove(shard.id);
+            if (slots != null) {
                 slots.forEach(slot ->
                         dataAtPosition(shard, slot)
                                 .forEach(write -> pending.add(write(slot, write))));
