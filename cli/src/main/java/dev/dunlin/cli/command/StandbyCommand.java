@@ -139,12 +139,14 @@ final class StandbyCommand implements Callable<Integer> {
         requireFor(acceptIncomplete, "--accept-incomplete", Verb.promote);
         requireFor(save != null || store.isGiven(), "--save and the --s3 options", Verb.rejoin);
         requireFor(dryRun, "--dry-run", Verb.switchover, Verb.promote, Verb.rejoin);
+        // A promotion ignores it, so that one file of options serves all verbs in an emergency.
         requireFor(
                 partner.isGiven(),
                 "--from",
                 Verb.follow,
                 Verb.status,
                 Verb.switchover,
+                Verb.promote,
                 Verb.rejoin);
         if (undo && dryRun) {
             throw CliException.usage("--undo has no dry run", "clusterctl standby status");

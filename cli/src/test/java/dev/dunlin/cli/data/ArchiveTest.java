@@ -9,6 +9,7 @@ import dev.dunlin.cli.local.DunlinNode;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
+import dev.dunlin.testkit.Words;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +60,20 @@ class ArchiveTest {
             throws Exception {
         Path place = temp.resolve("archive");
         source.run("SET early 1");
-        Background archive = open.add(source.start("archive", place)).awaitOutput(BASE_MADE);
+        source.each(
+                (Object[])
+                        Words.of(
+                                "ACL SETUSER archiver on >secret +ping +info +cluster|nodes +cluster|info +replconf +psync +changefeed|state +changefeed|on +changefeed|archived +storedconfig|get +acl|list +config|get"));
+        Background archive =
+                open.add(
+                                source.start(
+                                        "archive",
+                                        place,
+                                        "--user",
+                                        "archiver",
+                                        "--password-file",
+                                        Files.writeString(temp.resolve("password"), "secret")))
+                        .awaitOutput(BASE_MADE);
         source.fill();
         source.migrate(0, 1);
         source.fillWithTheRest();
@@ -68,7 +82,7 @@ class ArchiveTest {
         Instant time = between();
         source.each("FLUSHALL");
         Instant flushed = between();
-        assertThat(archive.stop()).doesNotContain("copying", "cannot be restored");
+        assertThat(archive.stop()).doesNotContain("copying", "warning");
 
         assertThat(target.clusterctl(0, "backup", place, "--list", "-o", "json"))
                 .contains("restorable");
@@ -146,9 +160,21 @@ class ArchiveTest {
                                         "--seed",
                                         target.address()));
         source.fill();
-        open.add(new Background(temp, variables, "archive", place, "--seed", source.address()))
-                .awaitOutput(BASE_MADE)
-                .close();
+        source.at(2, "CLUSTER", "DELSLOTS", 16_000);
+        Background first =
+                open.add(
+                                new Background(
+                                        temp,
+                                        variables,
+                                        "archive",
+                                        place,
+                                        "--wait",
+                                        0,
+                                        "--seed",
+                                        source.address()))
+                        .awaitOutput("warning: some slots have no primary");
+        source.at(2, "CLUSTER", "ADDSLOTS", 16_000);
+        first.awaitOutput(BASE_MADE).close();
         source.run("INCR number");
         Map<String, String> before = source.contents();
         Instant whileDown = between();

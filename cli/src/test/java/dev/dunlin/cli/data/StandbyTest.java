@@ -76,6 +76,11 @@ class StandbyTest {
         assertThat(west.each("FUNCTION", "LIST")).allMatch(list -> list.contains("seven"));
 
         west.clusterctl(10, "standby", "switchover", "--from", east.address());
+        interruptSwitchover(east);
+        west.clusterctl(0, "standby", "switchover", "--undo", "--from", east.address());
+        east.run("INCR b");
+        awaitEqual(follower, west, east);
+        interruptSwitchover(east);
         west.clusterctl(0, "standby", "switchover", "--from", east.address(), "--yes");
         west.run("INCR b");
         assertThatThrownBy(() -> east.run("SET a 1")).hasMessageContaining("READONLY");
@@ -85,6 +90,14 @@ class StandbyTest {
                 .hasSize(3);
     }
 
+    /// Leaves what a switchover leaves that is killed after it has demoted one shard.
+    private static void interruptSwitchover(TestServers active) throws IOException {
+        String pairing =
+                active.at(1, "CHANGEFEED", "STATE").replaceFirst("(?s).*pairing=([^;]+);.*", "$1");
+        active.at(1, "STANDBY", "DEMOTE", pairing.replace("active", "demoted"));
+        assertThatThrownBy(() -> active.run("INCR b")).hasMessageContaining("READONLY");
+    }
+
     @Test
     void givenASourceThatComesBackEmpty_whenFollowed_thenTheStandbyKeepsItsKeysUnlessTold()
             throws Exception {
@@ -92,7 +105,11 @@ class StandbyTest {
         TestServers west = open.add(TestServers.ofOneShard(temp));
         TestServers empty = open.add(TestServers.ofOneShard(temp));
         east.run("SET a 1", "SET b 2");
-        Background first = open.add(west.start("standby", "follow", "--from", east.address()));
+        west.run("CLUSTER DELSLOTS 5");
+        Background first =
+                open.add(west.start("standby", "follow", "--from", east.address(), "--wait", 0))
+                        .awaitOutput("warning: some slots have no primary");
+        west.run("CLUSTER ADDSLOTS 5");
         awaitEqual(first, west, east);
         first.close();
 
@@ -145,9 +162,7 @@ class StandbyTest {
                                 ports.get(1)));
         TestServers west = open.add(TestServers.ofOneShard(temp, "--http-port", ports.get(2)));
         east.run("ACL SETUSER link on >secret " + rightsInTheManual(), "SET a 1", "SET b 2");
-        Object[] follow = {
-            "standby",
-            "follow",
+        Object[] link = {
             "--from",
             "127.0.0.1:" + ports.get(0),
             "--from-user",
@@ -161,11 +176,15 @@ class StandbyTest {
             "--from-tls-key",
             tls.key()
         };
-        Background follower = open.add(west.start(follow));
+        Background follower = open.add(west.start("standby", "follow", link));
         awaitEqual(follower, west, east);
         follower.awaitOutput("copied to the standby");
         assertThat(east.run("WAIT 1 1")).as("a follower is no replica").isEqualTo("0");
         assertThat(List.of(active(ports.get(1)), active(ports.get(2)))).containsExactly(200, 503);
+        assertThat(east.run("ACL LOG")).isEmpty();
+        assertThat(west.clusterctl(7, "standby", "switchover", "--yes", link))
+                .contains("nothing was changed");
+        east.run("ACL LOG RESET");
         follower.close();
         east.run("SET unshipped 1");
 
@@ -174,7 +193,9 @@ class StandbyTest {
         west.clusterctl(0, "standby", "promote", "--accept-loss");
         west.run("SET later 1");
         assertThat(active(ports.get(2))).isEqualTo(200);
-        follower = open.add(west.start(follow)).awaitOutput("the other cluster has stepped down");
+        follower =
+                open.add(west.start("standby", "follow", link))
+                        .awaitOutput("the other cluster has stepped down");
         assertThat(active(ports.get(1))).isEqualTo(503);
         assertThatThrownBy(() -> east.run("SET a 2")).hasMessageContaining("READONLY");
         assertThat(east.run("ACL LOG")).isEmpty();

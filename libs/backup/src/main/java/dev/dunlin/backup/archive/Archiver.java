@@ -75,7 +75,11 @@ public final class Archiver {
     /// {@return the times that can be restored at its end}
     public List<ArchiveIndex.Interval> run() throws IOException {
         try (var cluster = new ClusterWatch(servers)) {
-            requireSameCluster(cluster.awaitWhole(progress));
+            Optional<ClusterReport> first =
+                    cluster.awaitWholeUnless(() -> stopping, progress, notices);
+            if (first.isPresent()) {
+                requireSameCluster(first.get());
+            }
             progress.begin("archiving", 0);
             while (!stopping) {
                 try (var follower = new Task<>(() -> follow(cluster))) {

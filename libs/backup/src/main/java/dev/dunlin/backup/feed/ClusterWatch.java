@@ -4,6 +4,7 @@ package dev.dunlin.backup.feed;
 import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Link;
@@ -17,11 +18,13 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /// Polls all nodes of a cluster, also those that join later.
 ///
@@ -46,6 +49,9 @@ public final class ClusterWatch implements Closeable {
     private final Map<HostPort, NodeReport> reports = new ConcurrentHashMap<>();
     private final Map<HostPort, BackupException> failures = new ConcurrentHashMap<>();
     private final AtomicLong listingNs = new AtomicLong(System.nanoTime() - AGE_MAX.toNanos());
+
+    /// Whether a seed has ever accepted a connection.
+    private volatile boolean reached;
 
     public ClusterWatch(Servers cluster) {
         servers = cluster.impatient(SILENCE_MAX);
@@ -76,7 +82,25 @@ public final class ClusterWatch implements Closeable {
         return servers.withRetries(progress, this::awaitWholeBriefly);
     }
 
-    /// Same, but it gives up after a few seconds.
+    /// Same, for a command that runs until it is stopped. It gives up only if no seed can be reached, which may be a mistake in the options.
+    ///
+    /// @return empty if it is stopped first
+    public Optional<ClusterReport> awaitWholeUnless(
+            BooleanSupplier stopped, Progress progress, Notices notices) throws IOException {
+        while (!stopped.getAsBoolean()) {
+            try {
+                return Optional.of(reached ? awaitWholeBriefly() : awaitWhole(progress));
+            } catch (BackupException e) {
+                if (!e.mayPass() || !reached) {
+                    throw e;
+                }
+                notices.warn(e);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Same as [#awaitWhole], but it gives up after a few seconds.
     public ClusterReport awaitWholeBriefly() throws IOException {
         long beganNs = System.nanoTime();
         while (true) {
@@ -123,6 +147,7 @@ public final class ClusterWatch implements Closeable {
         while (!threads.isShutdown()) {
             if (System.nanoTime() - listingNs.get() >= AGE_MAX.toNanos()) {
                 try (Link link = servers.connect(seed)) {
+                    reached = true;
                     NodeReport _ = NodeReport.ask(link);
                     list(link);
                     failures.remove(seed);

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -92,11 +93,19 @@ public final class StandbyFollower {
 
     /// Mistakes in the options end the command. A cluster that has a role already must not need the other one for that: it may be lost.
     private void requireUsable(ClusterPair clusters) throws IOException {
-        ClusterReport mine = clusters.at(PairRules.Side.OWN).awaitWhole(progress);
-        if (PairRules.roleOf(mine).equals(Pairing.NONE) && options.enrolls()) {
-            ClusterReport theirs = clusters.at(PairRules.Side.OTHER).awaitWhole(progress);
-            ClusterPair.requireApart(mine, theirs);
-            PairRules.requireFit(mine, theirs);
+        Optional<ClusterReport> mine =
+                clusters.at(PairRules.Side.OWN).awaitWholeUnless(() -> stopping, progress, notices);
+        if (mine.isEmpty()
+                || !PairRules.roleOf(mine.get()).equals(Pairing.NONE)
+                || !options.enrolls()) {
+            return;
+        }
+        Optional<ClusterReport> theirs =
+                clusters.at(PairRules.Side.OTHER)
+                        .awaitWholeUnless(() -> stopping, progress, notices);
+        if (theirs.isPresent()) {
+            ClusterPair.requireApart(mine.get(), theirs.get());
+            PairRules.requireFit(mine.get(), theirs.get());
         }
     }
 

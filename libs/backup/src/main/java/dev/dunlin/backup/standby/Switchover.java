@@ -236,6 +236,10 @@ public final class Switchover {
                     "the standby is not in sync: " + status.summary(),
                     "check that clusterctl standby follow runs, and read its warnings");
         }
+        // It changes nothing, but fails for a user who could demote these shards and not undo that.
+        var _ =
+                ShardLink.each(
+                        old, shard -> shard.change(shard.report().pairing(), StandbyPosition.NONE));
     }
 
     /// @param begun whether an earlier run has demoted a shard
