@@ -71,6 +71,27 @@ jobs:
         with:
           name: drills
 
+  standby:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 75
+    strategy:
+      fail-fast: false
+      matrix:
+        setup: [--durability=async, --durability=lossless, --shards=1 --tls]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/toolchain
+      - run: >-
+          bin/dev chaos standby ${{ matrix.setup }} --minutes 30 --restores 20 --switchovers 20
+          --seed "$GITHUB_RUN_ID" --out target/chaos
+        timeout-minutes: 60
+      - if: always()
+        uses: ./.github/actions/upload-reports
+        with:
+          name: standby-${{ strategy.job-index }}
+
   control-group:
     runs-on: ubuntu-24.04
     timeout-minutes: 90

@@ -64,6 +64,7 @@ nav:
       - docs/maintenance.md
       - docs/upgrading.md
       - docs/backup.md
+      - Archive and standby: docs/disaster-recovery.md
       - docs/recovery.md
       - docs/health.md
       - docs/monitoring.md

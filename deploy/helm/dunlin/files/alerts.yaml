@@ -257,7 +257,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The archive of {{ $labels.job }} lacks the last {{ $value | humanizeDuration }}"
+          summary: "The archive of {{ $labels.job }} is more than a minute behind"
           description: "See that clusterctl archive runs, and read its warnings. If the archive is no longer wanted: clusterctl archive --end."
       - alert: DunlinStandbyBehind
         expr: max by (namespace, job) (dunlin_standby_lag_seconds{job=~".*dunlin.*"}) > 10
@@ -265,8 +265,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The standby {{ $labels.job }} is {{ $value | humanizeDuration }} behind"
-          description: "A forced promotion would lose that much. See that clusterctl standby follow runs, and read its warnings."
+          summary: "The standby {{ $labels.job }} is more than 10 s behind"
+          description: "A forced promotion would lose those writes. See that clusterctl standby follow runs, and read its warnings."
       - alert: DunlinStandbyIncomplete
         expr: max by (namespace, job) (dunlin_standby_incomplete_slots{job=~".*dunlin.*"}) > 0
         for: 15m
