@@ -22,6 +22,7 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -50,6 +51,7 @@ final class Chart {
 
     private static final Map<String, Class<? extends HasMetadata>> KINDS =
             Map.ofEntries(
+                    Map.entry("apps/v1/Deployment", Deployment.class),
                     Map.entry("batch/v1/CronJob", CronJob.class),
                     Map.entry("batch/v1/Job", Job.class),
                     Map.entry("v1/ConfigMap", ConfigMap.class),
