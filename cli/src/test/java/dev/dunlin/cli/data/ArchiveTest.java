@@ -129,6 +129,30 @@ class ArchiveTest {
         assertThat(target.contents()).containsOnlyKeys("{early}renamed");
     }
 
+    @Test
+    void givenTwoArchivers_whenTheFirstIsKilled_thenTheSecondContinuesWithoutAGap()
+            throws Exception {
+        Path place = temp.resolve("archive");
+        Background first = open.add(source.start("archive", place)).awaitOutput(BASE_MADE);
+        Background second =
+                open.add(source.start("archive", place)).awaitOutput("takes over when that stops");
+        source.run("INCR count");
+        first.close();
+        source.run("INCR count");
+        Instant whileNoneWrote = between();
+        source.run("INCR count");
+
+        assertThat(second.awaitOutput("continuing").stop()).doesNotContain("copying");
+        target.clusterctl(0, "restore", place, "--to-time", whileNoneWrote);
+        assertThat(target.run("GET count")).isEqualTo("2");
+
+        assertThat(source.each("INFO", "everything"))
+                .allMatch(info -> info.contains("archive_lag_ms"));
+        source.clusterctl(0, "archive", "--end");
+        assertThat(source.each("INFO", "everything"))
+                .noneMatch(info -> info.contains("archive_lag_ms"));
+    }
+
     private static void damageEachSegmentButTheLast(Path place) throws IOException {
         try (Stream<Path> files = Files.list(place.resolve("log/00000000"))) {
             for (Path file : files.sorted(Comparator.reverseOrder()).skip(1).toList()) {

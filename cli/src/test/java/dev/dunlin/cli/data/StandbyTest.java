@@ -17,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -88,6 +89,47 @@ class StandbyTest {
         assertThat(follower.stop().lines().filter(line -> line.contains("copying the slots")))
                 .as("only the first copies")
                 .hasSize(3);
+    }
+
+    @Test
+    void givenAStandbyThatWasFull_whenItLoadsItsAofAndIsFollowedAgain_thenEachWriteCountsOnce()
+            throws Exception {
+        TestServers east = open.add(TestServers.ofOneShard(temp));
+        TestServers west =
+                open.add(
+                        TestServers.ofOneShard(
+                                temp, "--appendonly", "yes", "--maxmemory-policy", "allkeys-lru"));
+        Background first = open.add(west.start("standby", "follow", "--from", east.address()));
+        east.run("INCR count");
+        awaitEqual(first, west, east);
+        east.fill();
+        east.fillWithTheRest();
+        awaitEqual(first, west, east);
+
+        Map<String, String> before = west.contents();
+        west.run("CONFIG SET maxmemory 1");
+        east.run("INCR count");
+        first.awaitOutput("raise maxmemory");
+        assertThat(west.contents()).as("a full standby evicts nothing").isEqualTo(before);
+        west.run("CONFIG SET maxmemory 0");
+        awaitEqual(first, west, east);
+        first.close();
+
+        west.run("DEBUG LOADAOF");
+        assertThat(west.contents()).isEqualTo(east.contents());
+        assertThatThrownBy(() -> west.run("SET a 1")).hasMessageContaining("READONLY");
+        east.run("INCR count");
+        Background second = open.add(west.start("standby", "follow", "--from", east.address()));
+        awaitEqual(second, west, east);
+        assertThat(second.stop()).doesNotContain("copying");
+
+        assertThat(west.clusterctl(4, "standby", "end", "--yes")).contains("standby promote first");
+        west.clusterctl(0, "standby", "promote", "--accept-loss");
+        for (TestServers cluster : List.of(east, west)) {
+            cluster.clusterctl(0, "standby", "end", "--yes");
+            assertThat(cluster.clusterctl(0, "standby", "status")).contains("has no standby");
+            assertThat(cluster.run("INCR count")).isEqualTo("4");
+        }
     }
 
     /// Leaves what a switchover leaves that is killed after it has demoted one shard.
