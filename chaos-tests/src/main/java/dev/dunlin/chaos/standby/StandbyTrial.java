@@ -288,6 +288,10 @@ public final class StandbyTrial implements AutoCloseable {
                                 Math.max(
                                         0, Math.min(endedMs, each[1]) - Math.max(beganMs, each[0])))
                         .sum();
+        if (2 * coveredMs < endedMs - beganMs) {
+            findings.late("less than half of the run is restorable; see archive.log");
+            return;
+        }
         Cluster target = regions.standalone();
         int refused = 0;
         for (int done = 0; done < plan.restores() && isSound(); ) {
