@@ -174,7 +174,7 @@ backup:
       memory: 1Gi
 
 archive:
-  # -- Keep every write in the folder `archive` of the place under `backup`, so that any second can be restored.
+  # -- Keep every write in the directory `archive` of the place under `backup`, so that any second can be restored.
   enabled: false
   # -- How many days back times stay restorable.
   keepDays: 7
@@ -196,7 +196,7 @@ standby:
   args: []
   # -- With 2, the second pod takes over when the first one's machine is lost.
   pods: 1
-  # -- After a forced promotion of the other cluster: a Job saves this one in the folder `rejoin` of the place under `backup`, and makes it the standby. Unset it afterwards.
+  # -- After a forced promotion of the other cluster: a Job saves this one in the directory `rejoin` of the place under `backup`, and makes it the standby. Unset it afterwards.
   rejoin: false
 
 # Each of these two makes a Job that runs once. Empty the value afterwards: Kubernetes refuses upgrades that change a Job, and Helm runs a

@@ -251,21 +251,21 @@ groups:
         annotations:
           summary: "The last whole backup of {{ $labels.job }} is older than cluster-backup-max-age"
           description: "See why clusterctl backup does not run, or raise that directive."
-      - alert: DunlinArchiveBehind
+      - alert: DunlinArchiveLagging
         expr: max by (namespace, job) (dunlin_archive_lag_seconds{job=~".*dunlin.*"}) > 60
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: "The archive of {{ $labels.job }} is more than a minute behind"
+          summary: "The archive of {{ $labels.job }} lags by more than a minute"
           description: "See that clusterctl archive runs, and read its warnings. If the archive is no longer wanted: clusterctl archive --end."
-      - alert: DunlinStandbyBehind
+      - alert: DunlinStandbyLagging
         expr: max by (namespace, job) (dunlin_standby_lag_seconds{job=~".*dunlin.*"}) > 10
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: "The standby {{ $labels.job }} is more than 10 s behind"
+          summary: "The standby {{ $labels.job }} lags by more than 10 s"
           description: "A forced promotion would lose those writes. See that clusterctl standby follow runs, and read its warnings."
       - alert: DunlinStandbyIncomplete
         expr: max by (namespace, job) (dunlin_standby_incomplete_slots{job=~".*dunlin.*"}) > 0

@@ -317,7 +317,7 @@ tests:
     promql_expr_test:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 20m
-        exp_samples: [{labels: '{alertname="DunlinArchiveBehind",job="dunlin-bad"}', value: 1}]
+        exp_samples: [{labels: '{alertname="DunlinArchiveLagging",job="dunlin-bad"}', value: 1}]
   - interval: 1m
     input_series:
       - {series: 'dunlin_standby_lag_seconds{job="dunlin-bad",instance="a"}', values: 11+0x20}
@@ -325,7 +325,7 @@ tests:
     promql_expr_test:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 20m
-        exp_samples: [{labels: '{alertname="DunlinStandbyBehind",job="dunlin-bad"}', value: 1}]
+        exp_samples: [{labels: '{alertname="DunlinStandbyLagging",job="dunlin-bad"}', value: 1}]
   - interval: 1m
     input_series:
       - {series: 'dunlin_standby_incomplete_slots{job="dunlin-bad",instance="a"}', values: 1+0x20}

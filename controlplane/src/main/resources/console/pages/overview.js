@@ -15,9 +15,9 @@ function standbyAndArchive({ standby, archiveLagSeconds }) {
   const parts = [];
   if (standby) {
     const role = standby.role === 'mixed' ? 'changing its role' : `${standby.role} cluster`;
-    parts.push(standby.lagSeconds === undefined ? role : `${role}, ${rate(standby.lagSeconds)} s behind`);
+    parts.push(standby.lagSeconds === undefined ? role : `${role}, lag ${rate(standby.lagSeconds)} s`);
   }
-  if (archiveLagSeconds !== undefined) parts.push(`archive at most ${rate(archiveLagSeconds)} s behind`);
+  if (archiveLagSeconds !== undefined) parts.push(`archive lag at most ${rate(archiveLagSeconds)} s`);
   return parts;
 }
 

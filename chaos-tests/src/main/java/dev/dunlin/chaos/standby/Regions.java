@@ -182,7 +182,7 @@ public final class Regions implements AutoCloseable {
         }
     }
 
-    /// {@return whether each slot of a region has a primary that is a standby, has all keys, and is less than a second behind}
+    /// {@return whether each slot of a region has a primary that is a standby, has all keys, and has a lag below a second}
     static boolean isInSync(Region region) {
         int slots = 0;
         for (ChaosNode node : region.cluster().nodes()) {

@@ -28,7 +28,7 @@ public final class StandbyResults {
 
     private static String text(String subject, PairStatus status) {
         if (status.generation() == 0) {
-            return subject + " has no standby, and is none.\n";
+            return subject + " is not a standby, and has no standby.\n";
         }
         var text =
                 new StringBuilder(
@@ -112,13 +112,13 @@ public final class StandbyResults {
         return """
         Plan: switchover
           1. The cluster of %s refuses writes.
-          2. This cluster gets its last writes. It is %s behind.
+          2. This cluster gets its last writes. Its lag is %s.
           3. This cluster becomes active, and the other one follows it.
         No write is lost. Clients must then connect to this cluster.\
         """
                 .formatted(
                         active.shards().getFirst().address(),
-                        standby.lagMs() < 0 ? "far" : Words.lag(standby.lagMs()));
+                        standby.lagMs() < 0 ? "unknown" : Words.lag(standby.lagMs()));
     }
 
     public static Results.Result switched(Switchover.Outcome outcome) {

@@ -37,7 +37,7 @@ final class FeedChecks {
         if (feed.lagMs() > STANDBY_LAG_MS_MAX) {
             findings.add(
                     new Finding(
-                            Check.STANDBY_BEHIND,
+                            Check.STANDBY_LAGGING,
                             Severity.WARN,
                             "cluster",
                             "it may lack the writes of its source's last "
@@ -58,7 +58,7 @@ final class FeedChecks {
         if (feed.archiveLagMs() > ARCHIVE_LAG_MS_MAX) {
             findings.add(
                     new Finding(
-                            Check.ARCHIVE_BEHIND,
+                            Check.ARCHIVE_LAGGING,
                             Severity.WARN,
                             "cluster",
                             "the archive lacks the last " + feed.archiveLagMs() / 1000 + " seconds",

@@ -66,9 +66,9 @@ public record Finding(
         CONNECTIONS_REFUSED,
         MEMORY_NEAR_LIMIT,
         CLUSTER_DEMOTED,
-        STANDBY_BEHIND,
+        STANDBY_LAGGING,
         STANDBY_INCOMPLETE,
-        ARCHIVE_BEHIND;
+        ARCHIVE_LAGGING;
 
         private int rank() {
             return switch (this) {

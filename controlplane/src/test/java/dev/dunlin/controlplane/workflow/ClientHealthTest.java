@@ -59,9 +59,9 @@ class ClientHealthTest {
         "used_memory=950 maxmemory=1000 maxmemory_policy=volatile-ttl, WARN MEMORY_NEAR_LIMIT, 90%",
         "held_slots_serial=1 held_slots=5-9, ERROR SLOTS_HELD, LOADING",
         "standby_role=demoted, ERROR CLUSTER_DEMOTED, refuse writes",
-        "standby_role=standby standby_lag_ms=12000, WARN STANDBY_BEHIND, 12 seconds",
+        "standby_role=standby standby_lag_ms=12000, WARN STANDBY_LAGGING, 12 seconds",
         "standby_role=standby standby_incomplete_slots=7, WARN STANDBY_INCOMPLETE, 7 slots",
-        "archive_lag_ms=61000, WARN ARCHIVE_BEHIND, 61 seconds",
+        "archive_lag_ms=61000, WARN ARCHIVE_LAGGING, 61 seconds",
         BACKUP + "backup_last_success_time=899, WARN BACKUP_OLD, 1970-01-01T00:14:59Z",
         BACKUP
                 + "backup_last_success_time=950 backup_last_failure_time=960, WARN BACKUP_FAILED, 00:16:00Z",

@@ -214,7 +214,7 @@ final class NodeMetrics {
         page.gauge("dunlin_standby", feed.role() == Pairing.Role.STANDBY, "Whether this node's cluster is a standby.");
         page.gauge("dunlin_standby_demoted", feed.role() == Pairing.Role.DEMOTED, "Whether this node's cluster was active, and neither accepts writes nor follows.");
         page.gauge("dunlin_standby_generation", feed.generation(), "Rises with each promotion; 0 without a standby.");
-        page.gauge("dunlin_standby_lag_seconds", Math.max(0, feed.lagMs()) / 1e3, "How far this shard of a standby is behind its source.");
+        page.gauge("dunlin_standby_lag_seconds", Math.max(0, feed.lagMs()) / 1e3, "The lag of this shard of a standby.");
         page.gauge("dunlin_standby_incomplete_slots", feed.incompleteSlots(), "Slots of this shard of a standby that are being copied, or wait for that.");
         page.gauge("dunlin_archive_lag_seconds", Math.max(0, feed.archiveLagMs()) / 1e3, "Age of the newest time that the archive has reported as restorable; 0 without an archive.");
         DurabilityFacts durability = membership.durability();

@@ -95,19 +95,19 @@ public final class StatusView {
                     .append(Words.printable(standby.getRole()))
                     .append("   generation ")
                     .append(standby.getGeneration())
-                    .append(standby.hasLagSeconds() ? "   " + behind(standby.getLagSeconds()) : "")
+                    .append(standby.hasLagSeconds() ? "   lag " + lag(standby.getLagSeconds()) : "")
                     .append('\n');
         }
         if (status.hasArchiveLagSeconds()) {
-            text.append("Archive  at most ")
-                    .append(behind(status.getArchiveLagSeconds()))
+            text.append("Archive  lag at most ")
+                    .append(lag(status.getArchiveLagSeconds()))
                     .append('\n');
         }
         return text.toString();
     }
 
-    private static String behind(double seconds) {
-        return Words.lag(Math.round(seconds * 1000)) + " behind";
+    private static String lag(double seconds) {
+        return Words.lag(Math.round(seconds * 1000));
     }
 
     private static Terminal.Style style(Health health) {

@@ -55,7 +55,7 @@ public final class Archiver {
     private volatile boolean stopping;
     private long reportedNs = System.nanoTime() - REPORT_PERIOD.toNanos();
 
-    /// @param scratch the folder for temporary files
+    /// @param scratch the directory for temporary files
     public Archiver(
             Servers servers, Store store, Options options, Path scratch, Progress progress) {
         this.servers = servers;
@@ -154,11 +154,7 @@ public final class Archiver {
         boolean due =
                 !restorable.isEmpty() && System.nanoTime() - reportedNs >= REPORT_PERIOD.toNanos();
         reportedNs = due ? System.nanoTime() : reportedNs;
-        progress.detail(
-                restorable.isEmpty()
-                        ? "no time is restorable yet"
-                        : "restorable up to "
-                                + Instant.ofEpochMilli(restorable.getLast().untilMs() - 1));
+        progress.detail(sink == null ? "waiting" : summary(restorable));
         for (NodeReport primary : report.primaries()) {
             if (primary.feed().serves()
                     && !primary.state().isOn()
@@ -175,6 +171,12 @@ public final class Archiver {
                                                 restorable.getLast().untilMs()));
             }
         }
+    }
+
+    private static String summary(List<ArchiveIndex.Interval> restorable) {
+        return restorable.isEmpty()
+                ? "no time is restorable yet"
+                : "restorable up to " + Instant.ofEpochMilli(restorable.getLast().untilMs() - 1);
     }
 
     private boolean follow(ClusterWatch cluster) throws IOException {

@@ -44,7 +44,7 @@ public final class Follower implements Closeable {
     /// Since when the cluster has been whole, with the same feeds.
     private long steadyNs = System.nanoTime();
 
-    /// @param scratch the folder for temporary files
+    /// @param scratch the directory for temporary files
     public Follower(
             ClusterWatch source, FeedRules rules, Sink sink, Path scratch, Notices notices) {
         this.source = source;

@@ -28,7 +28,7 @@ public final class ReceivedLog implements Closeable {
     private long receivedOffset;
 
     /// @param offset that of the stream before the first byte
-    /// @param scratch the folder for temporary files
+    /// @param scratch the directory for temporary files
     public ReceivedLog(long offset, Path scratch) throws IOException {
         file = new ScratchFile(scratch);
         spool = new Spool(file, SPOOL_BYTES);

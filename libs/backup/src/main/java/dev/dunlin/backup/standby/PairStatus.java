@@ -92,6 +92,6 @@ public record PairStatus(Pairing pairing, boolean uniform, boolean whole, List<S
     String summary() {
         return incompleteSlots() > 0
                 ? incompleteSlots() + " slots are not copied yet"
-                : lagMs() + " ms behind";
+                : "lag " + lagMs() + " ms";
     }
 }

@@ -54,7 +54,7 @@ public final class StandbyFollower {
     private long usersNs = System.nanoTime() - USERS_PERIOD.toNanos();
     private volatile boolean stopping;
 
-    /// @param scratch the folder for temporary files
+    /// @param scratch the directory for temporary files
     public StandbyFollower(
             Servers own, Servers other, Options options, Path scratch, Progress progress) {
         this.own = own;

@@ -35,7 +35,7 @@ final class StandbySession implements Closeable {
     /// What all sessions of a process share.
     ///
     /// @param id names the process in the versions of positions
-    /// @param scratch the folder for temporary files
+    /// @param scratch the directory for temporary files
     record Context(
             ClusterPair clusters,
             String id,
