@@ -180,7 +180,7 @@ archive:
   keepDays: 7
   # -- Hours between two base backups.
   baseHours: 6
-  # -- With 2, the second pod takes over when the first one's machine is lost.
+  # -- With 2, the second pod waits, and takes over when the first one stops. Both may run on the same machine.
   pods: 1
 
 standby:
@@ -194,7 +194,7 @@ standby:
   linkArgs: []
   # -- Further options of `clusterctl standby follow`, such as [--accept-source].
   args: []
-  # -- With 2, the second pod takes over when the first one's machine is lost.
+  # -- With 2, the second pod waits, and takes over when the first one stops. Both may run on the same machine.
   pods: 1
   # -- After a forced promotion of the other cluster: a Job saves this one in the directory `rejoin` of the place under `backup`, and makes it the standby. Unset it afterwards.
   rejoin: false
