@@ -13,10 +13,14 @@ import dev.dunlin.node.tracking.Tracker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.SequencedSet;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +31,12 @@ import org.jspecify.annotations.Nullable;
 /// start; the client that came first is served first. So a blocking command is an ordinary handler that calls
 /// [CommandContext#block] when it finds nothing. Redis does the same since 7.2.
 ///
+/// The clients of a key that wait for the same thing form a queue. When the first finds nothing, the others are not tried.
+///
 /// Thread: owned by the node's loop. Each wait is charged to its client.
 public final class KeyWaiters {
     /// About what a wait takes of the Java heap for each of its keys, besides the name.
-    private static final int KEY_BYTES = 320;
+    private static final int KEY_BYTES = 420;
 
     /// What a command waits for.
     ///
@@ -42,13 +48,49 @@ public final class KeyWaiters {
     /// @param timeoutMs 0 for no timeout
     /// @param timedOut writes the reply after the timeout
     /// @param retryMs after how long to retry even if no key has changed; 0 for never
+    /// @param conditions for each key, what the command needs of it besides its kind. If a command finds nothing, one with an equal condition
+    ///     must find nothing in that key either, and must have the same `retryMs`.
     public record Wish(
             List<byte[]> keys,
             IntPredicate kinds,
             boolean alsoWithoutKey,
             long timeoutMs,
             Consumer<ReplyWriter> timedOut,
-            long retryMs) {}
+            long retryMs,
+            List<?> conditions) {
+        /// For a command whose result says nothing about that of any other.
+        public Wish(
+                List<byte[]> keys,
+                IntPredicate kinds,
+                boolean alsoWithoutKey,
+                long timeoutMs,
+                Consumer<ReplyWriter> timedOut,
+                long retryMs) {
+            this(
+                    keys,
+                    kinds,
+                    alsoWithoutKey,
+                    timeoutMs,
+                    timedOut,
+                    retryMs,
+                    Collections.nCopies(keys.size(), new Object()));
+        }
+
+        private Need need(int key) {
+            return new Need(kinds, alsoWithoutKey, conditions.get(key));
+        }
+    }
+
+    /// What the clients of one queue have in common.
+    private record Need(IntPredicate kinds, boolean alsoWithoutKey, Object condition) {}
+
+    /// The first client of a queue. The one that has waited longest is the least.
+    private record Head(Waiter waiter, SequencedSet<Waiter> queue) implements Comparable<Head> {
+        @Override
+        public int compareTo(Head other) {
+            return Long.compare(waiter.arrival, other.waiter.arrival);
+        }
+    }
 
     private static long heapBytes(Wish wish) {
         long bytes = 0;
@@ -64,6 +106,7 @@ public final class KeyWaiters {
         private final QueuedCommand command;
         private final List<KeyName> keys;
         private final Wish wish;
+        private final long arrival;
         private @Nullable Timer timer;
         private @Nullable Timer retryTimer;
         private boolean waiting = true;
@@ -76,6 +119,7 @@ public final class KeyWaiters {
             this.client = client;
             this.command = command;
             this.wish = wish;
+            this.arrival = owner.arrivals++;
             this.keys =
                     wish.keys.stream().map(name -> new KeyName(client.database(), name)).toList();
         }
@@ -113,9 +157,11 @@ public final class KeyWaiters {
 
     private final Args args;
     private final ReplyWriter reply = new ReplyWriter(PooledByteBufAllocator.DEFAULT);
-    private final Map<KeyName, LinkedHashSet<Waiter>> byKey = new HashMap<>();
+    private final Map<KeyName, Map<Need, SequencedSet<Waiter>>> byKey = new HashMap<>();
+    private final Set<Waiter> all = new LinkedHashSet<>();
     private final LinkedHashSet<KeyName> ready = new LinkedHashSet<>();
     private @Nullable Waiter trying;
+    private long arrivals;
 
     /// @param args used only by this class
     KeyWaiters(Args args) {
@@ -136,8 +182,7 @@ public final class KeyWaiters {
     public int keysAlsoDeleted() {
         return (int)
                 byKey.values().stream()
-                        .filter(waiters ->
-                                waiters.stream().anyMatch(waiter -> waiter.wish.alsoWithoutKey))
+                        .filter(queues -> queues.keySet().stream().anyMatch(Need::alsoWithoutKey))
                         .count();
     }
 
@@ -167,8 +212,11 @@ public final class KeyWaiters {
         }
         client.heap().charge(bytes);
         var waiter = new Waiter(this, client, command, wish);
-        for (KeyName key : waiter.keys) {
-            byKey.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(waiter);
+        all.add(waiter);
+        for (int i = 0; i < waiter.keys.size(); i++) {
+            byKey.computeIfAbsent(waiter.keys.get(i), _ -> HashMap.newHashMap(1))
+                    .computeIfAbsent(wish.need(i), _ -> LinkedHashSet.newLinkedHashSet(1))
+                    .add(waiter);
         }
         client.block(waiter);
         retryAfter(ctx, waiter, wish.retryMs);
@@ -206,14 +254,26 @@ public final class KeyWaiters {
     /// keys, the clients that wait for those follow.
     void serve(CommandContext ctx, CommandRunner runner, long unixMs) {
         while (!ready.isEmpty()) {
-            KeyName key = ready.removeFirst();
-            for (Waiter waiter : List.copyOf(byKey.getOrDefault(key, new LinkedHashSet<>()))) {
-                if (waiter.waiting) {
-                    ctx.enter(waiter.client, unixMs);
-                    if (ctx.finder().holds(key, waiter.wish.kinds) || waiter.wish.alsoWithoutKey) {
-                        retry(runner, waiter);
-                    }
+            serve(ready.removeFirst(), ctx, runner, unixMs);
+        }
+    }
+
+    private void serve(KeyName key, CommandContext ctx, CommandRunner runner, long unixMs) {
+        var heads = new PriorityQueue<Head>();
+        for (SequencedSet<Waiter> queue : byKey.getOrDefault(key, Map.of()).values()) {
+            heads.add(new Head(queue.getFirst(), queue));
+        }
+        while (!heads.isEmpty()) {
+            Head head = heads.remove();
+            Waiter waiter = head.waiter;
+            if (waiter.waiting) {
+                ctx.enter(waiter.client, unixMs);
+                if (ctx.finder().holds(key, waiter.wish.kinds) || waiter.wish.alsoWithoutKey) {
+                    retry(runner, waiter);
                 }
+            }
+            if (!waiter.waiting && !head.queue.isEmpty()) {
+                heads.add(new Head(head.queue.getFirst(), head.queue));
             }
         }
     }
@@ -256,7 +316,11 @@ public final class KeyWaiters {
     ///
     /// @param redirect returns the error for a client that must go to another node, or null when it may stay
     void redirect(CommandContext ctx, long unixMs, Redirect redirect) {
-        for (Waiter waiter : all()) {
+        for (Waiter waiter : List.copyOf(all)) {
+            if (!waiter.waiting) {
+                // The next command of a redirected client has ended this wait.
+                continue;
+            }
             ctx.enter(waiter.client, unixMs);
             waiter.command.bindTo(args);
             RespError elsewhere = redirect.of(waiter.client, waiter.command.command(), args);
@@ -272,12 +336,6 @@ public final class KeyWaiters {
         @Nullable RespError of(Client client, Command command, Args args);
     }
 
-    private List<Waiter> all() {
-        var all = new LinkedHashSet<Waiter>();
-        byKey.values().forEach(all::addAll);
-        return new ArrayList<>(all);
-    }
-
     private void remove(Waiter waiter) {
         if (!waiter.waiting) {
             return;
@@ -288,17 +346,27 @@ public final class KeyWaiters {
         }
         if (waiter.retryTimer != null) {
             waiter.retryTimer.cancel();
+            // Only the first of a queue renews its timer, so the next one must take over.
+            ready.add(waiter.keys.getFirst());
         }
-        for (KeyName key : waiter.keys) {
-            LinkedHashSet<Waiter> others = byKey.get(key);
-            if (others != null) {
-                others.remove(waiter);
-                if (others.isEmpty()) {
-                    byKey.remove(key);
-                }
-            }
+        all.remove(waiter);
+        for (int i = 0; i < waiter.keys.size(); i++) {
+            leaveQueue(waiter, waiter.keys.get(i), waiter.wish.need(i));
         }
         waiter.client.heap().release(heapBytes(waiter.wish) + waiter.command.memoryBytes());
         waiter.command.release();
+    }
+
+    /// The queue may be gone already, if the command names a key twice.
+    private void leaveQueue(Waiter waiter, KeyName key, Need need) {
+        byKey.computeIfPresent(
+                key,
+                (_, queues) -> {
+                    SequencedSet<Waiter> queue = queues.get(need);
+                    if (queue != null && queue.remove(waiter) && queue.isEmpty()) {
+                        queues.remove(need);
+                    }
+                    return queues.isEmpty() ? null : queues;
+                });
     }
 }

@@ -10,6 +10,7 @@ import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.value.string.LongDouble;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.IntPredicate;
 
@@ -88,6 +89,14 @@ public final class KeyWait {
             keys.add(args.copy(key));
         }
         ctx.block(
-                args, new KeyWaiters.Wish(keys, kinds, false, timeoutMs, ReplyWriter::nilArray, 0));
+                args,
+                new KeyWaiters.Wish(
+                        keys,
+                        kinds,
+                        false,
+                        timeoutMs,
+                        ReplyWriter::nilArray,
+                        0,
+                        Collections.nCopies(keys.size(), "any element")));
     }
 }
