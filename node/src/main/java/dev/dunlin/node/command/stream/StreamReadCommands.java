@@ -3,6 +3,7 @@ package dev.dunlin.node.command.stream;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.KeyWaiters;
 import dev.dunlin.node.command.args.Args;
@@ -15,14 +16,19 @@ import dev.dunlin.store.value.stream.StreamGroups;
 import dev.dunlin.store.value.stream.StreamId;
 import dev.dunlin.store.value.stream.StreamValue;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// XREAD and XREADGROUP.
 ///
 /// Thread: handlers run on the node's loop and never block.
 public final class StreamReadCommands {
+    /// A blocked CLAIM on more streams is not compared with others, which would take quadratic time.
+    private static final int COMPARED_STREAMS_MAX = 16;
+
     private StreamReadCommands() {}
 
     static void xread(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -89,7 +95,31 @@ public final class StreamReadCommands {
                         request.ofGroup(),
                         request.timeoutMs(),
                         ReplyWriter::nilArray,
-                        request.claims() ? claimWaitMs(ctx, args, request) : 0));
+                        request.claims() ? claimWaitMs(ctx, args, request) : 0,
+                        conditions(again, request)));
+    }
+
+    /// {@return for each stream, what decides whether the command finds entries in it: the group, or else the id}
+    private static List<?> conditions(byte[][] command, StreamRead request) {
+        int streams = request.streams();
+        if (!request.ofGroup()) {
+            return IntStream.range(0, streams)
+                    .mapToObj(i -> Bytes.wrap(command[request.id(i)]))
+                    .toList();
+        }
+        Bytes group = Bytes.wrap(command[request.group()]);
+        if (!request.claims()) {
+            return Collections.nCopies(streams, group);
+        }
+        if (streams > COMPARED_STREAMS_MAX) {
+            return Collections.nCopies(streams, new Object());
+        }
+        // The time of the next try depends on all streams.
+        List<Bytes> keys =
+                IntStream.range(0, streams)
+                        .mapToObj(i -> Bytes.wrap(command[request.key(i)]))
+                        .toList();
+        return Collections.nCopies(streams, List.of(group, request.minIdleMs(), keys));
     }
 
     /// {@return after how long to look for idle entries again}
