@@ -87,6 +87,8 @@ func TestGivenHistory_whenChecked_thenOnlyTheBadEndingIsIllegal(t *testing.T) {
 		{"expiry", "read>; set 50>OK; read>x; read>;", "read>", "read>x"},
 		{"expiry", "read>;", "set 50>info; read>; read>x", "read>x"},
 		{"replica-reads", "push a>1; push b>2;", "read>a,b", "read>b,a"},
+		{"blocking-queue", "blocking-take 1 200; push a>1; >a; done 0 a>0;", "read>||a", "read>|a|"},
+		{"blocking-stream", "blocking-take 1 200; add a>1-0; >1-0=a;", "read>1-0=a|1-0:1; ack 1-0>1", "read>1-0=a|1-0:0"},
 		// Concurrent, failed and open operations.
 		{"register", "write 1>OK; write 2; read>2;", "read>2; >OK", "read>1; >OK"},
 		{"register", "write 1>fail; read>info;", "read>", "read>1"},

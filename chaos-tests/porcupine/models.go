@@ -28,6 +28,7 @@ var models = map[string]model{
 	"register": register, "keys": register, "counter": counter, "set": set, "list-append": listAppend,
 	"queue": queue, "stream": stream, "lock": lock, "bank-lua": bankLua, "bank-multi": bankMulti,
 	"stock": stock, "payment": payment, "expiry": expiry, "replica-reads": replicaReads,
+	"blocking-queue": blockingQueue, "blocking-stream": blockingStream,
 }
 
 // The syntax of arguments.
@@ -36,6 +37,7 @@ const (
 	word    = `[^\s,]+`
 	integer = `-?\d{1,18}`
 	account = `[0-3]`
+	worker  = `[01]`
 	txnStep = `(a[0-2]:` + word + `|r[0-2])`
 )
 
@@ -147,6 +149,38 @@ var stream = model{
 		s.number[1]++
 		push(&s.text[1], "1-"+decimal(next))
 		return elements(s.text[0])[next]
+	}),
+}
+
+// text: the queue, the processing lists of workers 0 and 1.
+var blockingQueue = model{
+	"read": define(ignored, func(s *state, _ *operation) string { return strings.Join(s.text[:], "|") }),
+	"push": pushText,
+	"done": define(worker+" "+word, func(s *state, o *operation) string {
+		return bit(remove(&s.text[1+o.integer(0)], o.args[1]))
+	}),
+	"blocking-take": define(worker+" "+integer, func(s *state, o *operation) string {
+		head := pop(&s.text[0])
+		if head != "" {
+			push(&s.text[1+o.integer(0)], head)
+		}
+		return head
+	}),
+}
+
+// As stream, but a pending entry is ID:WORKER.
+var blockingStream = model{
+	"read": stream["read"],
+	"add":  stream["add"],
+	"ack": define(word, func(s *state, o *operation) string {
+		return bit(remove(&s.text[1], o.args[0]+":0") || remove(&s.text[1], o.args[0]+":1"))
+	}),
+	"blocking-take": define(worker+" "+integer, func(s *state, o *operation) string {
+		entry := stream["take"].apply(s, o)
+		if entry != "" {
+			s.text[1] += ":" + o.args[0]
+		}
+		return entry
 	}),
 }
 

@@ -34,6 +34,8 @@ public record Model<S>(String promise, S initial, BiFunction<S, Operation, Step<
                     case "counter" -> DataModels.COUNTER;
                     case "queue" -> DataModels.QUEUE;
                     case "stream" -> DataModels.STREAM;
+                    case "blocking-queue" -> BlockingModels.QUEUE;
+                    case "blocking-stream" -> BlockingModels.STREAM;
                     case "expiry" -> DataModels.EXPIRY;
                     case "replica-reads" -> DataModels.LIST;
                     case "lock" -> ApplicationModels.LOCK;

@@ -57,6 +57,9 @@ public record Event(
 
     public static final String CONFIRMED = "confirmed";
 
+    /// A blocking command that takes one element. Its argument is the worker's number and the timeout in milliseconds.
+    public static final String BLOCKING_TAKE = "blocking-take";
+
     /// An observed role: the key is the node, the value is `role:configEpoch`, and the detail is the node's shard.
     public static final String ROLE = "role";
 

@@ -71,6 +71,23 @@ public record Operation(
                 position);
     }
 
+    /// {@return the same operation with another time of invocation}
+    public Operation invokedAt(long timeNs) {
+        return new Operation(
+                index,
+                process,
+                workload,
+                function,
+                key,
+                argument,
+                result,
+                node,
+                timeNs,
+                completeNs,
+                kind,
+                position);
+    }
+
     /// {@return one line for a report}
     public String describe() {
         String outcome = ok() ? Objects.requireNonNullElse(result, "nil") : kind.word();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.run;
 
+import dev.dunlin.chaos.checker.BlockingTakes;
 import dev.dunlin.chaos.checker.CheckResult;
 import dev.dunlin.chaos.checker.ExpiryTimes;
 import dev.dunlin.chaos.checker.Journals;
@@ -182,9 +183,12 @@ public final class HistoryJudge {
                 "no write is applied twice, out of order, or after it was refused",
                 "",
                 journals.violations());
+        List<Operation> surviving = strict ? StrictRules.operations(history) : rules.remaining();
         checked =
-                (strict ? StrictRules.operations(history) : rules.remaining())
-                        .stream().filter(each -> Model.of(each.workload()).isPresent()).toList();
+                surviving.stream()
+                        .filter(each -> Model.of(each.workload()).isPresent())
+                        .map(BlockingTakes::narrowed)
+                        .toList();
         History.group(checked, Operation::workload).forEach(this::judgeWorkload);
     }
 

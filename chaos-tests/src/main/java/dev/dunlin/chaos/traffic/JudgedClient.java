@@ -72,10 +72,13 @@ public final class JudgedClient implements KeyClient {
     }
 
     /// In lossless mode, the journal entry of a read is sent after its reply. A node holds all replies of a pipeline back for a write in it,
-    /// which would hide a read that does not wait for the commit.
+    /// which would hide a read that does not wait for the commit. The same holds for the reply to a woken client.
     @Override
     public Answer send(Request request) {
-        boolean entryFollows = readsAlone && request.journaled() && !request.isWrite();
+        boolean entryFollows =
+                readsAlone
+                        && request.journaled()
+                        && (!request.isWrite() || request.function().equals(Event.BLOCKING_TAKE));
         Answer answer = await(begin(process, request, entryFollows));
         if (!answer.isOk() || !answer.refusal().isEmpty()) {
             process = recorder.newProcess();

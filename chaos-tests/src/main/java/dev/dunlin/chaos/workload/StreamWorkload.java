@@ -43,10 +43,7 @@ final class StreamWorkload {
                                             "STREAMS",
                                             key,
                                             ">"),
-                                    reply ->
-                                            reply instanceof Reply.Nil
-                                                    ? null
-                                                    : entries(item(item(reply, 0), 1)))
+                                    StreamWorkload::delivered)
                             .filter(_ -> session.random(3) > 0)
                             .map(entry -> entry.split("=", -1)[0])
                             .ifPresent(id ->
@@ -76,7 +73,17 @@ final class StreamWorkload {
         }
     }
 
+    /// {@return the entries in a reply of XREADGROUP; null for none}
+    static @Nullable String delivered(Reply reply) {
+        return reply instanceof Reply.Nil ? null : entries(item(item(reply, 0), 1));
+    }
+
     static void read(Session session) {
+        read(session, row -> item(row, 0).asText());
+    }
+
+    /// @param pending gives the text for a row of XPENDING
+    static void read(Session session, Function<Reply, String> pending) {
         List<List<String>> commands =
                 List.of(
                         createGroup(session),
@@ -87,15 +94,11 @@ final class StreamWorkload {
         session.send(
                 session.request(Event.READ, "", commands)
                         .withResult(reply ->
-                                entries(item(reply, 0))
-                                        + "|"
-                                        + join(
-                                                item(reply, 1),
-                                                pending -> item(pending, 0).asText())));
+                                entries(item(reply, 0)) + "|" + join(item(reply, 1), pending)));
     }
 
     /// Any write can be lost, so every request makes sure that the group exists.
-    private static Optional<String> send(
+    static Optional<String> send(
             Session session,
             String function,
             Object argument,
@@ -119,7 +122,7 @@ final class StreamWorkload {
         return Session.items(array).stream().map(text).collect(Collectors.joining(","));
     }
 
-    private static Reply item(Reply array, int index) {
+    static Reply item(Reply array, int index) {
         List<Reply> items = Session.items(array);
         return index < items.size() ? items.get(index) : new Reply.Nil();
     }

@@ -101,6 +101,23 @@ public final class MadeUpHistory {
                 node, workload, function, key, argument, Event.Kind.OK, result, journal.size());
     }
 
+    /// A blocking take on n1 that is answered after `meanwhile`, and is in the final journal.
+    public void blocked(
+            String workload,
+            String key,
+            String argument,
+            @Nullable String result,
+            Runnable meanwhile) {
+        int process = processes++;
+        long index = events.size();
+        String function = Event.BLOCKING_TAKE;
+        add(process, Event.Kind.INVOKE, workload, function, key, argument, "n1", 0, null);
+        meanwhile.run();
+        List<Long> journal = journalOf(key);
+        journal.add(index);
+        add(process, Event.Kind.OK, workload, function, key, result, "n1", journal.size(), null);
+    }
+
     /// A probe's write that was acknowledged and is not in the final journal.
     public MadeUpHistory lost(String node, String tag) {
         return lost(node, "probe", "write", tag + "journal", "", "1");

@@ -3,9 +3,11 @@ package dev.dunlin.chaos.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.chaos.checker.BlockingTakes;
 import dev.dunlin.chaos.cluster.ServerKind;
 import dev.dunlin.chaos.external.Porcupine;
 import dev.dunlin.chaos.history.Event;
+import dev.dunlin.chaos.history.History;
 import dev.dunlin.chaos.history.MadeUpHistory;
 import dev.dunlin.chaos.workload.Workloads;
 import dev.dunlin.testkit.Needs;
@@ -37,6 +39,10 @@ class WorkloadJudgingTest {
                     "queue: push 1 = 1; push 2 = 2; take = 1; take = 2; done 1 = 1; read = |2 ! | ! |1,2 ! 2|",
                     "stream: add a = 1-0; add b = 1-1; take = 1-0=a; take = 1-1=b ! 1-0=a ! nil",
                     "stream: add a = 1-0; add b = 1-1; take = 1-0=a; take = 1-1=b; ack 1-0 = 1; claim = 1-1 ! 1-0,1-1 !  ",
+                    "blocking-queue: push 7 = 1; push 8 = 2; blocking-take 1 200 = 7; blocking-take 0 200 = 8 ! 7 ! nil",
+                    "blocking-queue: push 7 = 1; push 8 = 2; blocking-take 1 200 = 7; blocking-take 0 200 = 8; done 0 8 = 1; read = ||7 ! |7| ! 7|| ! |8|7",
+                    "blocking-stream: add a = 1-0; blocking-take 1 200 = 1-0=a; read = 1-0=a|1-0:1 ! 1-0=a|1-0:0 ! 1-0=a|",
+                    "blocking-stream: add a = 1-0; blocking-take 1 200 = 1-0=a; ack 1-0 = 1; blocking-take 0 200 = nil ! 1-0=a",
                     "lock: acquire 7 = 1; acquire 8 = 0 ! 2",
                     "lock: acquire 7 = 1; expire = 1; acquire 8 = 2 ! 1 ! 0",
                     "lock: acquire 7 = 1; expire = 1; acquire 8 = 2; write 2 8 = 1; release 7 = 0; write 1 7 = 0 ! 1",
@@ -96,6 +102,36 @@ class WorkloadJudgingTest {
                     .as("version %d", version)
                     .isEqualTo(version == 0 ? List.of() : List.of(workload, "porcupine"));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 7, |7|, 1, true", "10, , 7||, 0, false", "199, , 7||, 0, true"})
+    void givenAWaitOf200Ms_whenAJobComesBeforeItsEnd_thenBothCheckersRejectATimeout(
+            int pushMs, @Nullable String told, String lists, int woken, boolean passes)
+            throws IOException {
+        Needs.without(Porcupine.obstacle());
+        String workload = "blocking-queue";
+        MadeUpHistory run = MadeUpHistory.ofCluster();
+        run.blocked(
+                workload,
+                "{a}k",
+                "0 200",
+                told,
+                () ->
+                        run.pass(pushMs)
+                                .kept("n1", workload, "push", "{a}k", "7", "1")
+                                .pass(200 - pushMs));
+        History history = run.healed().kept("n1", workload, "read", "{a}k", "", lists).end();
+
+        var judge = new HistoryJudge(history, ServerKind.DUNLIN);
+        judge.askPorcupine(dir);
+
+        assertThat(
+                        judge.claims().stream()
+                                .filter(claim -> claim.verdict() != Verdict.PASS)
+                                .map(Claim::id))
+                .isEqualTo(passes ? List.of() : List.of(workload, "porcupine"));
+        assertThat(BlockingTakes.woken(history.operations())).isEqualTo(woken);
     }
 
     @Test
