@@ -120,7 +120,7 @@ public final class KubernetesTarget implements Target {
         List<String> command = server.command("0.0.0.0", PORT, dataDir, settings);
         List<String> arguments = new ArrayList<>(command.subList(1, command.size()));
         arguments.addAll(List.of("--cluster-announce-ip", ip));
-        var process = new PodProcess(name, arguments, namespace, run);
+        var process = new PodProcess(name, settings.allJavaOptions(), arguments, namespace, run);
         // Without the capability FILES nobody may use the directory; this path does not exist.
         Path noFiles = run.path().resolve(name);
         var node =

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A node's server in a pod that Kubernetes never restarts. Each start creates a new pod with the same volume claim.
@@ -46,14 +45,17 @@ final class PodProcess implements NodeProcess {
     private volatile boolean running;
     private volatile @Nullable Tool follower;
 
-    PodProcess(String node, List<String> directives, Namespace namespace, RunDirectory run) {
+    PodProcess(
+            String node,
+            List<String> javaOptions,
+            List<String> directives,
+            Namespace namespace,
+            RunDirectory run) {
         this.node = node;
         this.namespace = namespace;
         this.run = run;
         log = run.path().resolve(node + ".log");
-        Stream.of(System.getenv().getOrDefault("DUNLIN_JAVA_OPTS", "").split("\\s+", -1))
-                .filter(option -> !option.isEmpty())
-                .forEach(arguments::add);
+        javaOptions.forEach(arguments::add);
         arguments.add(KillNode.NODE_MAIN);
         directives.forEach(arguments::add);
         Optional.ofNullable(System.getenv("DUNLIN_WARM_UP_MS"))

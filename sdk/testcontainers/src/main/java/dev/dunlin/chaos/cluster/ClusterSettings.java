@@ -4,6 +4,7 @@ package dev.dunlin.chaos.cluster;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// What every node of a cluster is started with.
 ///
@@ -29,6 +30,7 @@ public record ClusterSettings(
     /// @param durability the mode of all shards
     /// @param minCopies how many nodes of a lossless shard must be in sync for a write
     /// @param tls whether all connections use TLS and log in as ACL users
+    /// @param javaOptions options for the JVM of a Dunlin node, without spaces
     public record Options(
             boolean clustered,
             long diskBytes,
@@ -36,7 +38,20 @@ public record ClusterSettings(
             List<String> launcher,
             Durability durability,
             int minCopies,
-            boolean tls) {}
+            boolean tls,
+            List<String> javaOptions) {
+        /// Options that leave the JVM as it is.
+        public Options(
+                boolean clustered,
+                long diskBytes,
+                boolean fakeClock,
+                List<String> launcher,
+                Durability durability,
+                int minCopies,
+                boolean tls) {
+            this(clustered, diskBytes, fakeClock, launcher, durability, minCopies, tls, List.of());
+        }
+    }
 
     /// Checks the bounds: it takes three primaries, or one shard with three nodes, to agree on a failure.
     public ClusterSettings {
@@ -89,7 +104,8 @@ public record ClusterSettings(
                         options.launcher(),
                         options.durability(),
                         options.minCopies(),
-                        options.tls()));
+                        options.tls(),
+                        options.javaOptions()));
     }
 
     /// {@return a copy in which each node has a wall clock of its own}
@@ -102,7 +118,8 @@ public record ClusterSettings(
                         options.launcher(),
                         options.durability(),
                         options.minCopies(),
-                        options.tls()));
+                        options.tls(),
+                        options.javaOptions()));
     }
 
     /// {@return a copy in which this program starts each server}
@@ -115,7 +132,8 @@ public record ClusterSettings(
                         List.copyOf(launcher),
                         options.durability(),
                         options.minCopies(),
-                        options.tls()));
+                        options.tls(),
+                        options.javaOptions()));
     }
 
     /// {@return a copy with this mode}
@@ -128,7 +146,8 @@ public record ClusterSettings(
                         options.launcher(),
                         mode,
                         options.minCopies(),
-                        options.tls()));
+                        options.tls(),
+                        options.javaOptions()));
     }
 
     /// {@return a copy with this `min-copies` for lossless mode}
@@ -141,7 +160,8 @@ public record ClusterSettings(
                         options.launcher(),
                         options.durability(),
                         copies,
-                        options.tls()));
+                        options.tls(),
+                        options.javaOptions()));
     }
 
     /// {@return a copy with or without TLS and ACL users}
@@ -154,7 +174,30 @@ public record ClusterSettings(
                         options.launcher(),
                         options.durability(),
                         options.minCopies(),
-                        tls));
+                        tls,
+                        options.javaOptions()));
+    }
+
+    /// {@return a copy in which the JVM of each Dunlin node has these options}
+    public ClusterSettings withJavaOptions(List<String> javaOptions) {
+        return with(
+                new Options(
+                        options.clustered(),
+                        options.diskBytes(),
+                        options.fakeClock(),
+                        options.launcher(),
+                        options.durability(),
+                        options.minCopies(),
+                        options.tls(),
+                        List.copyOf(javaOptions)));
+    }
+
+    /// {@return the options for a node's JVM: those of these settings, then those in the variable `DUNLIN_JAVA_OPTS`, which win}
+    public List<String> allJavaOptions() {
+        String inherited = System.getenv().getOrDefault("DUNLIN_JAVA_OPTS", "");
+        return Stream.concat(options.javaOptions().stream(), Stream.of(inherited.split("\\s+", -1)))
+                .filter(option -> !option.isEmpty())
+                .toList();
     }
 
     /// {@return a copy that also has these directives, unless it sets them already}

@@ -48,12 +48,7 @@ final class ContainerProcess implements NodeProcess {
         List<String> command = spec.serverCommand();
         List<String> arguments = command.subList(1, command.size());
         if (spec.server().kind() == ServerKind.DUNLIN) {
-            Stream<String> javaOptions =
-                    Stream.of(
-                                    System.getenv()
-                                            .getOrDefault("DUNLIN_JAVA_OPTS", "")
-                                            .split("\\s+", -1))
-                            .filter(option -> !option.isEmpty());
+            Stream<String> javaOptions = spec.settings().allJavaOptions().stream();
             server.setCommand(
                     Stream.of(javaOptions, Stream.of("dev.dunlin.node.Main"), arguments.stream())
                             .flatMap(part -> part)

@@ -57,6 +57,10 @@ abstract class LocalTarget implements Target {
                 command.add("env");
                 clock.environment().forEach((key, value) -> command.add(key + "=" + value));
             }
+            if (!settings.options().javaOptions().isEmpty()) {
+                command.add("env");
+                command.add("DUNLIN_JAVA_OPTS=" + String.join(" ", settings.allJavaOptions()));
+            }
             command.addAll(settings.options().launcher());
             command.addAll(serverCommand());
             return command;
