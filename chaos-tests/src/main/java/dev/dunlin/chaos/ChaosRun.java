@@ -149,7 +149,7 @@ public final class ChaosRun implements Callable<Integer> {
             names = "--directive",
             paramLabel = "NAME=VALUE",
             description =
-                    "A redis.conf directive for every node. A mix has appendonly=yes, and draws appendfsync and aof-use-rdb-preamble; scenarios save nothing.")
+                    "A redis.conf directive for every node. A mix has appendonly=yes, and draws appendfsync, aof-use-rdb-preamble and io-transport; scenarios save nothing.")
     private Map<String, String> directives = new LinkedHashMap<>();
 
     @Option(
@@ -267,7 +267,8 @@ public final class ChaosRun implements Callable<Integer> {
                     "--shards 1 runs a mix on Dunlin nodes; leave out --scenario, --beside, --server redis and --target kubernetes");
         }
         if (setup.needsMix() && !scenarios.isEmpty()) {
-            throw options.usage("--tls and --min-copies need a mix; leave out --scenario");
+            throw options.usage(
+                    "--memory, --preload, --tls and --min-copies need a mix; leave out --scenario");
         }
     }
 
@@ -323,7 +324,7 @@ public final class ChaosRun implements Callable<Integer> {
                                 .withDurability(durability()),
                         setup.setups(options, durability(), directives, where, servers),
                         report,
-                        server -> replay(server, where, Set.of(Setup.APPENDFSYNC, Setup.PREAMBLE)))
+                        server -> replay(server, where, Setup.DIRECTIVES))
                 .run(servers, seed, repeat, Optional.ofNullable(runsPerCluster));
     }
 

@@ -1,18 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos;
 
+import dev.dunlin.chaos.cluster.Durability;
 import dev.dunlin.chaos.nemesis.ClusterctlFaults;
 import dev.dunlin.chaos.nemesis.FaultType;
 import dev.dunlin.chaos.nemesis.FaultTypes;
 import dev.dunlin.chaos.nemesis.RandomFaults;
 import dev.dunlin.chaos.nemesis.ScheduledFault;
+import dev.dunlin.chaos.preload.Preload;
 import dev.dunlin.chaos.run.Experiment;
+import dev.dunlin.chaos.run.Workload;
 import dev.dunlin.chaos.scenario.MixedFaults;
 import dev.dunlin.chaos.workload.WorkloadType;
 import dev.dunlin.chaos.workload.Workloads;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -98,23 +102,24 @@ record Mix(
                 : fixedFaults;
     }
 
-    /// @param setup the cluster, in words
-    Experiment experiment(List<ScheduledFault> schedule, Duration time, String setup) {
+    Experiment experiment(
+            List<ScheduledFault> schedule, Duration time, Setup setup, Durability mode) {
         String name = workloadNames.size() == 1 ? workloadNames.getFirst() : "mix";
         String description =
                 "Setup: %s. Workloads: %s. Faults: %s."
                         .formatted(
-                                setup,
+                                setup.describe(mode),
                                 String.join(", ", workloadNames),
                                 schedule.stream()
                                         .map(ScheduledFault::name)
                                         .distinct()
                                         .collect(Collectors.joining(", ")));
+        List<Workload> all = new ArrayList<>(Workloads.mix(workloads, Workloads.TAGS, rate));
+        if (setup.preloadMib() > 0) {
+            all.add(new Preload(Workloads.TAGS, setup.preloadBytes()));
+        }
         return new Experiment(
-                name,
-                description,
-                Workloads.mix(workloads, Workloads.TAGS, rate),
-                new MixedFaults(schedule, time, Workloads.TAGS));
+                name, description, all, new MixedFaults(schedule, time, Workloads.TAGS));
     }
 
     /// {@return the options that repeat one round}

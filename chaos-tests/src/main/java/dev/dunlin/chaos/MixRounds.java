@@ -28,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
@@ -44,8 +45,12 @@ final class MixRounds {
 
     private static final long DISK_BYTES = 256L << 20;
 
+    /// A disk holds the log, its rewrite, a dump, a received snapshot and damaged files. Its image is sparse.
+    private static final int PRELOAD_COPIES = 8;
+
     private final Mix mix;
     private final String target;
+    private final Set<Capability> capabilities;
     private final ClusterSettings plain;
     private final Setups setups;
     private final Report report;
@@ -62,6 +67,7 @@ final class MixRounds {
             Function<ServerUnderTest, String> replay) {
         this.mix = mix;
         this.target = target;
+        this.capabilities = AllTargets.capabilities(target);
         this.plain = plain;
         this.report = report;
         this.replay = replay;
@@ -107,7 +113,7 @@ final class MixRounds {
         List<ScheduledFault> faults = mix.schedule(possible(setup), plain.nodeTimeoutMs(), seed);
         for (ServerUnderTest server : servers) {
             Durability mode = plain.options().durability().on(server.kind());
-            Experiment experiment = mix.experiment(faults, mix.roundLength(), setup.describe(mode));
+            Experiment experiment = mix.experiment(faults, mix.roundLength(), setup, mode);
             String command = replay.apply(server) + setup.options(mode);
             RunPlan plan =
                     report.nextPlan(
@@ -121,7 +127,7 @@ final class MixRounds {
             report.add(result);
             if (result.decides() && result.verdict() != Verdict.PASS) {
                 clusters.removeAll();
-                shrink(result, faults, setup.describe(mode), command);
+                shrink(result, faults, setup, command);
                 return false;
             }
         }
@@ -141,7 +147,7 @@ final class MixRounds {
             }
         }
         names.forEach((reason, list) -> report.notRun(reason + ": " + String.join(", ", list)));
-        FinalRestart.obstacle(settings(first), AllTargets.capabilities(target))
+        FinalRestart.obstacle(settings(first), capabilities)
                 .ifPresent(reason -> report.notRun("the final restart: " + reason));
     }
 
@@ -162,19 +168,23 @@ final class MixRounds {
     }
 
     private List<FaultType> possible(Setup setup) {
-        return mix.types().stream().filter(type -> whyLeftOut(type, setup).isEmpty()).toList();
+        ClusterSettings settings = setup.applyTo(plain);
+        return mix.types().stream()
+                .filter(type ->
+                        LeftOutFaults.reason(type, settings, target, capabilities).isEmpty())
+                .toList();
     }
 
     private Optional<String> whyLeftOut(FaultType type, Setup setup) {
-        return LeftOutFaults.reason(
-                type, setup.applyTo(plain), target, AllTargets.capabilities(target));
+        return LeftOutFaults.reason(type, setup.applyTo(plain), target, capabilities);
     }
 
     private ClusterSettings settings(Setup setup) {
         List<Capability> needs =
                 possible(setup).stream().flatMap(type -> type.needs().stream()).toList();
         ClusterSettings settings = setup.applyTo(plain);
-        settings = needs.contains(Capability.DISK) ? settings.withDisks(DISK_BYTES) : settings;
+        long diskBytes = DISK_BYTES + PRELOAD_COPIES * setup.preloadBytes();
+        settings = needs.contains(Capability.DISK) ? settings.withDisks(diskBytes) : settings;
         return needs.contains(Capability.CLOCK) ? settings.withFakeClock() : settings;
     }
 
@@ -182,11 +192,12 @@ final class MixRounds {
     ///
     /// @param command the replay command up to the options of the mix
     private void shrink(
-            RunResult failed, List<ScheduledFault> faults, String setup, String command) {
+            RunResult failed, List<ScheduledFault> faults, Setup setup, String command) {
         if (failed.verdict() == Verdict.HARNESS || mix.shrinkTime().isZero()) {
             return;
         }
         RunPlan plan = failed.plan();
+        Durability mode = plan.settings().options().durability();
         long atNs =
                 failed.claims().stream()
                         .filter(claim -> claim.verdict() == failed.verdict())
@@ -212,7 +223,8 @@ final class MixRounds {
                                                                 mix.experiment(
                                                                         schedule,
                                                                         Mix.lengthOf(schedule),
-                                                                        setup),
+                                                                        setup,
+                                                                        mode),
                                                                 plan.server(),
                                                                 target,
                                                                 plan.settings(),

@@ -16,7 +16,12 @@ final class SetupOptions {
     /// Directives that TLS and ACL users would conflict with.
     private static final Pattern ACCESS_DIRECTIVE =
             Pattern.compile(
-                    "(?i)tls-.*|acl(file|-pubsub).*|user|requirepass.*|master(user|auth).*|.*port");
+                    "(?i)tls-.*|acl(file|-pubsub).*|user|requirepass.*|master(user|auth).*|(.*-)?port");
+
+    private static final int PRELOAD_MIB = 100;
+
+    /// Migrations can gather the data of all shards in one, where it must fit in the chart's `maxmemory`.
+    private static final int PRELOAD_MIB_MAX = 250;
 
     @Option(
             names = "--shards",
@@ -45,9 +50,31 @@ final class SetupOptions {
                     "Whether a mix uses TLS and ACL users on all connections. Default: drawn.")
     private @Nullable Boolean tls;
 
+    @Option(
+            names = "--memory",
+            paramLabel = "default|chart",
+            description =
+                    "With chart, the nodes of a mix have the maxmemory, Java heap and buffer memory of the Helm chart's default pod. Default: drawn.")
+    private @Nullable NodeMemory memory;
+
+    @Option(
+            names = "--preload",
+            paramLabel = "MIB",
+            description =
+                    "Data that each shard of a mix gets before the faults, up to "
+                            + PRELOAD_MIB_MAX
+                            + ". Default: 0 or "
+                            + PRELOAD_MIB
+                            + ", drawn.")
+    private @Nullable Integer preloadMib;
+
     /// {@return whether an option asks for a mix}
     boolean needsMix() {
-        return shards() == 1 || minCopies != null || Boolean.TRUE.equals(tls);
+        return shards() == 1
+                || minCopies != null
+                || Boolean.TRUE.equals(tls)
+                || memory == NodeMemory.CHART
+                || (preloadMib != null && preloadMib > 0);
     }
 
     /// {@return the shards of a scenario}
@@ -70,6 +97,9 @@ final class SetupOptions {
             throw options.usage("--shards must be 1 or 3");
         }
         options.requireBetween("--replicas", replicas(), replicasMin(), 5);
+        if (preloadMib != null) {
+            options.requireBetween("--preload", preloadMib, 0, PRELOAD_MIB_MAX);
+        }
         if (minCopies != null) {
             if (mode != Durability.LOSSLESS) {
                 throw options.usage("--min-copies needs --durability lossless");
@@ -102,7 +132,13 @@ final class SetupOptions {
         boolean lossless = mode == Durability.LOSSLESS && onlyDunlin;
         // Without lossless mode, a crash with everysec loses writes, which a strict check forbids.
         boolean mayDelaySync = !pods && (lossless || !mode.isStrict());
-        return new Setups(
+        boolean mayLimitMemory = onlyDunlin && !directives.containsKey("maxmemory");
+        // Preloaded data must fit in memory and on the volume, and must outlast a restart.
+        boolean mayPreload =
+                mayLimitMemory
+                        && !pods
+                        && directives.getOrDefault("appendonly", "yes").equals("yes");
+        List<Setup> clusters =
                 Setups.combinations(
                         values(shards, 3, 1, onlyDunlin && !pods),
                         values(replicas, 1, 2, true),
@@ -113,7 +149,16 @@ final class SetupOptions {
                                 "everysec",
                                 mayDelaySync),
                         values(directives.get(Setup.PREAMBLE), "yes", "no", true),
-                        values(tls, false, true, tlsPossible)));
+                        values(tls, false, true, tlsPossible));
+        return new Setups(clusters)
+                .combinedWith(
+                        values(
+                                directives.get(Setup.TRANSPORT),
+                                Setup.ANY_TRANSPORT,
+                                "epoll",
+                                onlyDunlin),
+                        values(memory, NodeMemory.DEFAULT, NodeMemory.CHART, mayLimitMemory),
+                        values(preloadMib, 0, PRELOAD_MIB, mayPreload));
     }
 
     private static <T> List<T> values(@Nullable T given, T usual, T other, boolean drawn) {

@@ -13,6 +13,7 @@ record Setups(List<Setup> all) {
     /// A part has its other value once in `oneIn` draws. Values that cost CPU time or faults are rarer.
     private record Part(int oneIn, Predicate<Setup> hasOtherValue) {}
 
+    /// A new part goes last, so that a seed keeps its other parts.
     private static final List<Part> PARTS =
             List.of(
                     new Part(3, setup -> setup.shards() == 1),
@@ -20,7 +21,10 @@ record Setups(List<Setup> all) {
                     new Part(2, setup -> setup.minCopies() > 1),
                     new Part(3, setup -> !setup.appendfsync().equals("always")),
                     new Part(2, setup -> !setup.preamble().equals("yes")),
-                    new Part(3, Setup::tls));
+                    new Part(3, Setup::tls),
+                    new Part(2, setup -> !setup.transport().equals(Setup.ANY_TRANSPORT)),
+                    new Part(2, setup -> setup.memory() == NodeMemory.CHART),
+                    new Part(3, setup -> setup.preloadMib() > 0));
 
     /// {@return every combination of these values that is a valid cluster; the list may be empty}
     static List<Setup> combinations(
@@ -54,6 +58,20 @@ record Setups(List<Setup> all) {
                 (setup.shards() == 1 && setup.replicas() < 2)
                         || setup.minCopies() > setup.replicas() + 1);
         return all;
+    }
+
+    /// {@return each of these setups with every combination of these values}
+    Setups combinedWith(
+            List<String> transports, List<NodeMemory> memories, List<Integer> preloadsMib) {
+        List<Setup> combined = new ArrayList<>();
+        for (Setup setup : all) {
+            for (String transport : transports) {
+                for (NodeMemory memory : memories) {
+                    preloadsMib.forEach(mib -> combined.add(setup.with(transport, memory, mib)));
+                }
+            }
+        }
+        return new Setups(combined);
     }
 
     /// {@return the setup of a seed} Seed 1 gives every part its usual value, so that short checks and published figures stay comparable.

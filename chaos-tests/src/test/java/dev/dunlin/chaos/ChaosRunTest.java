@@ -31,6 +31,9 @@ class ChaosRunTest {
                 "--faults=kill",
                 "--runs-per-cluster=0",
                 "--node-timeout=1",
+                "--preload=-1",
+                "--preload=251",
+                "--memory=huge",
                 "--replicas=9"
             })
     void givenAMistake_whenStarted_thenItIsAUsageErrorAndNothingRuns(String argument) {

@@ -29,8 +29,8 @@ class SetupsTest {
         Setups setups = setups(Durability.LOSSLESS, Map.of(), "netns", List.of(DUNLIN));
 
         assertThat(setups.draw(1)).isEqualTo(USUAL);
-        assertThat(LongStream.range(0, 2000).mapToObj(setups::draw).distinct())
-                .hasSize(48)
+        assertThat(LongStream.range(0, 20_000).mapToObj(setups::draw).distinct())
+                .hasSize(48 * 8)
                 .allMatch(setup -> setup.shards() == 3 || setup.replicas() == 2);
     }
 
@@ -45,16 +45,55 @@ class SetupsTest {
         assertThat(drawn).extracting(Setup::appendfsync).containsOnly("always", "everysec");
         assertThat(drawn).extracting(Setup::preamble).containsOnly("yes", "no");
         assertThat(drawn).extracting(Setup::tls).containsOnly(true, false);
+        assertThat(drawn).extracting(Setup::transport).containsOnly("auto", "epoll");
+        assertThat(drawn).extracting(Setup::memory).containsOnly(NodeMemory.values());
+        assertThat(drawn).extracting(Setup::preloadMib).containsOnly(0, 100);
+    }
+
+    @Test
+    void givenASeed_whenTransportMemoryAndPreloadAreFixed_thenItsOtherPartsStay() {
+        Setups free = setups(Durability.LOSSLESS, Map.of(), "netns", List.of(DUNLIN));
+        Setups fixed =
+                setups(
+                        Durability.LOSSLESS,
+                        Map.of("io-transport", "nio"),
+                        "netns",
+                        List.of(DUNLIN),
+                        "--memory=chart",
+                        "--preload=7");
+
+        for (long seed = 0; seed < 200; seed++) {
+            assertThat(fixed.draw(seed))
+                    .isEqualTo(free.draw(seed).with("nio", NodeMemory.CHART, 7));
+        }
+    }
+
+    @Test
+    void givenASetup_whenApplied_thenNodesGetItsTransportAndMemory() {
+        ClusterSettings chart =
+                USUAL.with("epoll", NodeMemory.CHART, 0)
+                        .applyTo(LOSSLESS)
+                        .withDisks(1)
+                        .withFakeClock()
+                        .withDurability(Durability.ASYNC);
+        ClusterSettings usual =
+                USUAL.applyTo(LOSSLESS.withDefaults(Map.of("io-transport", "auto")));
+
+        assertThat(chart.directives())
+                .containsEntry("io-transport", "epoll")
+                .containsKey("maxmemory");
+        assertThat(chart.options().javaOptions()).anyMatch(option -> option.startsWith("-Xmx"));
+        assertThat(usual.directives()).doesNotContainKeys("io-transport", "maxmemory");
+        assertThat(usual.options().javaOptions()).isEmpty();
     }
 
     @Test
     void givenTheReplayOptionsOfASetup_whenParsed_thenOnlyThatSetupIsLeft() {
+        CommandLine parser = ChaosRun.commandLine();
         for (Setup setup : setups(Durability.LOSSLESS, Map.of(), "netns", List.of(DUNLIN)).all()) {
             String[] words = setup.options(Durability.LOSSLESS).strip().split(" ", -1);
             Map<String, String> directives =
-                    ChaosRun.commandLine()
-                            .parseArgs(words)
-                            .matchedOptionValue("--directive", Map.of());
+                    parser.parseArgs(words).matchedOptionValue("--directive", Map.of());
 
             assertThat(
                             setups(Durability.LOSSLESS, directives, "netns", List.of(DUNLIN), words)
@@ -68,7 +107,7 @@ class SetupsTest {
         assertThat(
                         setups(Durability.ASYNC, Map.of(), "netns", List.of(DUNLIN), "--replicas=1")
                                 .all())
-                .hasSize(8)
+                .hasSize(8 * 8)
                 .allMatch(setup -> setup.shards() == 3 && setup.minCopies() == 1);
     }
 
@@ -126,7 +165,10 @@ class SetupsTest {
             List<ServerUnderTest> servers,
             String... arguments) {
         var options = new SetupOptions();
-        new CommandLine(options).setUnmatchedArgumentsAllowed(true).parseArgs(arguments);
+        new CommandLine(options)
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setUnmatchedArgumentsAllowed(true)
+                .parseArgs(arguments);
         return options.setups(new ServerOptions(), mode, directives, target, servers);
     }
 }

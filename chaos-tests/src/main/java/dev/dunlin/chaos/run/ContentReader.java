@@ -7,6 +7,7 @@ import dev.dunlin.chaos.client.Outcome;
 import dev.dunlin.chaos.client.Reply;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.NodeProbe;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Reads the keys, TTLs, functions, users and settings of one node. Thread: one owner.
+/// Reads the keys, TTLs, functions, users and settings of one node. It leaves out bulk keys. Thread: one owner.
 final class ContentReader {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int KEYS_PER_BATCH = 200;
@@ -61,9 +62,27 @@ final class ContentReader {
         }
     }
 
+    /// {@return the type and digest of each key} Throws [HarnessException] if the node keeps refusing; a replica may for a moment.
+    static Map<Item, String> keys(NodeProbe probe) {
+        long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
+        while (true) {
+            try {
+                var reader = new ContentReader(probe);
+                reader.readKeys();
+                return reader.values;
+            } catch (UnreadableException e) {
+                if (System.nanoTime() > deadlineNs) {
+                    throw new HarnessException(String.valueOf(e.getMessage()), e);
+                }
+                Cluster.pass(Duration.ofMillis(100));
+            }
+        }
+    }
+
     private void readKeys() {
         require(probe.invoke("READONLY"));
-        List<String> keys = list("KEYS", "*").stream().map(Reply::asText).toList();
+        String pattern = "[^" + Workload.BULK_PREFIX + "]*";
+        List<String> keys = list("KEYS", pattern).stream().map(Reply::asText).toList();
         for (int first = 0; first < keys.size(); first += KEYS_PER_BATCH) {
             List<String> batch = keys.subList(first, Math.min(keys.size(), first + KEYS_PER_BATCH));
             List<List<String>> commands = new ArrayList<>();

@@ -105,6 +105,7 @@ public final class FinalRestart {
                     claim(
                             "after the restart every node has what the operations left",
                             unexpected()));
+            claims.addAll(run.inspect("after the restart"));
         }
         return claims;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.run;
 
+import dev.dunlin.chaos.checker.Item;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.HarnessException;
@@ -13,10 +14,13 @@ import dev.dunlin.chaos.traffic.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// Reads and checks what the nodes hold when traffic has ended.
 final class FinalState {
@@ -127,6 +131,9 @@ final class FinalState {
             return Optional.empty();
         }
         try (NodeProbe probe = run.cluster().probe(primary.get(), CATCH_UP)) {
+            if (run.plan().experiment().workloads().stream().anyMatch(Workload::hasBulkKeys)) {
+                return keyDifference(replica, probe);
+            }
             String expected = digest(probe);
             String actual = digest(replica);
             return expected.equals(actual)
@@ -134,6 +141,20 @@ final class FinalState {
                     : Optional.of(
                             "has " + actual + "; " + primary.get().name() + " has " + expected);
         }
+    }
+
+    /// DEBUG DIGEST of bulk keys would stop a node for longer than the node timeout. So they are only counted here.
+    private static Optional<String> keyDifference(NodeProbe replica, NodeProbe primary) {
+        Map<Item, String> expected = ContentReader.keys(primary);
+        Map<Item, String> actual = ContentReader.keys(replica);
+        return Stream.concat(expected.keySet().stream(), actual.keySet().stream())
+                .filter(key -> !Objects.equals(expected.get(key), actual.get(key)))
+                .map(Item::toString)
+                .findFirst()
+                .or(() ->
+                        Optional.of("its number of keys")
+                                .filter(_ -> !replica.ask("DBSIZE").equals(primary.ask("DBSIZE"))))
+                .map(what -> "differs from " + primary.node().name() + " in " + what);
     }
 
     private static String digest(NodeProbe probe) {

@@ -9,6 +9,7 @@ import dev.dunlin.chaos.checker.Linearizable;
 import dev.dunlin.chaos.checker.LossRules;
 import dev.dunlin.chaos.checker.Model;
 import dev.dunlin.chaos.checker.MonotonicEpoch;
+import dev.dunlin.chaos.checker.PreloadSteps;
 import dev.dunlin.chaos.checker.ReplicaReads;
 import dev.dunlin.chaos.checker.StrictRules;
 import dev.dunlin.chaos.checker.Terms;
@@ -190,6 +191,17 @@ public final class HistoryJudge {
                         .map(BlockingTakes::narrowed)
                         .toList();
         History.group(checked, Operation::workload).forEach(this::judgeWorkload);
+        List<Operation> steps =
+                surviving.stream()
+                        .filter(each -> each.workload().equals(PreloadSteps.WORKLOAD))
+                        .toList();
+        if (!steps.isEmpty()) {
+            add(
+                    PreloadSteps.WORKLOAD,
+                    "a surviving write to preloaded data is never undone",
+                    steps.size() + " operations",
+                    PreloadSteps.check(steps));
+        }
     }
 
     private void judgeWorkload(String workload, List<Operation> operations) {

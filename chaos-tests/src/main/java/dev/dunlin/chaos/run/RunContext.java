@@ -8,6 +8,7 @@ import dev.dunlin.chaos.history.Recorder;
 import dev.dunlin.chaos.nemesis.Nemesis;
 import dev.dunlin.chaos.traffic.Workers;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -46,6 +47,13 @@ public record RunContext(
     /// @param tag with braces
     public static int slotOf(String tag) {
         return HashSlot.of(tag.substring(1, tag.length() - 1));
+    }
+
+    /// {@return the claims of [Workload#inspect] of all workloads}
+    List<Claim> inspect(String when) {
+        return plan.experiment().workloads().stream()
+                .flatMap(workload -> workload.inspect(this, when).stream())
+                .toList();
     }
 
     /// {@return how long a healed cluster may take to settle}

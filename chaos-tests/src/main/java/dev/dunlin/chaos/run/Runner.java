@@ -77,6 +77,8 @@ public final class Runner {
 
     private static RunResult perform(RunPlan plan, Optional<Cluster> formed, long startNs)
             throws IOException {
+        formed.ifPresent(cluster ->
+                plan.experiment().workloads().forEach(each -> each.prepare(cluster, plan.seed())));
         var header =
                 new HistoryHeader(
                         plan.seed(),
@@ -128,6 +130,7 @@ public final class Runner {
             observers.stopAll();
             history = recorder.history();
             if (settled) {
+                finalClaims.addAll(run.inspect("in the end"));
                 finalClaims.addAll(plan.experiment().schedule().finish(run));
                 finalClaims.add(state.noDivergence());
             }

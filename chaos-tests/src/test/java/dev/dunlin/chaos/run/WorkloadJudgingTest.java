@@ -134,6 +134,21 @@ class WorkloadJudgingTest {
         assertThat(BlockingTakes.woken(history.operations())).isEqualTo(woken);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, false", "1, true", "2, true", "3, false", ", false"})
+    void givenAKeptAndALostStepOnPreloadedData_whenTheCounterIsRead_thenOnlyTheLostOneMayBeMissing(
+            @Nullable String counter, boolean passes) {
+        MadeUpHistory run =
+                MadeUpHistory.ofCluster()
+                        .kept("n1", "preload", "write", "{a}k", "1", "OK")
+                        .lost("n1", "preload", "write", "{a}k", "2", "OK")
+                        .failover()
+                        .healed()
+                        .kept("n4", "preload", "read", "{a}k", "", counter);
+
+        assertThat(LossJudgingTest.failures(run).isEmpty()).isEqualTo(passes);
+    }
+
     @Test
     void givenTheCases_whenCounted_thenEveryWorkloadHasOne() {
         assertThat(Workloads.ALL)

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.chaos;
+
+import dev.dunlin.chaos.cluster.ClusterSettings;
+import dev.dunlin.chaos.cluster.HarnessException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+
+/// The memory settings of the nodes.
+enum NodeMemory {
+    /// Those of the launcher or the image, without `maxmemory`.
+    DEFAULT,
+    /// The `maxmemory`, Java heap and buffer memory of the Helm chart's default pod.
+    CHART;
+
+    private static final String CHART_FILE = "chart-memory.properties";
+
+    String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /// {@return `plain` with these settings} A `maxmemory` that it has already stays.
+    ClusterSettings applyTo(ClusterSettings plain) {
+        if (this == DEFAULT) {
+            return plain;
+        }
+        var chart = new Properties();
+        try (InputStream in = NodeMemory.class.getResourceAsStream(CHART_FILE)) {
+            chart.load(Objects.requireNonNull(in));
+        } catch (IOException e) {
+            throw new HarnessException("cannot read " + CHART_FILE, e);
+        }
+        return plain.withDefaults(Map.of("maxmemory", chart.getProperty("maxmemory")))
+                .withJavaOptions(List.of(chart.getProperty("java-options").split(" ", -1)));
+    }
+}
