@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.TreeMap;
 
 /// The memory settings of the nodes.
 enum NodeMemory {
@@ -24,7 +25,7 @@ enum NodeMemory {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /// {@return `plain` with these settings} A `maxmemory` that it has already stays.
+    /// {@return `plain` with these settings} A directive that it has already stays.
     ClusterSettings applyTo(ClusterSettings plain) {
         if (this == DEFAULT) {
             return plain;
@@ -35,7 +36,9 @@ enum NodeMemory {
         } catch (IOException e) {
             throw new HarnessException("cannot read " + CHART_FILE, e);
         }
-        return plain.withDefaults(Map.of("maxmemory", chart.getProperty("maxmemory")))
-                .withJavaOptions(List.of(chart.getProperty("java-options").split(" ", -1)));
+        Map<String, String> directives = new TreeMap<>();
+        chart.stringPropertyNames().forEach(name -> directives.put(name, chart.getProperty(name)));
+        String javaOptions = Objects.requireNonNull(directives.remove("java-options"));
+        return plain.withDefaults(directives).withJavaOptions(List.of(javaOptions.split(" ", -1)));
     }
 }
