@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.store.keyspace;
 
+import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
@@ -47,6 +48,9 @@ public final class Database {
 
     /// Created by the first [#sample].
     private @Nullable SlotPicker slotPicker;
+
+    /// Null while no value is observed.
+    private @Nullable ValueObservers observers;
 
     Database(int number, Keyspace keyspace, int slots) {
         this.number = number;
@@ -170,6 +174,14 @@ public final class Database {
     ///
     /// @return the entry's reference, which may have changed
     public int resizeValue(int slot, int ref, long hash, int valueBytes) {
+        if (observers != null && ValueKind.isString(Entry.kind(allocator.address(ref)))) {
+            observer(ref).replaced();
+        }
+        return resizeForPatch(slot, ref, hash, valueBytes);
+    }
+
+    /// Same as [#resizeValue], for a caller that reports the bytes it writes with [ValueObserver#bytesChanged].
+    public int resizeForPatch(int slot, int ref, long hash, int valueBytes) {
         beforeChange(ref);
         long entry = allocator.address(ref);
         int oldBytes = Entry.valueBytes(entry);
@@ -253,6 +265,7 @@ public final class Database {
             long key,
             int keyBytes,
             long targetHash) {
+        observer(ref).replaced();
         beforeChange(ref);
         long entry = allocator.address(ref);
         int moved =
@@ -282,6 +295,7 @@ public final class Database {
 
     /// Removes an entry and frees it. The table of a large collection is freed later, in slices.
     public void delete(int slot, int ref, long hash) {
+        observer(ref).replaced();
         beforeChange(ref);
         unlink(slot, ref, hash);
         freeEntry(ref);
@@ -334,11 +348,40 @@ public final class Database {
         keyspace.beforeElementChange(root, element);
     }
 
+    /// Reports the changes of an entry's value until [#stopObserving]. An earlier observer hears that the value was replaced.
+    public void observe(int ref, ValueObserver observer) {
+        if (observers == null) {
+            observers = new ValueObservers(keyspace);
+        }
+        observers.put(allocator.address(ref), observer).replaced();
+    }
+
+    public void stopObserving(byte[] key, ValueObserver observer) {
+        if (observers != null) {
+            observers.remove(key, observer);
+            observers = observers.isEmpty() ? null : observers;
+        }
+    }
+
+    /// {@return the observer of an entry's value, or [ValueObserver#NONE]}
+    public ValueObserver observer(int ref) {
+        return observers == null ? ValueObserver.NONE : observers.of(allocator.address(ref));
+    }
+
+    private void allReplaced() {
+        if (observers != null) {
+            observers.replaced(_ -> true);
+        }
+    }
+
     /// Removes all keys of a slot at once; their memory is freed later, in slices.
     public void dropSlot(int slot) {
         int root = roots[slot];
         if (root == Allocator.NULL) {
             return;
+        }
+        if (observers != null) {
+            observers.replaced(key -> roots.length == 1 || Slot.ofKey(key) == slot);
         }
         roots[slot] = Allocator.NULL;
         size -= index.size(root);
@@ -361,6 +404,7 @@ public final class Database {
 
     /// Removes all keys at once; their memory is freed later, in slices.
     public void clear() {
+        allReplaced();
         for (int slot = 0; slot < roots.length; slot++) {
             if (roots[slot] != Allocator.NULL) {
                 keyspace.dropSlot(number, slot, roots[slot], this::freeEntry);
@@ -376,6 +420,8 @@ public final class Database {
 
     /// Exchanges all content with another database of the same keyspace.
     void swapWith(Database other) {
+        allReplaced();
+        other.allReplaced();
         int[] otherRoots = other.roots;
         RefList otherExpiring = other.expiring;
         int otherSize = other.size;

@@ -12,7 +12,7 @@ import dev.dunlin.formats.memory.Memory;
 /// node     0          4      8       12      16           a block of its own
 ///          | previous | next | flags | bytes | gap | content ...
 ///
-/// flags: bits 0-7 for the owner of the chain, bit 8 pinned, bit 9 removed from its chain while pinned, bits 16-31 size of the gap
+/// flags: bits 0-7 for the owner of the chain, bit 8 pinned, bit 9 removed from its chain while pinned, bit 10 bookmarked, bits 16-31 size of the gap
 /// ```
 ///
 /// The gap lets the content grow and shrink at its start without being moved.
@@ -42,12 +42,15 @@ public final class NodeChain {
     private static final int OWN_MASK = 0xFF;
     private static final int PINNED_FLAG = 0x100;
     private static final int LEFT_FLAG = 0x200;
+    private static final int BOOKMARK_FLAG = 0x400;
     private static final int GAP_SHIFT = 16;
 
     private final Allocator allocator;
 
     /// Bytes of nodes that only a snapshot still needs.
     private long leftBytes;
+
+    private long lostBookmarks;
 
     public NodeChain(Allocator allocator) {
         this.allocator = allocator;
@@ -109,6 +112,7 @@ public final class NodeChain {
         if (!allocator.isLeaving(node) || isPinned(node)) {
             return node;
         }
+        loseBookmark(node);
         int moved = allocator.move(node);
         link(header, previous(moved), moved);
         link(header, moved, next(moved));
@@ -178,6 +182,7 @@ public final class NodeChain {
 
     /// Frees a node that no chain refers to any more. A pinned node is freed when it is unpinned.
     public void free(int node) {
+        loseBookmark(node);
         if (isPinned(node)) {
             flags(node, flags(node) | LEFT_FLAG);
             leftBytes += allocator.capacity(node);
@@ -233,6 +238,24 @@ public final class NodeChain {
     /// {@return how many bytes of content a node for `bytes` bytes will have room for}
     public long capacityFor(long bytes) {
         return allocator.capacityFor(NODE_HEADER_BYTES + bytes) - NODE_HEADER_BYTES;
+    }
+
+    // Bookmarks
+
+    /// Says whether a reader keeps the node's reference between turns of the loop.
+    public void bookmark(int node, boolean on) {
+        flags(node, on ? flags(node) | BOOKMARK_FLAG : flags(node) & ~BOOKMARK_FLAG);
+    }
+
+    /// {@return how many bookmarked nodes were freed or moved} A kept reference is valid while this stays the same.
+    public long lostBookmarks() {
+        return lostBookmarks;
+    }
+
+    private void loseBookmark(int node) {
+        if ((flags(node) & BOOKMARK_FLAG) != 0) {
+            lostBookmarks++;
+        }
     }
 
     // Snapshots

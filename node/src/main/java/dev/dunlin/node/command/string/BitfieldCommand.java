@@ -133,6 +133,8 @@ final class BitfieldCommand {
                     reply.integer(old);
                 } else {
                     boolean set = operation == Operation.SET;
+                    // A field of 64 bits that is not aligned touches nine bytes.
+                    ctx.database().observer(ref).bytesChanged(position >>> 3, Long.BYTES + 1);
                     boolean changed =
                             write(
                                     value,

@@ -57,12 +57,14 @@ public final class BitmapCommands {
         boolean on = args.intAt(3, 0, 1, BIT_VALUE) == 1;
         int ref = ctx.writeString(args, 1);
         int oldBytes = ref == CommandContext.MISSING ? -1 : Entry.valueBytes(ctx.entry(ref));
-        long entry = ctx.entry(stretch(ctx, args, ref, position));
+        ref = stretch(ctx, args, ref, position);
+        long entry = ctx.entry(ref);
         long value = Entry.value(entry);
         boolean old = Bitmap.bit(value, position);
         // A command that changes nothing need not be logged.
         if (old != on || Entry.valueBytes(entry) != oldBytes) {
             Bitmap.bit(value, position, on);
+            ctx.database().observer(ref).bytesChanged(position >>> 3, 1);
             ctx.changed(args, 1);
         }
         reply.integer(old);
@@ -201,7 +203,7 @@ public final class BitmapCommands {
             oldBytes = Entry.valueBytes(ctx.entry(ref));
             target =
                     ctx.database()
-                            .resizeValue(
+                            .resizeForPatch(
                                     args.slot(1), ref, args.hash(1), Math.max(oldBytes, wanted));
             Entry.kind(ctx.entry(target), ValueKind.STRING_RAW);
         }

@@ -70,7 +70,8 @@ final class StringRangeCommands {
     private static void write(
             CommandContext ctx, Args args, int ref, int offset, int argument, int bytes) {
         int oldBytes = Entry.valueBytes(ctx.entry(ref));
-        int target = ctx.database().resizeValue(args.slot(1), ref, args.hash(1), bytes);
+        int target = ctx.database().resizeForPatch(args.slot(1), ref, args.hash(1), bytes);
+        ctx.database().observer(target).bytesChanged(offset, args.bytes(argument));
         long entry = ctx.entry(target);
         Entry.kind(entry, ValueKind.STRING_RAW);
         long value = Entry.value(entry);

@@ -120,6 +120,7 @@ public final class ArrayValue extends OpenValue<ArrayValue> {
     /// @return whether the index had no element
     public boolean set(long index, long address, int bytes) {
         database.beforeChange(ref);
+        observer().arraySet(index, address, bytes);
         return set(value(), index, address, bytes);
     }
 
@@ -153,6 +154,9 @@ public final class ArrayValue extends OpenValue<ArrayValue> {
             removed += elements;
         }
         addToCount(value(), -removed);
+        if (removed > 0) {
+            observer().arrayRemoved(low, high);
+        }
         return removed;
     }
 
@@ -168,6 +172,7 @@ public final class ArrayValue extends OpenValue<ArrayValue> {
 
     /// Makes the array a ring of another size. The newest elements without a gap between them stay, oldest first, from index 0 on.
     public void resizeRing(long size) {
+        observer().replaced();
         database.beforeChange(ref);
         long length = length();
         long most = Math.min(size, count());

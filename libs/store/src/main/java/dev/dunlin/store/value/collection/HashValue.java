@@ -571,6 +571,7 @@ public final class HashValue extends OpenValue<HashValue> {
             long time = keptTime(old, keepTime);
             if (old != Allocator.NULL && timeOf(old) == time && fits(old)) {
                 database.beforeElementChange(root, old);
+                elementChanged(old);
                 long entry = allocator.address(old);
                 Entry.valueBytes(entry, valueElement.textBytes());
                 valueElement.copyText(Entry.value(entry));
@@ -606,6 +607,7 @@ public final class HashValue extends OpenValue<HashValue> {
     private boolean place(int root, int old, int pair, long hash) {
         if (old == Allocator.NULL) {
             index.insert(root, pair, hash);
+            elementChanged(pair);
             return true;
         }
         boolean hidden = isHidden(timeOf(old));
@@ -615,6 +617,7 @@ public final class HashValue extends OpenValue<HashValue> {
 
     private void replaceInTable(int root, int old, int pair, long hash) {
         database.beforeElementChange(root, old);
+        elementChanged(pair);
         index.replace(root, old, hash, pair);
         if (isTimed()) {
             times.replace(heap(), old, pair);
@@ -625,6 +628,7 @@ public final class HashValue extends OpenValue<HashValue> {
 
     private void removeFromTable(int root, int pair, long hash) {
         database.beforeElementChange(root, pair);
+        elementChanged(pair);
         index.remove(root, pair, hash);
         if (isTimed()) {
             times.remove(heap(), pair);
@@ -642,6 +646,7 @@ public final class HashValue extends OpenValue<HashValue> {
         }
         if (old != NO_TIME && atMs != NO_TIME) {
             database.beforeElementChange(root, pair);
+            elementChanged(pair);
             times.change(heap(), pair, atMs);
         } else {
             replaceInTable(root, pair, times.copy(pair, atMs), hash);

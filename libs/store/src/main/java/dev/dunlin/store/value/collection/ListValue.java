@@ -6,6 +6,7 @@ import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.keyspace.ValueObserver;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.offheap.NodeChain;
@@ -122,6 +123,52 @@ public final class ListValue extends OpenValue<ListValue> {
                         ? ListNodes.PLAIN_ELEMENT
                         : inListpack(listpack, at - nodes.locatedBefore(), nodes.elements(node));
         return true;
+    }
+
+    /// Same as [#seek(long)] in a large list, but without a search if the bookmark is at the element's node.
+    public boolean seek(long index, ListBookmark bookmark) {
+        int marked = bookmark.nodeOf(index, nodes);
+        if (marked == Allocator.NULL) {
+            return seek(index);
+        }
+        enter(marked);
+        element =
+                listpack == 0
+                        ? ListNodes.PLAIN_ELEMENT
+                        : Listpack.at(listpack, index - bookmark.before());
+        return true;
+    }
+
+    /// Sets a bookmark at the current element of a large list, which has this index.
+    public void mark(long index, ListBookmark bookmark) {
+        bookmark.set(node, index - indexInNode(), nodes.elements(node));
+    }
+
+    /// {@return the index of the current element of a large list} It is counted from the nearer end.
+    private long index() {
+        long before = 0;
+        long behind = 0;
+        int left = nodes.previous(node);
+        int right = node;
+        while (left != Allocator.NULL && right != Allocator.NULL) {
+            before += nodes.elements(left);
+            behind += nodes.elements(right);
+            left = nodes.previous(left);
+            right = nodes.next(right);
+        }
+        return (left == Allocator.NULL ? before : count() - behind) + indexInNode();
+    }
+
+    private int indexInNode() {
+        int index = 0;
+        if (listpack != 0) {
+            for (int at = Listpack.first(listpack);
+                    at != element;
+                    at = Listpack.next(listpack, at)) {
+                index++;
+            }
+        }
+        return index;
     }
 
     private void enter(int listNode) {
@@ -258,6 +305,7 @@ public final class ListValue extends OpenValue<ListValue> {
             insertPacked(first ? Listpack.first(value()) : Listpack.end(value()), made);
         } else {
             database.beforeChange(ref);
+            observer().listPushed(first, made.entryBytes());
             nodes.push(value(), first, made);
         }
     }
@@ -269,6 +317,10 @@ public final class ListValue extends OpenValue<ListValue> {
             insertPacked(behind ? Listpack.next(value(), element) : element, pushed);
         } else {
             database.beforeChange(ref);
+            if (isObserved()) {
+                show();
+                observer().listInserted(index(), behind, elementAddress, elementBytes, text, bytes);
+            }
             nodes.insert(value(), node, element, behind, pushed);
         }
     }
@@ -288,6 +340,9 @@ public final class ListValue extends OpenValue<ListValue> {
             Listpack.replace(value(), element, pushed);
         } else {
             database.beforeChange(ref);
+            if (isObserved()) {
+                observer().listSet(index(), text, bytes);
+            }
             nodes.replace(value(), node, element, pushed);
         }
     }
@@ -297,6 +352,7 @@ public final class ListValue extends OpenValue<ListValue> {
     public void removeFromEnd(boolean first, long elements) {
         database.beforeChange(ref);
         if (!isPacked()) {
+            observer().listTrimming(first, Math.min(elements, count()), count());
             nodes.removeFromEnd(value(), first, elements);
             return;
         }
@@ -315,6 +371,9 @@ public final class ListValue extends OpenValue<ListValue> {
     public long remove(boolean first, long elementsMax) {
         database.beforeChange(ref);
         if (!isPacked()) {
+            if (isObserved()) {
+                reportMatches(observer(), first, elementsMax);
+            }
             return nodes.remove(value(), wanted, elementsMax, first);
         }
         long removed = 0;
@@ -337,6 +396,23 @@ public final class ListValue extends OpenValue<ListValue> {
         return removed;
     }
 
+    private void reportMatches(ValueObserver observer, boolean first, long elementsMax) {
+        long found = 0;
+        long index = first ? 0 : count() - 1;
+        for (boolean there = seek(index);
+                there && found < elementsMax;
+                there = first ? next() : previous()) {
+            if (isWanted()) {
+                show();
+                observer.listMatchRemoved(
+                        first ? index - found : index, elementAddress, elementBytes);
+                found++;
+            }
+            index += first ? 1 : -1;
+        }
+        observer.listMatchesRemoved(first);
+    }
+
     /// Frees memory that a list which has lost elements no longer needs. A large list may become small.
     public void shrink() {
         if (isPacked()) {
@@ -349,6 +425,7 @@ public final class ListValue extends OpenValue<ListValue> {
         }
         int bytes = nodes.bytes(only);
         if (limit.isHalved(bytes, nodes.elements(only))) {
+            observer().replaced();
             resize(bytes);
             Memory.copy(nodes.content(only), value(), bytes);
             Entry.kind(allocator.address(ref), ValueKind.LIST_LISTPACK);

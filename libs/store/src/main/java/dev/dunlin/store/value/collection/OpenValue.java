@@ -3,6 +3,7 @@ package dev.dunlin.store.value.collection;
 
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.keyspace.ValueObserver;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.value.encoding.PackFrame;
@@ -105,5 +106,24 @@ public abstract class OpenValue<V extends OpenValue<V>> {
     /// {@return the address of the value}
     protected final long value() {
         return Entry.value(allocator.address(ref));
+    }
+
+    /// {@return what must hear of changes to the value, which was opened for changing}
+    public final ValueObserver observer() {
+        return database.observer(ref);
+    }
+
+    protected final boolean isObserved() {
+        return !ValueObserver.NONE.equals(observer());
+    }
+
+    /// Reports an element of a table that is added, changed or removed.
+    final void elementChanged(int element) {
+        if (isObserved()) {
+            long entry = allocator.address(element);
+            observer()
+                    .elementChanged(
+                            Entry.key(entry), Entry.keyBytes(entry), Entry.valueBytes(entry));
+        }
     }
 }

@@ -384,6 +384,9 @@ public final class SetValue extends OpenValue<SetValue> {
             return false;
         }
         beforeChange();
+        if (!draft) {
+            observer().elementChanged(member.address(), member.bytes(), 0);
+        }
         tables.add(root, member);
         return true;
     }
@@ -466,6 +469,7 @@ public final class SetValue extends OpenValue<SetValue> {
     private void removeElement(int there, long hash) {
         if (!draft) {
             database.beforeElementChange(root(), there);
+            elementChanged(there);
         }
         index.remove(root(), there, hash);
         allocator.free(there);

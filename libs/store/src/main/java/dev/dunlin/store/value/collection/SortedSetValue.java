@@ -508,6 +508,7 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
         int element = index.find(table, member, bytes, index.hash(member, bytes));
         database.beforeChange(ref);
         if (element == Allocator.NULL) {
+            observer().elementChanged(member, bytes, Double.BYTES);
             addNew(table, tree(), member, bytes, newScore);
             return true;
         }
@@ -515,6 +516,7 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
         double old = Double.longBitsToDouble(Memory.getLong(Entry.value(entry)));
         if (old != newScore) {
             database.beforeElementChange(table, element);
+            elementChanged(element);
             int tree = tree();
             trees.seeking(member, bytes).remove(tree, ScoreTree.key(old), 0);
             Memory.putLong(Entry.value(entry), Double.doubleToRawLongBits(newScore));
@@ -539,6 +541,7 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     private void removeLarge(int element) {
         int table = table();
         database.beforeElementChange(table, element);
+        elementChanged(element);
         long entry = allocator.address(element);
         long key = Entry.key(entry);
         int bytes = Entry.keyBytes(entry);
