@@ -2,7 +2,9 @@
 package dev.dunlin.node.replication;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /// Clients blocked in WAIT and WAITAOF. Each waits until enough replicas, or enough disks, have reached an
 /// offset, or until its timeout.
@@ -32,7 +34,7 @@ public final class AckWaits {
         }
     }
 
-    private final List<Wait> waits = new ArrayList<>();
+    private final Set<Wait> waits = new LinkedHashSet<>();
 
     /// Blocks a client.
     ///
@@ -66,7 +68,7 @@ public final class AckWaits {
                 done.add(wait);
             }
         }
-        waits.removeAll(done);
+        done.forEach(waits::remove);
         for (Wait wait : done) {
             wait.onDone.run();
         }
