@@ -8,7 +8,7 @@ import io.netty.util.internal.PlatformDependent;
 ///
 /// ```
 /// N, direct memory       1/2 clients: requests and replies | 1/4 old data that a snapshot still has to write | the rest: sockets, files
-/// N once more, outside   3/4 the log, as far as replicas are behind | 1/4 the log, as far as the append-only file is behind
+/// N once more, outside   1/4 the log beyond its backlog, which replicas and the append-only file share | the rest: fragmentation
 /// ```
 ///
 /// So data, heap and 2 N are what a node takes besides the JVM itself. The backlog and clients' buffers also count for `maxmemory`.
@@ -55,8 +55,13 @@ public record BufferShares(long directBytes) {
         return Math.min(FILE_BYTES_MAX, directBytes / 4);
     }
 
-    /// {@return how much of the log may be kept for replicas that are behind}
+    /// {@return how much of the log may be in memory for replicas for a moment} The writes of the largest script must fit.
     public long logBytes() {
         return directBytes * 3 / 4;
+    }
+
+    /// {@return how much of the log may stay in memory for replicas that lag} The rest goes to disk.
+    public long lastingLogBytes() {
+        return directBytes / 4;
     }
 }

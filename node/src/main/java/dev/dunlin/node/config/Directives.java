@@ -52,7 +52,7 @@ public final class Directives {
     public static final Setting<String> MAX_MEMORY_CLIENTS = CLIENTS.mutable("maxmemory-clients", SpecialTypes.memoryOrPercent(), "0",
             "memory for the buffers of all clients, as bytes or as a share of `maxmemory`; the largest are disconnected first; 0 applies only the limit that follows from `DUNLIN_DIRECT`");
     public static final Setting<BufferLimits> OUTPUT_BUFFER_LIMIT = CLIENTS.mutable("client-output-buffer-limit", new BufferLimits.Type(), BufferLimits.DEFAULT,
-            "limits of a client's output buffer, above which the client is disconnected: hard limit, soft limit, and seconds for which the soft limit may be exceeded");
+            "limits of a client's output buffer, above which the client is disconnected: hard limit, soft limit, and seconds for which the soft limit may be exceeded. For replicas, the hard limit counts memory beyond the backlog, and the soft limit applies only while they read nothing; see `repl-spill-limit`");
     public static final Setting<Long> QUERY_BUFFER_BYTES_MAX = CLIENTS.mutable("client-query-buffer-limit", memory(1 << 20), 1L << 30,
             "bytes of one request, or of a transaction that has not run yet");
     public static final Setting<Long> MAX_BULK_BYTES = CLIENTS.mutable("proto-max-bulk-len", memory(1 << 20), 512L << 20,
@@ -235,6 +235,8 @@ public final class Directives {
             "bytes of the replication stream kept for replicas that reconnect; at least 16kb are kept");
     public static final Setting<Long> REPL_BACKLOG_TTL = REPLICATION.mutable("repl-backlog-ttl", longInteger(0, Long.MAX_VALUE), 3600L,
             "seconds after the last replica has gone until the backlog is freed; 0 for never. In a cluster it is kept while the shard has other nodes");
+    public static final Setting<Long> REPL_SPILL_LIMIT = REPLICATION.mutable("repl-spill-limit", memory(0), 4L << 30,
+            "how far a replica or a follower may lag, also during a full sync. Its part of the replication stream waits in temporary files in `dir`; 0 keeps it in memory only");
     public static final Setting<Long> CHANGE_FEED_BACKLOG_BYTES = REPLICATION.mutable("change-feed-backlog-size", memory(0), 64L << 20,
             "the least backlog while an archive or a standby follows the cluster, but at most a sixteenth of maxmemory. A follower that misses more copies the shard again");
     public static final Setting<Integer> REPL_TIMEOUT = REPLICATION.mutable("repl-timeout", integer(1, MAX), 60,

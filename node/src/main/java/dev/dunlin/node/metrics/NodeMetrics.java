@@ -176,6 +176,8 @@ final class NodeMetrics {
         page.gauge("dunlin_replica_silence_seconds", links.silentMsMax() / 1e3, "The longest time since a replica was last heard from.");
         page.counters("dunlin_syncs_total", by("kind", Map.of("full", stats.fullSyncs(), "partial", stats.partialSyncs())),
                 "Syncs that replicas were given.");
+        page.gauge("dunlin_replication_spill_bytes", links.spilledBytes(), "The replication stream that waits on disk for lagging replicas.");
+        page.counter("dunlin_replicas_dropped_total", links.droppedReplicas(), "Times that a replica, backup or follower was dropped for its lag, or because its snapshot failed.");
         page.counter("dunlin_divergences_total", links.divergences(),
                 "Times that a write of the primary could not be applied, or that the files loaded at startup lacked a write.");
         page.counter("dunlin_older_primaries_total", links.olderPrimaries(), "Times that the primary came back without writes that this replica had.");

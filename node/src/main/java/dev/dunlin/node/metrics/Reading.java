@@ -88,7 +88,9 @@ public record Reading(
             long silentMsMax,
             SyncStatus sync,
             long divergences,
-            long olderPrimaries) {
+            long olderPrimaries,
+            long spilledBytes,
+            long droppedReplicas) {
         static Links of(Replication replication, long steadyMs) {
             long offset = replication.log().offset();
             long lagBytes = 0;
@@ -108,7 +110,9 @@ public record Reading(
                     silentMs,
                     replication.asReplica().syncStatus(),
                     replication.stats().divergences(),
-                    replication.stats().olderPrimaries());
+                    replication.stats().olderPrimaries(),
+                    replication.spilledBytes(),
+                    replication.stats().droppedReplicas());
         }
     }
 

@@ -11,6 +11,7 @@ import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +23,11 @@ import org.slf4j.LoggerFactory;
 /// Thread: the node's loop.
 final class FullSync {
     private static final Logger LOG = LoggerFactory.getLogger(FullSync.class);
+
+    /// A slice with a long string is sent in pieces. Each shows that the replica makes progress, and TLS copies only one at a time.
+    private static final int PIECE_BYTES = 256 << 10;
+
+    private static final int PIECES_PER_TURN = 16;
 
     private final SnapshotCut cut;
     private final SnapshotSource source;
@@ -36,6 +42,9 @@ final class FullSync {
     private boolean sending;
     private boolean done;
     private boolean scheduled;
+
+    /// The part of the latest slice that the sockets have not accepted yet.
+    private @Nullable ByteBuf unsent;
 
     /// @param marked whether a mark ends the data set; otherwise its size is sent first, so the source must know the size
     ///     before anything can be sent
@@ -70,18 +79,14 @@ final class FullSync {
                 && !feeds.contains(feed);
     }
 
-    /// {@return roughly what fraction of the data set was sent, from 0 to 1}
-    double sentPart() {
-        return source.givenPart();
+    /// {@return whether a replica could take more, but has to wait for the others}
+    boolean hasReadyFeed() {
+        return feeds.stream().anyMatch(PrimaryFeed::writable);
     }
 
-    boolean isCrowded() {
-        return source.isCrowded();
-    }
-
-    void add(PrimaryFeed feed, ReplicationLog log, LogReaderLimit limit) {
+    void add(PrimaryFeed feed, ReplicationLog log) {
         feeds.add(feed);
-        feed.announce(cut, log, limit);
+        feed.announce(cut, log);
     }
 
     /// A replica has disconnected. When none is left, the snapshot is abandoned.
@@ -123,14 +128,14 @@ final class FullSync {
             // Without this, the sync would stall, and no other could start.
             if (!host.endsNode(e)) {
                 LOG.error("full sync failed", e);
-                closeAll();
+                fail(e.toString());
             }
         }
     }
 
     private void proceed() {
         if (source.failure() != null) {
-            closeAll();
+            fail(source.failure());
             return;
         }
         if (!sending) {
@@ -140,28 +145,48 @@ final class FullSync {
             }
             begin();
         }
-        for (PrimaryFeed feed : feeds) {
-            if (!feed.writable()) {
-                // Its feed schedules the next turn when the socket has drained.
-                return;
-            }
+        if (!allWritable()) {
+            // A feed schedules the next turn when its socket has drained.
+            return;
         }
         int bytes = pace.begin(System.nanoTime());
         if (bytes == 0) {
             schedule();
             return;
         }
-        ByteBuf slice = source.next(bytes);
-        if (slice != null) {
-            send(slice);
+        if (unsent == null) {
+            unsent = source.next(bytes);
         }
+        boolean hadBytes = unsent != null;
+        sendPieces();
         pace.end(System.nanoTime());
         if (source.failure() != null) {
-            closeAll();
-        } else if (source.ended()) {
+            fail(source.failure());
+        } else if (unsent == null && source.ended()) {
             end();
-        } else if (slice != null) {
+        } else if (hadBytes) {
             schedule();
+        }
+    }
+
+    private boolean allWritable() {
+        for (PrimaryFeed feed : feeds) {
+            if (!feed.writable()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void sendPieces() {
+        for (int i = 0; i < PIECES_PER_TURN && unsent != null && allWritable(); i++) {
+            ByteBuf rest = unsent;
+            if (rest.readableBytes() > PIECE_BYTES) {
+                send(rest.readRetainedSlice(PIECE_BYTES));
+            } else {
+                unsent = null;
+                send(rest);
+            }
         }
     }
 
@@ -191,11 +216,13 @@ final class FullSync {
         }
     }
 
-    private void closeAll() {
+    private void fail(String reason) {
         List<PrimaryFeed> failed = List.copyOf(feeds);
         finish();
         for (PrimaryFeed feed : failed) {
-            feed.close();
+            feed.fail(
+                    new SyncFailure(
+                            SyncFailure.Reason.SNAPSHOT_FAILED, "the snapshot failed: " + reason));
         }
     }
 
@@ -203,6 +230,10 @@ final class FullSync {
         if (!done) {
             done = true;
             feeds.clear();
+            if (unsent != null) {
+                unsent.release();
+                unsent = null;
+            }
             source.close();
             onDone.run();
         }

@@ -14,10 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: the node's loop. The slices may be released by any thread.
 public final class LogReader implements AutoCloseable {
-    private static final long NOT_OVER = -1;
-
     private final ReplicationLog log;
-    private final LogReaderLimit limit;
+    private LogReaderLimit limit;
     private final Runnable onAvailable;
 
     /// Start and end offsets, oldest first, of records that are not effects of writes (PING, REPLCONF GETACK, PUBLISH); null for a reader
@@ -27,11 +25,10 @@ public final class LogReader implements AutoCloseable {
     private @Nullable LogChunk chunk;
     private long offset;
     private boolean overrun;
-    private long overSoftSinceMs = NOT_OVER;
 
     LogReader(
             ReplicationLog log,
-            LogChunk chunk,
+            @Nullable LogChunk chunk,
             long offset,
             LogReaderLimit limit,
             boolean effectsOnly,
@@ -42,7 +39,27 @@ public final class LogReader implements AutoCloseable {
         this.limit = limit;
         this.onAvailable = onAvailable;
         this.controls = effectsOnly ? new ArrayDeque<>() : null;
-        chunk.pins++;
+        if (chunk == null) {
+            overrun = true;
+        } else {
+            chunk.pins++;
+        }
+    }
+
+    /// {@return another reader of all records, with the same position and limit}
+    LogReader copy(Runnable callback) {
+        return log.add(new LogReader(log, chunk, offset, limit, false, callback));
+    }
+
+    void limit(LogReaderLimit changed) {
+        limit = changed;
+    }
+
+    /// Moves forward to an offset that is published.
+    void skipTo(long target) {
+        for (LogChunk current = enter(target); current != null; current = enter(target)) {
+            offset = Math.min(target, current.end());
+        }
     }
 
     /// {@return the next slice of at most `maxBytes` bytes, or null when all published bytes were read} The caller must release
@@ -132,22 +149,6 @@ public final class LogReader implements AutoCloseable {
         // then.
         unpin();
         log.remove(this);
-    }
-
-    /// {@return whether the reader exceeds one of its limits} `steadyMs` only matters for the soft one.
-    boolean overLimit(long endOffset, long backlogBytes, long steadyMs) {
-        long lag = endOffset - offset;
-        if (limit.overHard(lag, backlogBytes)) {
-            return true;
-        }
-        if (!limit.overSoft(lag)) {
-            overSoftSinceMs = NOT_OVER;
-            return false;
-        }
-        if (overSoftSinceMs == NOT_OVER) {
-            overSoftSinceMs = steadyMs;
-        }
-        return steadyMs - overSoftSinceMs >= limit.softMs();
     }
 
     boolean overHardLimit(long endOffset, long backlogBytes) {

@@ -1,25 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
-/// How far a [LogReader] may lag: `client-output-buffer-limit replica <hard> <soft> <soft
-/// seconds>`.
+/// How far a reader of the log may lag: `client-output-buffer-limit replica <hard> <soft> <soft seconds>`, and `repl-spill-limit`.
 ///
-/// @param hardBytes a reader that is further behind is overrun at once; 0 for no limit. The size of the backlog counts instead if
-///     it is larger, because that much is kept anyway.
-/// @param softBytes a reader that is further behind for `softMs` without a break is overrun; 0 for no limit
-/// @param softMs how long a reader may stay above `softBytes`
-public record LogReaderLimit(long hardBytes, long softBytes, long softMs) {
-    /// Redis's default for replicas.
-    public static final LogReaderLimit REPLICA = new LogReaderLimit(256L << 20, 64L << 20, 60_000);
+/// @param hardBytes how much the log may keep in memory for a [LogReader], beyond the backlog; 0 for no limit
+/// @param lastingBytes the same for longer than a large write needs to reach the disk or the replica; 0 for no limit
+/// @param softBytes a replica that lags more is dropped when it has read nothing for `softMs`; 0 for no limit
+/// @param spillBytes how far a replica may lag if its log is on disk; 0 to use no disk
+public record LogReaderLimit(
+        long hardBytes, long lastingBytes, long softBytes, long softMs, long spillBytes) {
+    /// The default for replicas.
+    public static final LogReaderLimit REPLICA =
+            new LogReaderLimit(256L << 20, 0, 64L << 20, 60_000, 4L << 30);
 
     /// Never overrun: the reader's owner makes sure that not too much piles up.
-    public static final LogReaderLimit NONE = new LogReaderLimit(0, 0, 0);
+    public static final LogReaderLimit NONE = new LogReaderLimit(0, 0, 0, 0, 0);
 
-    boolean overHard(long lag, long backlogBytes) {
-        return hardBytes > 0 && lag > Math.max(hardBytes, backlogBytes);
-    }
-
-    boolean overSoft(long lag) {
-        return softBytes > 0 && lag > softBytes;
+    boolean overHard(long lagBytes, long backlogBytes) {
+        return hardBytes > 0 && lagBytes - backlogBytes > hardBytes;
     }
 }

@@ -21,9 +21,8 @@ import org.slf4j.LoggerFactory;
 ///                                             $EOF:<mark> data <mark>   (silence until the first ACK) log ...
 /// ```
 ///
-/// Its [LogReader] is opened as soon as the offset is fixed, even if the log cannot be sent yet; the reader's limit bounds how
-/// much memory that may take. Bytes are sent only while the socket accepts them, so a slow replica keeps chunks of the log in
-/// memory and has no queue of its own.
+/// Its [FeedReader] is opened as soon as the offset is fixed, even if the log cannot be sent yet. Bytes are sent only while the
+/// socket accepts them, so a slow replica has no queue of its own.
 ///
 /// A reader outside a lossless shard gets only committed writes. The log stops at the commit offset, and the last slice of the
 /// data set waits until all writes in it are committed (ADR 49).
@@ -48,6 +47,12 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
         /// The socket accepts bytes of the data set again.
         void onWritable(PrimaryFeed feed);
 
+        /// The feed is about to be closed, because it cannot go on.
+        void onFailed(PrimaryFeed feed, SyncFailure failure);
+
+        /// The receiver has been sent all that it has asked for so far. Called once.
+        void onCaughtUp(PrimaryFeed feed);
+
         /// The connection is closed.
         void onClosed(PrimaryFeed feed);
     }
@@ -57,10 +62,13 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
     private final ReplicaProgress progress;
     private final ReplicationHost host;
     private final ReplicationStats stats;
+    private final LogSpill spill;
     private final Owner owner;
-    private @Nullable LogReader reader;
+    private @Nullable FeedReader reader;
     private OptionalLong sharedOffset = OptionalLong.empty();
     private boolean closed;
+    private boolean failed;
+    private boolean caughtUp;
 
     /// The offset that must be committed before the data set is complete.
     private long snapshotOffset;
@@ -86,6 +94,7 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
             ReplicaProgress progress,
             ReplicationHost host,
             ReplicationStats stats,
+            LogSpill spill,
             Owner owner) {
         this.socket = new PeerSocket(channel);
         this.loop = channel.eventLoop();
@@ -93,6 +102,7 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
         this.options = options;
         this.progress = progress;
         this.host = host;
+        this.spill = spill;
         this.owner = owner;
         channel.config().setWriteBufferWaterMark(WATER_MARK);
         channel.pipeline().addFirst(this);
@@ -110,9 +120,9 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
     // ---- Partial sync ----
 
     /// Continues at `nextByte`, which must be in the backlog.
-    void startPartial(ReplicationState state, long nextByte, LogReaderLimit limit) {
+    void startPartial(ReplicationState state, long nextByte) {
         sendLine(options.psync2() ? "+CONTINUE " + state.history().id() : "+CONTINUE");
-        openReader(state.log(), nextByte - 1, limit);
+        reader = spill.open(nextByte - 1, this::pump);
         progress.enter(ReplicaState.ONLINE, host.steadyMs());
         pump();
     }
@@ -128,14 +138,14 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
     }
 
     /// Tells the replica at which offset its snapshot was taken, and keeps the log from there on.
-    void announce(SnapshotCut cut, ReplicationLog log, LogReaderLimit limit) {
+    void announce(SnapshotCut cut, ReplicationLog log) {
         snapshotOffset = Math.min(cut.offset(), log.effectsOffset());
         if (progress.sendsAcks()) {
             String shared = sharedOffset.isPresent() ? " " + sharedOffset.getAsLong() : "";
             sendLine("+FULLRESYNC " + cut.id() + " " + cut.offset() + shared);
         }
         if (!options.rdbOnly()) {
-            openReader(log, cut.offset(), limit);
+            reader = spill.open(cut.offset(), this::pump);
         }
     }
 
@@ -211,6 +221,7 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
             return;
         }
         if (options.rdbOnly()) {
+            owner.onCaughtUp(this);
             socket.closeAfterWrites();
             return;
         }
@@ -225,6 +236,8 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
         progress.onAck(offset, host.steadyMs());
         if (progress.state() == ReplicaState.AWAIT_ACK) {
             progress.enter(ReplicaState.ONLINE, host.steadyMs());
+        }
+        if (!caughtUp) {
             pump();
         }
     }
@@ -237,7 +250,21 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
         socket.send("\n");
     }
 
+    /// Drops the receiver, and reports why.
+    void fail(SyncFailure failure) {
+        if (!failed && !closed) {
+            failed = true;
+            owner.onFailed(this, failure);
+            close();
+        }
+    }
+
     void close() {
+        if (reader != null) {
+            // The connection closes in a later task. A reset of the log until then is no failure.
+            reader.close();
+            reader = null;
+        }
         socket.close();
     }
 
@@ -272,13 +299,8 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
     }
 
     /// {@return bytes of the log that are kept for this replica}
-    long behindBytes(ReplicationLog log) {
-        LogReader from = reader;
-        return from == null || from.overrun() ? 0 : log.offset() - from.offset();
-    }
-
-    private void openReader(ReplicationLog log, long offset, LogReaderLimit limit) {
-        reader = log.openReader(offset, limit, this::pump);
+    long lagBytes() {
+        return reader == null ? 0 : reader.available();
     }
 
     void sendAtOnceUpTo(long offset) {
@@ -289,13 +311,13 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
     }
 
     private void pump() {
-        LogReader from = reader;
+        FeedReader from = reader;
         if (from == null
                 || !options.isFollower()
                 || from.offset() < urgentOffset
                 || from.available() >= SLICE_BYTES) {
             sendNow();
-        } else if (!batchScheduled && (from.available() > 0 || from.overrun())) {
+        } else if (!batchScheduled && (from.available() > 0 || from.failure() != null)) {
             batchScheduled = true;
             var _ = loop.schedule(this::sendBatch, FOLLOWER_BATCH_MS, TimeUnit.MILLISECONDS);
         }
@@ -323,17 +345,13 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
     }
 
     private void sendLog() {
-        LogReader from = reader;
+        FeedReader from = reader;
         if (from == null || closed) {
             return;
         }
-        if (from.overrun()) {
-            // The log has dropped what the replica needs next, so it must reconnect.
-            LOG.warn(
-                    "replica dropped replica={}:{} reason=output_buffer_limit",
-                    progress.ip(),
-                    progress.port());
-            close();
+        SyncFailure failure = from.failure();
+        if (failure != null) {
+            fail(failure);
             return;
         }
         if (progress.state() != ReplicaState.ONLINE) {
@@ -354,6 +372,12 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
         }
         if (written) {
             progress.onTook(host.steadyMs());
+        }
+        if (!caughtUp
+                && !progress.isLoading()
+                && (from.available() == 0 || from.offset() >= sendable)) {
+            caughtUp = true;
+            owner.onCaughtUp(this);
         }
         if (queued) {
             socket.flush();

@@ -70,6 +70,10 @@ public final class PrimaryRole {
         return feeds.refusedAddresses();
     }
 
+    List<DroppedReplicas.Drop> droppedReplicas() {
+        return feeds.dropped();
+    }
+
     /// {@return the addresses of the servers that get the log, although they are not in this node's cluster}
     List<String> outsideReplicas() {
         List<String> counted = addresses(acks().replicas());

@@ -37,12 +37,14 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
                     + " repl-assume-field-ttls yes if the replica is Redis 7.4 or later, or rdb-format common to drop them";
 
     private final ReplicationState state;
+    private final LogSpill spill;
     private final ReplicationHost host;
     private final EventLoop loop;
     private final ReplicaAcks acks = new ReplicaAcks();
     private final List<PrimaryFeed> feeds = new ArrayList<>();
     private final List<PrimaryFeed> waiting = new ArrayList<>();
     private final MemberMatching members = new MemberMatching(ReplicaFeeds::isHostOf);
+    private final DroppedReplicas dropped = new DroppedReplicas();
     private final RefusedReplicas refused = new RefusedReplicas();
 
     /// Null outside a cluster.
@@ -51,8 +53,9 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
     private @Nullable FullSync running;
     private long waitingSinceMs;
 
-    ReplicaFeeds(ReplicationState state, ReplicationHost host, EventLoop loop) {
+    ReplicaFeeds(ReplicationState state, LogSpill spill, ReplicationHost host, EventLoop loop) {
         this.state = state;
+        this.spill = spill;
         this.host = host;
         this.loop = loop;
     }
@@ -95,6 +98,10 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
         return refused.addresses(host.steadyMs());
     }
 
+    List<DroppedReplicas.Drop> dropped() {
+        return dropped.recent(host.steadyMs());
+    }
+
     /// Sends what has waited for a commit. Called at the end of each turn.
     void sendCommitted() {
         // A feed that is closed leaves the list.
@@ -127,12 +134,7 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
                         feed.progress().ip(),
                         feed.progress().port(),
                         nextByte);
-                feed.startPartial(
-                        state,
-                        nextByte,
-                        options.isFollower()
-                                ? ReplicaRoom.ofFollower(config.outputLimit())
-                                : config.outputLimit());
+                feed.startPartial(state, nextByte);
             }
             case PsyncDecision.Full(PsyncDecision.Reason reason) -> {
                 if (request.id().isPresent()) {
@@ -197,7 +199,8 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
                         sendsAcks,
                         ReplicaState.WAIT_SNAPSHOT,
                         host.steadyMs());
-        PrimaryFeed feed = new PrimaryFeed(channel, options, progress, host, state.stats(), this);
+        PrimaryFeed feed =
+                new PrimaryFeed(channel, options, progress, host, state.stats(), spill, this);
         feeds.add(feed);
         if (options.isFollower()) {
             acks.addFollower(progress);
@@ -215,7 +218,7 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
         state.ensureBacklog();
         state.stats().fullSyncs++;
         if (running != null && running.accepts(feed, wantsMark(feed, config))) {
-            running.add(feed, state.log(), config.outputLimit());
+            running.add(feed, state.log());
             return;
         }
         if (waiting.isEmpty()) {
@@ -225,42 +228,18 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
         startIfDue(config);
     }
 
-    /// Limits how much of the log replicas make the node keep: writes wait for replicas that make progress, and replicas that do
-    /// not are dropped. Called at each tick.
-    void watchRoom(ReplicationConfig config) {
-        ReplicationLog log = state.log();
-        long bytesMax = config.outputLimit().hardBytes();
-        if (bytesMax == 0 || feeds.isEmpty()) {
-            log.holdWritesAbove(Long.MAX_VALUE);
-            return;
-        }
-        long steadyMs = host.steadyMs();
-        double sent = running == null ? 0 : running.sentPart();
-        double share = 1;
-        for (PrimaryFeed feed : feeds) {
-            if (!feed.options().isFollower()) {
-                share = Math.min(share, ReplicaRoom.share(feed.progress(), sent, steadyMs));
-            }
-        }
-        long allowed = (long) (share * bytesMax);
-        log.holdWritesAbove(allowed);
-        boolean snapshotCrowded = running != null && running.isCrowded();
-        if (!log.holdsWrites() && !snapshotCrowded) {
-            return;
-        }
+    /// Drops the replicas that have stopped reading. Called at each tick.
+    void dropStalled(ReplicationConfig config) {
+        boolean othersWait = running != null && running.hasReadyFeed();
         for (PrimaryFeed feed : List.copyOf(feeds)) {
-            boolean holds =
-                    feed.behindBytes(log) > allowed / 2
-                            || (snapshotCrowded
-                                    && feed.progress().state() == ReplicaState.SEND_SNAPSHOT);
-            if (holds && ReplicaRoom.isStalled(feed.progress(), steadyMs)) {
-                LOG.warn(
-                        "replica dropped replica={}:{} reason=output_buffer behind_bytes={} silent_ms={}",
-                        feed.progress().ip(),
-                        feed.progress().port(),
-                        feed.behindBytes(log),
-                        feed.progress().lagMs(steadyMs));
-                feed.close();
+            if (!feed.writable()
+                    && LagRules.isStalled(
+                            config,
+                            feed.progress(),
+                            feed.lagBytes(),
+                            othersWait,
+                            host.steadyMs())) {
+                feed.fail(new SyncFailure(SyncFailure.Reason.STALLED, "it has stopped reading"));
             }
         }
     }
@@ -337,7 +316,7 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
             if (wantsMark(feed, config) == marked
                     && host.formatFor(feed.options()).equals(Optional.of(format))) {
                 waiting.remove(feed);
-                sync.add(feed, log, config.outputLimit());
+                sync.add(feed, log);
             }
         }
         waitingSinceMs = host.steadyMs();
@@ -381,6 +360,24 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
         if (running != null) {
             running.schedule();
         }
+    }
+
+    @Override
+    public void onFailed(PrimaryFeed feed, SyncFailure failure) {
+        LOG.warn(
+                "replica dropped replica={}:{} reason={} lag_bytes={} detail=\"{}\"",
+                feed.progress().ip(),
+                feed.progress().port(),
+                failure.reason().label(),
+                feed.lagBytes(),
+                failure.detail());
+        state.stats().droppedReplicas++;
+        dropped.add(feed.progress(), failure, host.steadyMs());
+    }
+
+    @Override
+    public void onCaughtUp(PrimaryFeed feed) {
+        dropped.caughtUp(feed.progress());
     }
 
     @Override

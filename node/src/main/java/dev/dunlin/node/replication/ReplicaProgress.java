@@ -18,8 +18,7 @@ public final class ReplicaProgress {
     private long ackOffset;
     private long fsyncedOffset = NO_OFFSET;
     private long heardMs;
-    private long stateSinceMs;
-    private long transferMs;
+    private boolean loading;
     private long tookMs;
     private @Nullable NodeId node;
 
@@ -33,12 +32,16 @@ public final class ReplicaProgress {
         this.sendsAcks = sendsAcks;
         this.state = state;
         this.heardMs = steadyMs;
-        this.stateSinceMs = steadyMs;
         this.tookMs = steadyMs;
     }
 
     /// REPLCONF ACK. An offset lower than the last one is ignored, because what was acknowledged stays acknowledged.
     public void onAck(long offset, long steadyMs) {
+        if (loading) {
+            // It could not read while it was loading.
+            loading = false;
+            tookMs = steadyMs;
+        }
         ackOffset = Math.max(ackOffset, offset);
         heardMs = steadyMs;
     }
@@ -61,26 +64,16 @@ public final class ReplicaProgress {
     /// Enters another state. This counts as hearing from the replica, so that a long transfer does not look like silence.
     public void enter(ReplicaState next, long steadyMs) {
         if (state == ReplicaState.SEND_SNAPSHOT) {
-            transferMs = steadyMs - stateSinceMs;
+            loading = sendsAcks;
         }
         state = next;
-        stateSinceMs = steadyMs;
+        tookMs = steadyMs;
         heardMs = steadyMs;
     }
 
     /// {@return the state of the replica}
     public ReplicaState state() {
         return state;
-    }
-
-    /// {@return when it entered its state}
-    long stateSinceMs() {
-        return stateSinceMs;
-    }
-
-    /// {@return how long it took to send the data set, 0 when none was sent}
-    long transferMs() {
-        return transferMs;
     }
 
     /// {@return when its socket last accepted bytes}
@@ -90,7 +83,7 @@ public final class ReplicaProgress {
 
     /// {@return whether it may still be loading the data set, because it has not acknowledged anything since}
     boolean isLoading() {
-        return transferMs > 0 && sendsAcks && ackOffset == 0;
+        return loading;
     }
 
     /// {@return the offset it acknowledged last}

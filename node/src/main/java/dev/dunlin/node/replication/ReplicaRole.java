@@ -35,6 +35,7 @@ public final class ReplicaRole {
     private @Nullable NodeId ownId;
     private @Nullable ReplicaLink link;
     private String lastLinkFailure = "";
+    private @Nullable String syncError;
     private boolean forgetHistory;
     private boolean throttled;
 
@@ -78,6 +79,7 @@ public final class ReplicaRole {
     /// Gives up the link to the previous primary, and all that was known about it.
     void begin(boolean wasPrimary, boolean sameShard) {
         closeLink("primary changed");
+        syncError = null;
         backoff.reset();
         olderPrimary.acceptAny();
         if (!sameShard) {
@@ -172,6 +174,11 @@ public final class ReplicaRole {
                 isRefusingPrimary(),
                 backoff.failures(),
                 backoff.remainingMs(host.steadyMs()));
+    }
+
+    /// {@return why the latest full sync has failed; null if none has since the link was last up}
+    @Nullable String syncError() {
+        return syncError;
     }
 
     private boolean isRefusingPrimary() {
@@ -304,6 +311,7 @@ public final class ReplicaRole {
                 }
                 if (entered == LinkState.CONNECTED) {
                     lastLinkFailure = "";
+                    syncError = null;
                     backoff.linkUp(host.steadyMs());
                     olderPrimary.continued(state.history().id(), state.log().offset());
                     forgetHistory = false;
@@ -396,6 +404,7 @@ public final class ReplicaRole {
             }
             if (from == link) {
                 if (from.isFullSyncUnfinished()) {
+                    syncError = reason;
                     backoff.failed(host.steadyMs());
                     LOG.warn(
                             "full sync failed failures={} retry_in_ms={} reason={}",

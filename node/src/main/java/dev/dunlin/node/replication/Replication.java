@@ -24,6 +24,7 @@ public final class Replication implements AutoCloseable {
 
     private final ReplicationHost host;
     private final ReplicationState state;
+    private final LogSpill spill;
     private final ReplicaFeeds feeds;
     private final PrimaryRole asPrimary;
     private final ReplicaRole asReplica;
@@ -48,7 +49,8 @@ public final class Replication implements AutoCloseable {
         this.host = host;
 
         this.state = new ReplicationState(log, random);
-        this.feeds = new ReplicaFeeds(state, host, loop);
+        this.spill = new LogSpill(log, config.outputLimit(), host, loop);
+        this.feeds = new ReplicaFeeds(state, spill, host, loop);
         this.asPrimary = new PrimaryRole(this, state, host, feeds);
         this.asReplica = new ReplicaRole(this, state, host, loop, channels);
     }
@@ -117,14 +119,20 @@ public final class Replication implements AutoCloseable {
         return state.stats();
     }
 
+    /// {@return bytes of the log that are on disk for lagging replicas}
+    public long spilledBytes() {
+        return spill.diskBytes();
+    }
+
     /// {@return how far a FAILOVER of this node has got}
     public Failover.State failoverState() {
         return failover.state();
     }
 
-    /// Applies new settings; running syncs keep the old ones.
+    /// Applies new settings. Running syncs get the new limits, and keep the rest.
     public void configure(ReplicationConfig changed) {
         config = changed;
+        spill.limit(changed.outputLimit());
         // The change may fix the cause of the last failed sync, such as a password.
         asReplica.retrySoon();
         resizeBacklog();
@@ -345,9 +353,10 @@ public final class Replication implements AutoCloseable {
         for (ReplicationCron.Duty duty : cron.tick(steadyMs, config, view(steadyMs))) {
             perform(duty);
         }
-        log().enforceLimits(steadyMs);
+        log().freeSpareChunks();
+        spill.tick();
         feeds.startIfDue(config);
-        feeds.watchRoom(config);
+        feeds.dropStalled(config);
         asPrimary.checkWaits();
         checkFailover();
         endOfTurn();
@@ -386,6 +395,7 @@ public final class Replication implements AutoCloseable {
     public void close() {
         asReplica.closeLink("node is stopping");
         feeds.closeAll();
+        spill.close();
         log().close();
     }
 }

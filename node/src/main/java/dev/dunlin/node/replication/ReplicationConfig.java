@@ -13,7 +13,7 @@ import java.util.Optional;
 /// @param snapshotDelayMs `repl-diskless-sync-delay`: how long to wait for more replicas to share a snapshot
 /// @param snapshotReplicasMax `repl-diskless-sync-max-replicas`: do not wait longer once this many replicas are
 ///     waiting, 0 for no such limit
-/// @param outputLimit `client-output-buffer-limit replica`
+/// @param outputLimit `client-output-buffer-limit replica` and `repl-spill-limit`
 /// @param user `masteruser`
 /// @param password `masterauth`
 /// @param listeningPort port announced to the primary (`replica-announce-port`, else `port`)

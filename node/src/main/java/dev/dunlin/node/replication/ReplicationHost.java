@@ -4,23 +4,13 @@ package dev.dunlin.node.replication;
 import dev.dunlin.formats.replication.ReplicatedCommand;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What replication needs from the node it belongs to.
 ///
 /// Thread: all methods are called on the node's loop, and must not block it.
-public interface ReplicationHost {
-    /// {@return the loop's time in milliseconds} The clock is read once per turn.
-    long steadyMs();
-
-    /// {@return the executor that writes files and resolves names}
-    Executor background();
-
-    /// {@return directory for data sets being received or prepared}
-    Path snapshotDirectory();
-
+public interface ReplicationHost extends SpillHost {
     /// Handles an unexpected exception.
     ///
     /// @return whether the node shuts down because of it

@@ -50,11 +50,33 @@ public record ReplicationInfo(
             field(text, "replica_refusing_primary", flag(status.refusingPrimary()));
             field(text, "master_sync_failures", status.failures());
             field(text, "master_sync_retry_in_seconds", Math.ceilDiv(status.retryInMs(), 1000));
+            String error = replication.asReplica().syncError();
+            if (error != null) {
+                field(text, "master_sync_error", plain(error));
+            }
         }
         field(text, "total_divergences", replication.stats().divergences());
         field(text, "total_older_primaries", replication.stats().olderPrimaries());
         addresses(text, "replicas_outside_cluster", replication.asPrimary().outsideReplicas());
         addresses(text, "replicas_refused", replication.asPrimary().refusedReplicas());
+        field(text, "repl_spill_bytes", replication.spilledBytes());
+        int index = 0;
+        for (DroppedReplicas.Drop drop : replication.asPrimary().droppedReplicas()) {
+            field(
+                    text,
+                    "replica_dropped_" + index++,
+                    "addr="
+                            + plain(drop.address())
+                            + ",reason="
+                            + drop.failure().reason().label()
+                            + ",detail="
+                            + plain(drop.failure().detail()));
+        }
+    }
+
+    /// {@return the text without what INFO's parsers take for separators} It may quote a peer.
+    private static String plain(String text) {
+        return text.replace(",", "").replaceAll("[^ -~]|=", " ");
     }
 
     private static void addresses(StringBuilder text, String name, List<String> addresses) {

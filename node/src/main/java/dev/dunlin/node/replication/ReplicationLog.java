@@ -69,10 +69,6 @@ public final class ReplicationLog implements AutoCloseable {
     /// Each tick frees one in so many of the spare chunks that were not needed since the last.
     private static final int FREED_SPARE_PART = 8;
 
-    /// Waiting writes resume only when the log keeps this much less than its limit. Otherwise each of them would soon make
-    /// the next one wait again.
-    private static final long ROOM_BYTES_MIN = 16L * CHUNK_BYTES;
-
     private final int chunkBytes;
     private final IntFunction<ByteBuf> memory;
     private final byte[] header = new byte[HEADER_BYTES_MAX];
@@ -102,10 +98,6 @@ public final class ReplicationLog implements AutoCloseable {
 
     /// Offset at which the backlog was enabled or the log was reset. Older bytes do not belong to the backlog.
     private long backlogStart;
-
-    private long holdWritesAbove = Long.MAX_VALUE;
-    private boolean holdsWrites;
-    private Runnable onRoom = () -> {};
 
     private boolean following;
     private boolean abandoned;
@@ -487,29 +479,6 @@ public final class ReplicationLog implements AutoCloseable {
         trim();
     }
 
-    // ---- Room ----
-
-    /// Sets how much may be kept for readers before writes should wait; what the backlog needs is always allowed.
-    void holdWritesAbove(long bytes) {
-        holdWritesAbove = Math.max(bytes, keptBytesWanted() + 2 * ROOM_BYTES_MIN);
-        holdsWrites = keptBytes() > holdWritesAbove;
-    }
-
-    /// {@return whether so much is kept for readers that writes should wait}
-    public boolean holdsWrites() {
-        return holdsWrites;
-    }
-
-    /// Sets what is called when writes do not have to wait any more. The call comes in the middle of other work, so the callback
-    /// should only schedule a later turn.
-    public void onRoom(Runnable callback) {
-        onRoom = callback;
-    }
-
-    private long keptBytes() {
-        return head == null ? 0 : offset() - head.base;
-    }
-
     // ---- Readers ----
 
     /// Opens a reader at `offset`, which must still be in the log: `backlogFirstByte() - 1 <= offset <= offset()`.
@@ -537,7 +506,10 @@ public final class ReplicationLog implements AutoCloseable {
         if (chunk == null || offset < chunk.base || offset > offset()) {
             throw new IllegalArgumentException("offset " + offset + " is not in the log");
         }
-        LogReader reader = new LogReader(this, chunk, offset, limit, effectsOnly, onAvailable);
+        return add(new LogReader(this, chunk, offset, limit, effectsOnly, onAvailable));
+    }
+
+    LogReader add(LogReader reader) {
         LogReader[] more = Arrays.copyOf(readers, readers.length + 1);
         more[readers.length] = reader;
         readers = more;
@@ -564,28 +536,20 @@ public final class ReplicationLog implements AutoCloseable {
         active = false;
     }
 
-    /// Applies the readers' limits over time, and frees spare chunks; called at each tick.
-    public void enforceLimits(long steadyMs) {
+    /// Frees some of the spare chunks that were not needed; called at each tick.
+    public void freeSpareChunks() {
         for (int i = Math.ceilDiv(idleSpares - SPARE_CHUNKS_MIN, FREED_SPARE_PART);
                 i > 0 && !spare.isEmpty();
                 i--) {
             spare.removeLast().bytes.release();
         }
         idleSpares = spare.size();
-        for (LogReader reader : readers) {
-            if (!reader.overrun() && reader.overLimit(offset(), keptBytesWanted(), steadyMs)) {
-                overrun(reader);
-            }
-        }
     }
 
     /// {@return native memory the log holds, spare chunks included}
     public long memoryBytes() {
-        long bytes = (long) spare.size() * chunkBytes;
-        for (LogChunk chunk = head; chunk != null; chunk = chunk.next) {
-            bytes += chunk.capacity();
-        }
-        return bytes;
+        long kept = head == null || tail == null ? 0 : tail.end() - head.base;
+        return kept + (long) spare.size() * chunkBytes;
     }
 
     /// Frees all memory. Slices that are still being sent keep theirs until they are released.
@@ -614,13 +578,6 @@ public final class ReplicationLog implements AutoCloseable {
                 return;
             }
         }
-    }
-
-    private void overrun(LogReader reader) {
-        reader.overrunNow();
-        // The reader's owner closes it in this call. A flag alone would be
-        // noticed only at the next read.
-        reader.wake();
     }
 
     // ---- Chunks ----
@@ -705,7 +662,6 @@ public final class ReplicationLog implements AutoCloseable {
             }
         }
         trim();
-        holdsWrites |= keptBytes() > holdWritesAbove;
     }
 
     /// Drops chunks that are not needed any more, oldest first.
@@ -717,10 +673,6 @@ public final class ReplicationLog implements AutoCloseable {
             head = next;
             discard(oldest);
             oldest = next;
-        }
-        if (holdsWrites && keptBytes() <= holdWritesAbove - ROOM_BYTES_MIN) {
-            holdsWrites = false;
-            onRoom.run();
         }
     }
 

@@ -10,6 +10,7 @@ public final class ReplicationStats {
     long refusedPartialSyncs;
     long divergences;
     long olderPrimaries;
+    long droppedReplicas;
     long bytesReceived;
     long bytesSent;
 
@@ -40,6 +41,11 @@ public final class ReplicationStats {
         return olderPrimaries;
     }
 
+    /// {@return how often this node has dropped a receiver because of a [SyncFailure]}
+    public long droppedReplicas() {
+        return droppedReplicas;
+    }
+
     /// {@return bytes that the primary has sent}
     public long bytesReceived() {
         return bytesReceived;
@@ -57,6 +63,7 @@ public final class ReplicationStats {
         refusedPartialSyncs = 0;
         divergences = 0;
         olderPrimaries = 0;
+        droppedReplicas = 0;
         bytesReceived = 0;
         bytesSent = 0;
     }

@@ -25,16 +25,6 @@ public interface SnapshotSource extends AutoCloseable {
     /// {@return why the snapshot cannot be completed, or null} Such a source returns no more bytes.
     @Nullable String failure();
 
-    /// {@return roughly what fraction of the data set was returned so far, from 0 to 1}
-    default double givenPart() {
-        return 0;
-    }
-
-    /// {@return whether so much old data waits in memory to be returned that writes should slow down}
-    default boolean isCrowded() {
-        return false;
-    }
-
     /// Sets what is called, on the loop, when [#next] may have bytes again after it had none.
     void onMore(Runnable callback);
 

@@ -138,19 +138,6 @@ final class SnapshotSpool implements SnapshotSource {
         return failure;
     }
 
-    /// Writing the file counts as the first half, sending it as the second.
-    @Override
-    public double givenPart() {
-        return totalBytes == SnapshotSink.UNKNOWN_BYTES
-                ? source.givenPart() / 2
-                : 0.5 + givenBytes / (2.0 * Math.max(1, totalBytes));
-    }
-
-    @Override
-    public boolean isCrowded() {
-        return source.isCrowded();
-    }
-
     @Override
     public void onMore(Runnable onMore) {
         callback = onMore;

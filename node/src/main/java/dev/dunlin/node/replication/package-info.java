@@ -11,12 +11,12 @@
 ///        v                                 v                                             |
 ///   ReplicationLog <--- appendApplied -- ReplicaLink                                     |
 ///        |   (only one of the two writes: effects as a primary, applied bytes as a replica)
-///        +--- LogReader --- PrimaryFeed -------------------------------------------------+
+///        +--- FeedReader --- PrimaryFeed ------------------------------------------------+
 ///        +--- LogReader --- append-only file
 /// ```
 ///
 /// Rules without I/O, in the order in which a link needs them: [PsyncHandshake] (replica), [PsyncDecision] (primary),
-/// [ReplicationHistory] (both), [ReplicaAcks] and [AckWaits], and
+/// [ReplicationHistory] (both), [ReplicaAcks] and [AckWaits], [LagRules], and
 /// [ReplicationCron] (what is due when).
 ///
 /// **A full sync, and why it neither loses nor repeats a write.** The following happens in one turn of the
@@ -27,11 +27,11 @@
 /// 2. The cut is fixed: replication id, `offset`, and database of the stream.
 /// 3. The host opens a [SnapshotSource], which fixes the data: from here on each entry goes to the snapshot before it is
 ///    changed for the first time.
-/// 4. The replica is sent `+FULLRESYNC id offset`, and a [LogReader] is opened for it at `offset`.
+/// 4. The replica is sent `+FULLRESYNC id offset`, and a [FeedReader] is opened for it at `offset`.
 ///
 /// Then the source is sent in slices, each in a turn of its own, while commands run in between and the log grows. The reader
-/// keeps what comes after the cut, up to `client-output-buffer-limit replica`. Nothing is copied for each replica: the same
-/// memory serves the backlog and all replicas. When the data set has been sent, the reader sends what the log has kept, and the
+/// keeps what comes after the cut, and [LogSpill] moves the older part of that to disk. Nothing is copied for each replica: the same
+/// memory and files serve all of them. When the data set has been sent, the reader sends what the log has kept, and the
 /// replica is online. If a mark ends the data set, nothing may follow before the replica's first ACK, because real replicas look
 /// for the mark only at the end of what they have read.
 ///

@@ -286,7 +286,6 @@ final class NodeParts {
                         configurationSync,
                         longScripts::stalledMs,
                         background);
-        log.onRoom(() -> offer(retries));
         dataSet.watch(appendOnly, inSync);
 
         var barrier = new ReplyBarrier(guards, appendOnly, inSync, log::effectsOffset);

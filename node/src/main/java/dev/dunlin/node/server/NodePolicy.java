@@ -136,7 +136,6 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
     @Override
     public boolean holdsWrites() {
         return parts.appendOnly.holdsWrites()
-                || parts.replication.log().holdsWrites()
                 || parts.snapshots.holdsWrites()
                 || parts.inSync.holdsWrites();
     }

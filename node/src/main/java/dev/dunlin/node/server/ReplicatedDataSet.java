@@ -153,6 +153,11 @@ final class ReplicatedDataSet implements ReplicationHost {
     }
 
     @Override
+    public long dataBytes() {
+        return keyspace.usedBytes();
+    }
+
+    @Override
     public boolean mayOpenSnapshot() {
         return snapshots.mayOpen(Snapshots.Use.SYNC);
     }

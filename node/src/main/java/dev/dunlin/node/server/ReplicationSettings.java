@@ -19,6 +19,7 @@ public final class ReplicationSettings {
         Directives.REPL_TIMEOUT,
         Directives.REPL_PING_REPLICA_PERIOD,
         Directives.REPL_BACKLOG_BYTES,
+        Directives.REPL_SPILL_LIMIT,
         Directives.REPL_BACKLOG_TTL,
         Directives.REPL_DISKLESS_SYNC,
         Directives.REPL_DISKLESS_SYNC_DELAY,
@@ -56,6 +57,7 @@ public final class ReplicationSettings {
                 settings.get(Directives.REPL_DISKLESS_SYNC_MAX_REPLICAS),
                 limit(
                         settings.get(Directives.OUTPUT_BUFFER_LIMIT).replica(),
+                        settings.get(Directives.REPL_SPILL_LIMIT),
                         BufferShares.ofProcess()),
                 some(settings.get(Directives.MASTER_USER)),
                 some(settings.get(Directives.MASTER_AUTH)),
@@ -72,12 +74,18 @@ public final class ReplicationSettings {
                 : settings.get(Directives.PORT);
     }
 
-    /// {@return how far a replica may lag: as far as `client-output-buffer-limit replica` allows,
-    /// but never further than there is memory for the log}
-    public static LogReaderLimit limit(BufferLimits.Limit wanted, BufferShares shares) {
+    /// {@return how far a replica may lag} In memory, that is what `client-output-buffer-limit replica` allows,
+    /// but never more than the log's share.
+    public static LogReaderLimit limit(
+            BufferLimits.Limit wanted, long spillBytes, BufferShares shares) {
         long room = shares.logBytes();
         long hardBytes = wanted.hardBytes() == 0 ? room : Math.min(wanted.hardBytes(), room);
-        return new LogReaderLimit(hardBytes, wanted.softBytes(), wanted.softSeconds() * 1000L);
+        return new LogReaderLimit(
+                hardBytes,
+                shares.lastingLogBytes(),
+                wanted.softBytes(),
+                wanted.softSeconds() * 1000L,
+                spillBytes);
     }
 
     /// In a cluster, replicas come one at a time and should be in sync soon. So the default there

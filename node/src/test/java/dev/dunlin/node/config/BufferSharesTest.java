@@ -37,7 +37,7 @@ class BufferSharesTest {
     }
 
     private static long limit(BufferShares shares, long hardBytes) {
-        return ReplicationSettings.limit(new BufferLimits.Limit(hardBytes, 0, 0), shares)
+        return ReplicationSettings.limit(new BufferLimits.Limit(hardBytes, 0, 0), 0, shares)
                 .hardBytes();
     }
 }

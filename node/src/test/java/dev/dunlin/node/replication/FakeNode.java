@@ -271,6 +271,11 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
     }
 
     @Override
+    public long dataBytes() {
+        return 0;
+    }
+
+    @Override
     public Path snapshotDirectory() {
         return directory;
     }

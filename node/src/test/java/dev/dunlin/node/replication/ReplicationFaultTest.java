@@ -290,7 +290,7 @@ class ReplicationFaultTest {
                         true,
                         0,
                         0,
-                        new LogReaderLimit(1 << 20, 0, 0),
+                        new LogReaderLimit(1 << 20, 0, 0, 0, 0),
                         defaults.user(),
                         defaults.password(),
                         0,

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class ReplicationLogTest {
-    private static final LogReaderLimit NO_LIMIT = new LogReaderLimit(0, 0, 0);
+    private static final LogReaderLimit NO_LIMIT = LogReaderLimit.NONE;
 
     private ReplicationLog log = new ReplicationLog(256, 1024);
 
@@ -223,7 +223,7 @@ class ReplicationLogTest {
         assertThat(log.memoryBytes()).isGreaterThan(100 * 256);
 
         for (int tick = 0; tick < 60; tick++) {
-            log.enforceLimits(tick * 100L);
+            log.freeSpareChunks();
         }
 
         assertThat(log.memoryBytes()).isLessThanOrEqualTo(5 * 256);
@@ -254,7 +254,7 @@ class ReplicationLogTest {
         log.enableBacklog();
         List<String> calls = new ArrayList<>();
         LogReader slow =
-                log.openReader(0, new LogReaderLimit(4_096, 0, 0), () -> calls.add("slow"));
+                log.openReader(0, new LogReaderLimit(4_096, 0, 0, 0, 0), () -> calls.add("slow"));
         LogReader patient = log.openReader(0, NO_LIMIT, () -> {});
         patient.close();
 
@@ -277,33 +277,6 @@ class ReplicationLogTest {
     }
 
     @Test
-    void givenMoreKeptThanMayBe_whenTheReaderCatchesUp_thenWritesWaitUntilThereIsRoom() {
-        log = new ReplicationLog(64 << 10, 1024);
-        List<String> calls = new ArrayList<>();
-        log.onRoom(() -> calls.add("room"));
-        LogReader reader = reader();
-        log.holdWritesAbove(4 << 20);
-
-        propagate(0, "SET", "k", "v".repeat(5 << 20));
-        log.publish();
-        assertThat(log.holdsWrites()).isTrue();
-        drainBytes(reader, 3 << 20);
-
-        assertThat(log.holdsWrites()).isFalse();
-        assertThat(calls).containsExactly("room");
-        reader.close();
-    }
-
-    private static void drainBytes(LogReader reader, int bytes) {
-        int left = bytes;
-        while (left > 0) {
-            ByteBuf slice = Objects.requireNonNull(reader.next(left));
-            left -= slice.readableBytes();
-            slice.release();
-        }
-    }
-
-    @Test
     void givenChunksOutsideOfDirectMemory_whenASliceIsReleasedLast_thenItWasReadableUntilThen() {
         LogReader reader = reader();
         propagate(0, "SET", "k", "value");
@@ -314,25 +287,6 @@ class ReplicationLogTest {
 
         assertThat(slice.toString(ISO_8859_1)).endsWith("value\r\n");
         assertThat(slice.release()).isTrue();
-    }
-
-    @Test
-    void givenAReaderOverTheSoftLimit_whenTimePasses_thenOnlyAnUnbrokenStretchCounts() {
-        LogReader reader = log.openReader(0, new LogReaderLimit(0, 100, 60_000), () -> {});
-        propagate(0, "SET", "k", "v".repeat(200));
-        log.publish();
-
-        log.enforceLimits(1_000);
-        log.enforceLimits(60_999);
-        drain(reader, 1000);
-        log.enforceLimits(61_000);
-        propagate(0, "SET", "k", "v".repeat(200));
-        log.enforceLimits(61_001);
-        log.enforceLimits(121_000);
-        assertThat(reader.overrun()).isFalse();
-
-        log.enforceLimits(121_001);
-        assertThat(reader.overrun()).isTrue();
     }
 
     @Test

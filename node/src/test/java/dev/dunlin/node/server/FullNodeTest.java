@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,12 +26,6 @@ class FullNodeTest {
 
     private static final String VALUE = "x".repeat(1000);
     private static final int PIPELINE = 100;
-
-    /// More than all buffers of the node can hold.
-    private static final long HELD_BACK_BYTES = 50L << 20;
-
-    /// Half of the time after which a silent replica is dropped.
-    private static final long PAUSE_NS_MAX = 1_500_000_000L;
 
     /// A request that lacks its last byte and its end.
     private static final byte[] LONG_VALUE = "z".repeat(6 << 20).getBytes(ISO_8859_1);
@@ -56,7 +49,6 @@ class FullNodeTest {
 
     /// A client that sets keys until there is no room left.
     private static final class Writer {
-        final AtomicLong writtenBytes = new AtomicLong();
         final CompletableFuture<String> end = new CompletableFuture<>();
 
         Writer(int port) {
@@ -82,7 +74,6 @@ class FullNodeTest {
                     if (!reply.equals("+OK")) {
                         return reply;
                     }
-                    writtenBytes.addAndGet(VALUE.length());
                 }
             }
         }
@@ -162,40 +153,18 @@ class FullNodeTest {
             try (var _ = new Pinger(primary.port())) {
                 replica.freeze(true);
                 var writer = new Writer(primary.port());
-                awaitHeldBack(writer);
-                replica.freeze(false);
 
                 assertThat(writer.end.join()).startsWith("-OOM");
+                replica.freeze(false);
             }
             assertSynced(primary, replica);
             assertThat(primary.info("sync_full")).isEqualTo("1");
         }
     }
 
-    /// Waits until the writer is stuck, or has written more than a node can buffer for a replica. A slow machine
-    /// may reach neither before the replica has to go on.
-    private static void awaitHeldBack(Writer writer) {
-        long startNs = System.nanoTime();
-        long[] seen = {-1, 0};
-        Await.until(
-                "the writer is held back",
-                () -> {
-                    long nowNs = System.nanoTime();
-                    long written = writer.writtenBytes.get();
-                    if (written != seen[0]) {
-                        seen[0] = written;
-                        seen[1] = nowNs;
-                    }
-                    return nowNs - startNs > PAUSE_NS_MAX
-                            || written > HELD_BACK_BYTES
-                            || writer.end.isDone()
-                            || (written > 0 && nowNs - seen[1] > 300_000_000L);
-                });
-    }
-
     @Test
     void givenAReplicaThatHangs_whenAClientWrites_thenItIsDroppedAndComesBack() throws Exception {
-        try (var primary = start("--maxmemory", DATA_MAX);
+        try (var primary = start("--maxmemory", DATA_MAX, "--repl-spill-limit", "32mb");
                 var replica = replicaOf(primary)) {
             replica.awaitLink();
             try (var _ = new Pinger(primary.port())) {

@@ -198,13 +198,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         stopWriting();
     }
 
-    @Override
-    public double givenPart() {
-        return keysTotal == 0 ? 1 : (double) keysProcessed / keysTotal;
-    }
-
     /// At half of the limit writes should slow down, because they are what makes the old data grow.
-    @Override
     public boolean isCrowded() {
         return file.heldBytes() > file.heldBytesMax() / 2;
     }
