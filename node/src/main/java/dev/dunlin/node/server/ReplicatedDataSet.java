@@ -56,6 +56,8 @@ final class ReplicatedDataSet implements ReplicationHost {
 
     private static final byte[] FLUSHALL = "FLUSHALL".getBytes(UTF_8);
 
+    private static final int FREED_ENTRIES_PER_TURN = 1024;
+
     /// Is told of changes that affect clients.
     interface Listener {
         void roleChanged(boolean primary);
@@ -339,7 +341,7 @@ final class ReplicatedDataSet implements ReplicationHost {
                         loader,
                         progress,
                         limits(),
-                        background,
+                        this::readOnceFreed,
                         keeping(rdb),
                         result -> {
                             load = null;
@@ -359,6 +361,15 @@ final class ReplicatedDataSet implements ReplicationHost {
                             }
                             onDone.accept(result);
                         });
+    }
+
+    /// Frees the old data in slices, and then starts to read the new data. A full node has no memory for both.
+    private void readOnceFreed(Runnable read) {
+        if (keyspace.reclaim(FREED_ENTRIES_PER_TURN)) {
+            background.execute(read);
+        } else {
+            loop.submitNextTurn(() -> readOnceFreed(read));
+        }
     }
 
     /// {@return what to do in the background with a received file that is valid} As in Redis it becomes the dump file, so that a
