@@ -503,10 +503,13 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         fullSyncId = id.orElseGet(() -> ReplicationId.random(state.random()));
         fullSyncOffset = Math.max(0, offset);
         transfer = new RdbTransferParser(this);
+        String prefix = "temp-sync-" + config.listeningPort() + "-";
         Path file =
                 host.snapshotDirectory()
-                        .resolve("temp-" + heardMs + "." + System.identityHashCode(this) + ".rdb");
+                        .resolve(prefix + heardMs + "." + System.identityHashCode(this) + ".rdb");
         spool = new SpoolFile(file, host.background(), loop, () -> setAutoRead(true));
+        // A node that is killed during a sync leaves a file as large as its data.
+        spool.deleteLeftovers(prefix);
         enter(LinkState.TRANSFER);
         owner.onFullSync(this);
     }
@@ -518,7 +521,9 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
             throw Invariant.broken("no transfer");
         }
         parser.feed(in);
-        if (parser.done()) {
+        if (file.failure() != null) {
+            onStored(file, Optional.of(file.failure()));
+        } else if (parser.done()) {
             enter(LinkState.LOADING);
             setAutoRead(false);
             file.finish(error -> onStored(file, error));

@@ -7,6 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -78,6 +79,27 @@ final class SpoolFile implements AutoCloseable {
     /// {@return bytes passed to [#write] so far}
     long writtenBytes() {
         return writtenBytes;
+    }
+
+    /// {@return the first error of a write so far, or null}
+    @Nullable IOException failure() {
+        return failure;
+    }
+
+    /// Deletes the files in the same directory whose names begin with `prefix`. Call this before the first write.
+    void deleteLeftovers(String prefix) {
+        enqueue(() -> {
+            try (var files = Files.newDirectoryStream(path.resolveSibling("."), prefix + "*")) {
+                for (Path leftover : files) {
+                    Files.deleteIfExists(leftover);
+                }
+            } catch (IOException | DirectoryIteratorException error) {
+                LOG.warn(
+                        "old temporary files not deleted prefix={} reason=\"{}\"",
+                        prefix,
+                        error.toString());
+            }
+        });
     }
 
     /// Appends `bytes` and releases it.
