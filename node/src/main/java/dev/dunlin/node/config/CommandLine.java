@@ -146,6 +146,7 @@ public record CommandLine(int nodes, Settings settings) {
         List<Settings> all = new ArrayList<>();
         for (int i = 0; i < nodes; i++) {
             Settings own = settings.copy();
+            own.nodesInProcess(nodes);
             for (Setting<Integer> port : PORTS) {
                 int base = settings.get(port);
                 if (base + i > 65535) {

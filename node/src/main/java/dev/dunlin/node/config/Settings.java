@@ -34,6 +34,7 @@ public final class Settings {
     private final Map<String, String> ignored = new LinkedHashMap<>();
     private @Nullable Path file;
     private boolean awaitsNews = true;
+    private int nodesInProcess = 1;
     private int changes;
 
     public Settings() {
@@ -57,6 +58,7 @@ public final class Settings {
         copy.ignored.putAll(ignored);
         copy.file = file;
         copy.awaitsNews = awaitsNews;
+        copy.nodesInProcess = nodesInProcess;
         return copy;
     }
 
@@ -81,6 +83,15 @@ public final class Settings {
     /// {@return whether the configuration file or the command line names this directive}
     public boolean isGiven(Setting<?> setting) {
         return inFile.contains(setting);
+    }
+
+    /// {@return how many nodes share the memory of this process (`--nodes`)}
+    public int nodesInProcess() {
+        return nodesInProcess;
+    }
+
+    public void nodesInProcess(int count) {
+        nodesInProcess = count;
     }
 
     public <T> void set(Setting<T> setting, T value) {

@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,6 +124,54 @@ class LaggingReplicaTest {
             assertThat(ask(replica, "INFO")).doesNotContain("master_sync_error");
             Await.until("it is forgotten", () -> !ask(primary, "INFO").contains("replica_dropped"));
         }
+    }
+
+    @Test
+    void givenTheDefaultBacklog_whenAReplicaMissesSomeMegabytes_thenItNeedsNoFullSync() {
+        TestNodes.follow(replica, primary.port());
+        assertSynced(replica);
+        ask(replica, "CONFIG", "SET", "masterauth", "wrong");
+        ask(primary, "CLIENT", "KILL", "TYPE", "replica");
+        for (int i = 0; i < 8; i++) {
+            ask(primary, "SET", "missed" + i, VALUE);
+        }
+
+        ask(replica, "CONFIG", "SET", "masterauth", "");
+
+        assertSynced(replica);
+        assertThat(info(primary, "sync_full")).isEqualTo("1");
+    }
+
+    @Test
+    void givenTheFileOfAnInterruptedSync_whenTheNextSyncBegins_thenOnlyItsOwnIsDeleted()
+            throws Exception {
+        Path own = Files.createFile(dir.resolve("replica/temp-sync-" + replica.port() + "-1.rdb"));
+        Path other = Files.createFile(dir.resolve("replica/temp-sync-1-1.rdb"));
+
+        TestNodes.follow(replica, primary.port());
+
+        assertSynced(replica);
+        assertThat(own).doesNotExist();
+        assertThat(other).exists();
+    }
+
+    /// Short keys are freed more slowly than long ones are loaded.
+    @Test
+    void givenAReplicaWithData_whenItLoadsAFullSync_thenItHasFreedTheOldDataBefore() {
+        assertThat(ask(replica, "DEBUG", "POPULATE", "300000")).isEqualTo("+OK");
+        ask(primary, "SET", "k", VALUE);
+
+        ask(replica, "REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
+
+        Await.until(
+                "the data set is loaded",
+                () -> {
+                    String info = ask(replica, "INFO");
+                    if (info.contains("db0:keys=1,")) {
+                        assertThat(info.lines()).contains("lazyfree_pending_objects:0");
+                    }
+                    return info.contains("master_link_status:up");
+                });
     }
 
     /// Passes on the handshake and the start of the data set, and the rest after [#resume].
