@@ -68,7 +68,8 @@ public record Finding(
         CLUSTER_DEMOTED,
         STANDBY_LAGGING,
         STANDBY_INCOMPLETE,
-        ARCHIVE_LAGGING;
+        ARCHIVE_LAGGING,
+        SYNC_FAILED;
 
         private int rank() {
             return switch (this) {

@@ -56,6 +56,7 @@ public final class HealthChecks {
         checks.replicas();
         checks.balance();
         checks.versions();
+        checks.findings.addAll(SyncChecks.run(snapshot));
         checks.findings.addAll(NodeChecks.run(snapshot, moving));
         checks.findings.addAll(VoterChecks.run(snapshot));
         checks.findings.addAll(DisasterChecks.run(snapshot, checks.remedies.recover()));
