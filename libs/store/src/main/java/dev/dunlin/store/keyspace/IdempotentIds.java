@@ -7,6 +7,7 @@ import dev.dunlin.formats.rdb.StreamPart.IdempotencyLimits;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.offheap.HashIndex;
+import java.util.List;
 import java.util.function.IntConsumer;
 
 /// What all streams remember for XADD IDMP: the latest ids of each producer, and the entries that were added with them.
@@ -23,7 +24,7 @@ import java.util.function.IntConsumer;
 /// ```
 ///
 /// An id expires `duration` seconds after the time in the id of its entry. Each node does that by its own clock, and logs nothing. One tree has all
-/// producers by `due`, the time at which to look at their oldest id again. A running snapshot need not see an expiry.
+/// producers by `due`, the time at which to look at their oldest id again. A snapshot that has not reached a stream yet need not see an expiry.
 ///
 /// Thread: owned by the node's loop.
 public final class IdempotentIds {
@@ -55,7 +56,7 @@ public final class IdempotentIds {
     private final Allocator allocator;
     private final HashIndex tables;
     private final IdTree trees;
-    private final Reclaimer reclaimer;
+    private final StreamCuts cuts;
     private final Redis88Data redis88Data;
 
     /// Due time and producer -> state. It exists only while there are producers.
@@ -63,11 +64,11 @@ public final class IdempotentIds {
 
     private IdempotencyLimits defaults = IdempotencyLimits.DEFAULT;
 
-    IdempotentIds(HashIndex tables, IdTree trees, Reclaimer reclaimer, Redis88Data redis88Data) {
+    IdempotentIds(HashIndex tables, IdTree trees, StreamCuts cuts, Redis88Data redis88Data) {
         this.allocator = tables.allocator();
         this.tables = tables;
         this.trees = trees;
-        this.reclaimer = reclaimer;
+        this.cuts = cuts;
         this.redis88Data = redis88Data;
     }
 
@@ -97,14 +98,16 @@ public final class IdempotentIds {
     public void drop(int state) {
         redis88Data.add(-redis88Items(state));
         Memory.putInt(allocator.address(state) + FLAGS, DROPPED);
-        reclaimer.add(_ -> {
-            if (!tables.drain(producers(state), 1, this::freeProducer)) {
-                return false;
-            }
-            tables.destroy(producers(state));
-            allocator.free(state);
-            return true;
-        });
+        Garbage garbage =
+                _ -> {
+                    if (!tables.drain(producers(state), 1, this::freeProducer)) {
+                        return false;
+                    }
+                    tables.destroy(producers(state));
+                    allocator.free(state);
+                    return true;
+                };
+        cuts.dispose(state, garbage, ids(state));
     }
 
     /// {@return how many ids and limits of a state count as [Redis88Data]}
@@ -161,7 +164,7 @@ public final class IdempotentIds {
         return bytes[0];
     }
 
-    private int producers(int state) {
+    int producers(int state) {
         return Memory.getInt(allocator.address(state) + PRODUCERS);
     }
 
@@ -227,7 +230,12 @@ public final class IdempotentIds {
             producer = insert(producers(state), producerName, producerBytes, PRODUCER_BYTES);
             Memory.putInt(value(producer) + TABLE, tables.create());
             schedule(state, producer, ms);
+            List<ProducersCut> open = cuts.ofProducers(state);
+            for (int i = 0; i < open.size(); i++) {
+                open.get(i).created(producer);
+            }
         }
+        beforeChange(state, producer);
         int before = find(table(producer), id, idBytes);
         if (before != Allocator.NULL) {
             remove(state, producer, before);
@@ -242,6 +250,13 @@ public final class IdempotentIds {
         add(allocator.address(state) + IDS, 1);
         add(allocator.address(state) + ADDED, 1);
         redis88Data.add(1);
+    }
+
+    private void beforeChange(int state, int producer) {
+        List<ProducersCut> open = cuts.ofProducers(state);
+        for (int i = 0; i < open.size(); i++) {
+            open.get(i).beforeChange(producer);
+        }
     }
 
     private int insert(int table, long name, int bytes, int valueBytes) {
@@ -301,6 +316,7 @@ public final class IdempotentIds {
 
     /// {@return how many ids were forgotten}
     private int expire(int state, int producer, long unixMs, int idsMax) {
+        beforeChange(state, producer);
         int forgotten = 0;
         while (forgotten < idsMax
                 && oldest(producer) != Allocator.NULL

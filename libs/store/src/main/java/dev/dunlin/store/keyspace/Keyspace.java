@@ -43,6 +43,7 @@ public final class Keyspace implements AutoCloseable {
     private final Redis88Data redis88Data = new Redis88Data();
     private final OpenSlots openSlots = new OpenSlots();
     private final FeedData feed;
+    private final StreamCuts streamCuts = new StreamCuts(this);
 
     private @Nullable SnapshotHook snapshot;
     private boolean currentMark;
@@ -70,7 +71,7 @@ public final class Keyspace implements AutoCloseable {
         this.scores = new ScoreTree(allocator);
         this.idTrees = new IdTree(allocator);
         this.reclaimer = new Reclaimer(index);
-        this.idempotentIds = new IdempotentIds(index, idTrees, reclaimer, redis88Data);
+        this.idempotentIds = new IdempotentIds(index, idTrees, streamCuts, redis88Data);
         this.kept = new KeptTables(index);
         this.fieldHeaps = new ExpiryHeap(allocator, new ElementTimes(allocator));
         this.feed = new FeedData(slots > 1);
@@ -103,6 +104,11 @@ public final class Keyspace implements AutoCloseable {
     /// {@return the operations on trees of ids}
     public IdTree idTrees() {
         return idTrees;
+    }
+
+    /// {@return the readers that see streams as they were earlier}
+    public StreamCuts streamCuts() {
+        return streamCuts;
     }
 
     /// {@return the operations on heaps of fields that expire}
@@ -180,7 +186,7 @@ public final class Keyspace implements AutoCloseable {
 
     /// {@return about how many of the used bytes belong to data that was removed, and that only a running snapshot still needs}
     public long keptBytes() {
-        return kept.bytes() + chains.leftBytes();
+        return kept.bytes() + chains.leftBytes() + streamCuts.keptBytes();
     }
 
     /// {@return how entries record accesses}
@@ -394,18 +400,14 @@ public final class Keyspace implements AutoCloseable {
     /// @param stream the address of the value
     void dropStream(long stream) {
         dropChain(NodeChain.first(stream), NodeChain.nodes(stream));
-        reclaimer.add(
+        streamCuts.disposeGroups(
+                StreamLayout.groups(stream),
                 StreamGarbage.ofStream(
                         index, idTrees, StreamLayout.index(stream), StreamLayout.groups(stream)));
         redis88Data.add(-StreamLayout.released(stream));
         if (StreamLayout.idempotency(stream) != Allocator.NULL) {
             idempotentIds.drop(StreamLayout.idempotency(stream));
         }
-    }
-
-    /// Frees a consumer group that was removed from its stream.
-    public void disposeGroup(int group) {
-        reclaimer.add(StreamGarbage.ofGroup(index, idTrees, group));
     }
 
     /// Frees a value's own heap.
@@ -427,6 +429,7 @@ public final class Keyspace implements AutoCloseable {
         if (snapshot != null) {
             snapshot.keyspaceCloses();
         }
+        streamCuts.closeAll();
         drafts.clear();
         clear();
         while (!reclaim(Integer.MAX_VALUE)) {

@@ -3,6 +3,7 @@ package dev.dunlin.store.keyspace;
 
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.HashIndex;
+import dev.dunlin.store.offheap.OrderedTree;
 import dev.dunlin.store.offheap.RefList;
 import java.util.ArrayDeque;
 import java.util.function.IntConsumer;
@@ -18,6 +19,7 @@ final class Reclaimer {
     private static final int QUEUED_MAX = 32 * 1024;
 
     private static final int SLICE_ENTRIES = 1024;
+    private static final int AT_ONCE_ENTRIES = 256;
 
     /// A table; `freeEntry` frees one of its entries with everything that belongs to it.
     private record Table(HashIndex index, int root, IntConsumer freeEntry) implements Garbage {
@@ -65,6 +67,26 @@ final class Reclaimer {
 
     void add(Garbage garbage) {
         (freeing ? parts : queue).add(garbage);
+    }
+
+    /// Frees a tree: a small one at once, a larger one in slices.
+    ///
+    /// @param root or [Allocator#NULL]
+    void freeTree(OrderedTree trees, int root, IntConsumer freePayload) {
+        if (root == Allocator.NULL) {
+            return;
+        }
+        Garbage tree =
+                entriesMax -> {
+                    if (!trees.drain(root, entriesMax, freePayload)) {
+                        return false;
+                    }
+                    trees.destroy(root);
+                    return true;
+                };
+        if (!tree.free(AT_ONCE_ENTRIES)) {
+            add(tree);
+        }
     }
 
     boolean isEmpty() {

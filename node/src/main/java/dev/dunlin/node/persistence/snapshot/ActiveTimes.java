@@ -8,7 +8,9 @@ import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.store.value.stream.StreamGroups;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /// Keeps the active times of a stream's consumers in a file that Redis 7.0 can read, whose type for streams has no room for them.
 ///
@@ -24,33 +26,54 @@ final class ActiveTimes {
 
     private ActiveTimes() {}
 
-    /// Writes the field, if a stream needs it.
-    static void write(RdbEncoder values, ByteBuf out, StreamGroups groups) {
-        int[] consumers = consumers(groups);
-        if (Arrays.stream(consumers)
-                .anyMatch(consumer -> groups.activeMs(consumer) != groups.seenMs(consumer))) {
-            ByteBuffer times = ByteBuffer.allocate(consumers.length * Long.BYTES);
-            Arrays.stream(consumers).forEach(consumer -> times.putLong(groups.activeMs(consumer)));
-            RdbWriter.aux(values, out, NAME, times.array());
+    /// Collects the times of one stream while it is written.
+    static final class Writer {
+        private long[] times = {};
+        private int count;
+        private boolean needed;
+
+        void add(long seenMs, long activeMs) {
+            if (count < CONSUMERS_MAX) {
+                if (count == times.length) {
+                    times = Arrays.copyOf(times, Math.max(8, 2 * count));
+                }
+                times[count++] = activeMs;
+                needed |= activeMs != seenMs;
+            }
+        }
+
+        /// Writes the field, if the stream needs it.
+        void write(RdbEncoder values, ByteBuf out) {
+            if (needed) {
+                ByteBuffer field = ByteBuffer.allocate(count * Long.BYTES);
+                field.asLongBuffer().put(times, 0, count);
+                RdbWriter.aux(values, out, NAME, field.array());
+            }
         }
     }
 
-    /// Applies the field to the stream that it follows.
-    ///
-    /// @param field one char for each byte
-    static void read(String field, StreamGroups groups) {
-        ByteBuffer times = ByteBuffer.wrap(field.getBytes(ISO_8859_1));
-        int[] consumers = consumers(groups);
-        if (times.remaining() == consumers.length * Long.BYTES) {
-            Arrays.stream(consumers)
-                    .forEach(consumer -> groups.activeMs(consumer, times.getLong()));
-        }
-    }
+    /// Collects the consumers of the stream that is being loaded.
+    static final class Reader {
+        private final List<Integer> consumers = new ArrayList<>();
 
-    private static int[] consumers(StreamGroups groups) {
-        return Arrays.stream(groups.sorted())
-                .flatMap(group -> Arrays.stream(groups.sortedConsumers(group)))
-                .limit(CONSUMERS_MAX)
-                .toArray();
+        void beginStream() {
+            consumers.clear();
+        }
+
+        void add(int consumer) {
+            if (consumers.size() < CONSUMERS_MAX) {
+                consumers.add(consumer);
+            }
+        }
+
+        /// Applies the field to the stream that it follows.
+        ///
+        /// @param field one char for each byte
+        void read(String field, StreamGroups groups) {
+            ByteBuffer times = ByteBuffer.wrap(field.getBytes(ISO_8859_1));
+            if (times.remaining() == consumers.size() * Long.BYTES) {
+                consumers.forEach(consumer -> groups.activeMs(consumer, times.getLong()));
+            }
+        }
     }
 }

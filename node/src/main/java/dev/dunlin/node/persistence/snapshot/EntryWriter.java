@@ -30,7 +30,7 @@ import io.netty.buffer.ByteBuf;
 /// Writes entries of the keyspace as RDB records and DUMP values, directly from native memory.
 ///
 /// A value that is a table or a chain can be written in pieces: [#head], then [#element] or [#node] as often as the head says,
-/// then [#tail] if there is one.
+/// then a [StreamTail] if there is one.
 ///
 /// Thread: owned by the node's loop.
 public final class EntryWriter {
@@ -95,7 +95,12 @@ public final class EntryWriter {
         long entry = keyspace.allocator().address(ref);
         key(values, out, entry);
         value(values, out, entry);
-        afterEntry(values, out, entry);
+        if (hasTail(entry)) {
+            try (StreamTail tail = openTail(entry, typeOf(entry))) {
+                tail.finish(values, out);
+                tail.afterEntry(values, out);
+            }
+        }
     }
 
     /// Writes type and value of an entry, with which a DUMP payload begins.
@@ -103,6 +108,9 @@ public final class EntryWriter {
         long entry = keyspace.allocator().address(ref);
         out.writeByte(typeOf(entry).code());
         value(values, out, entry);
+        if (hasTail(entry)) {
+            tail(values, out, entry, typeOf(entry));
+        }
     }
 
     /// Writes what comes before the parts of an entry whose value is a table or a chain: key, expiry, and the
@@ -235,14 +243,26 @@ public final class EntryWriter {
     ///
     /// @param type that was written before the value; idempotent ids may have expired since
     void tail(RdbEncoder values, ByteBuf out, long entry, RdbType type) {
-        streams.tail(values, out, Entry.value(entry), type);
+        try (StreamTail tail = openTail(entry, type)) {
+            tail.finish(values, out);
+        }
     }
 
-    /// Writes the records that follow an entry in a file, if there are any.
-    void afterEntry(RdbEncoder values, ByteBuf out, long entry) {
-        if (hasTail(entry) && typeOf(entry) == RdbType.STREAM_2) {
-            streams.activeTimes(values, out, Entry.value(entry));
-        }
+    /// {@return a writer of what [#tail] would write now, which the caller must close}
+    StreamTail openTail(long entry, RdbType type) {
+        return new StreamTail(keyspace, Entry.value(entry), type);
+    }
+
+    /// {@return see [StreamWriter#tailItems]; 0 for an entry without a tail}
+    long tailItems(long entry) {
+        return hasTail(entry) ? streams.tailItems(Entry.value(entry)) : 0;
+    }
+
+    /// {@return whether an entry has a tail that should be written in steps}
+    static boolean hasLongTail(Keyspace keyspace, long entry) {
+        return hasTail(entry)
+                && new StreamWriter(keyspace).tailItems(Entry.value(entry))
+                        > StreamWriter.SHORT_TAIL_ITEMS_MAX;
     }
 
     private static void arrayNode(RdbEncoder values, ByteBuf out, long content, int bytes) {
@@ -303,6 +323,7 @@ public final class EntryWriter {
                 values, out, typeOf(entry), Entry.key(entry), Entry.keyBytes(entry), expireAtMs);
     }
 
+    /// Writes a value without its tail.
     private void value(RdbEncoder values, ByteBuf out, long entry) {
         if (Entry.kind(entry) == ValueKind.SET_LISTPACK) {
             members(values, out, Entry.value(entry));
@@ -327,9 +348,6 @@ public final class EntryWriter {
                     node != Allocator.NULL;
                     node = keyspace.chains().next(node)) {
                 node(values, out, kind, node);
-            }
-            if (hasTail(entry)) {
-                tail(values, out, entry, typeOf(entry));
             }
             return;
         }

@@ -30,6 +30,7 @@ import dev.dunlin.store.value.collection.OpenValue;
 import dev.dunlin.store.value.collection.SetValue;
 import dev.dunlin.store.value.collection.SortedSetValue;
 import dev.dunlin.store.value.encoding.Pack;
+import dev.dunlin.store.value.stream.StreamValue;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -67,6 +68,7 @@ public final class KeyspaceLoader {
     private final long expiredBeforeMs;
     private final Duplicates duplicates;
     private final StringRunLoader strings;
+    private final ActiveTimes.Reader activeTimes = new ActiveTimes.Reader();
     private boolean duplicate;
 
     /// The key of the last step, if that has added a part of a stream.
@@ -196,11 +198,7 @@ public final class KeyspaceLoader {
             case LoadStep.PutPiece piece -> put(piece);
             case LoadStep.PutElements elements -> put(elements);
             case LoadStep.PutStream(LoadStep.Key key, StreamPart part, boolean first) ->
-                    put(
-                            key,
-                            first,
-                            values.streams(),
-                            stream -> duplicate |= !values.streamBuilder().add(stream, part));
+                    put(key, first, values.streams(), stream -> addPart(stream, part));
             case LoadStep.ModuleValue(LoadStep.Key key, String module) -> {
                 return Unsupported.module(module).message(key.name());
             }
@@ -223,7 +221,7 @@ public final class KeyspaceLoader {
                             lastStream,
                             false,
                             values.streams(),
-                            stream -> ActiveTimes.read(value, stream.groups()));
+                            stream -> activeTimes.read(value, stream.groups()));
                 }
             }
             case OpenSlots.NAME -> keyspace.openSlots().read(value);
@@ -350,6 +348,15 @@ public final class KeyspaceLoader {
                                                 slot,
                                                 database.find(slot, address, bytes, hash),
                                                 hash)));
+    }
+
+    private void addPart(StreamValue stream, StreamPart part) {
+        duplicate |= !values.streamBuilder().add(stream, part);
+        if (part instanceof StreamPart.Facts) {
+            activeTimes.beginStream();
+        } else if (part instanceof StreamPart.Consumer consumer) {
+            activeTimes.add(values.streamBuilder().consumer(stream.groups(), consumer));
+        }
     }
 
     private void addMembers(SetValue set, List<Blob> elements) {

@@ -302,10 +302,11 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
     private boolean advance(LargeChain chain) {
         int node = chain.node();
         if (node == Allocator.NULL) {
-            if (!chain.tail.isEmpty()) {
-                return file.place(chain.tail);
+            if (chain.tail != null && !chain.tail.isDone()) {
+                visits += file.tail(chain.tail);
+            } else {
+                complete(chain);
             }
-            complete(chain);
             return true;
         }
         if (writing) {
@@ -324,6 +325,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
 
     private void complete(LargeValue value) {
         current = null;
+        value.release();
         if (writing && value.written != value.count) {
             // This is a bug, and it makes the file unreadable, so the snapshot must fail.
             LOG.error("snapshot failed parts={} written={}", value.count, value.written);
@@ -364,11 +366,16 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
             index.forEach(table, markElement);
         } else if (EntryWriter.isChain(entry)) {
             long header = Entry.value(entry);
-            if (writing && (mayWait || isLargeChain(header))) {
+            long tailItems = writing ? file.tailItems(entry) : 0;
+            if (writing
+                    && (mayWait
+                            || tailItems > StreamWriter.SHORT_TAIL_ITEMS_MAX
+                            || isLargeChain(header))) {
                 visits += NodeChain.nodes(header);
                 enqueue(new LargeChain(atCut, Entry.kind(entry), chains, header), entry);
                 return;
             }
+            visits += tailItems;
             for (int node = NodeChain.first(header);
                     writing && node != Allocator.NULL;
                     node = chains.next(node)) {

@@ -3,6 +3,7 @@ package dev.dunlin.node.persistence.snapshot;
 
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.NodeChain;
+import org.jspecify.annotations.Nullable;
 
 /// A large value that is a chain.
 ///
@@ -16,8 +17,8 @@ import dev.dunlin.store.offheap.NodeChain;
 ///
 /// Thread: owned by the node's loop.
 final class LargeChain extends LargeValue {
-    /// What is written last, as it was at the cut.
-    final HeldBytes tail = new HeldBytes();
+    /// What is written last, or null if nothing is left to write after the nodes.
+    @Nullable StreamTail tail;
 
     private final NodeChain chains;
 
@@ -59,6 +60,9 @@ final class LargeChain extends LargeValue {
     @Override
     void release() {
         super.release();
-        tail.release();
+        if (tail != null) {
+            tail.close();
+            tail = null;
+        }
     }
 }

@@ -135,6 +135,20 @@ final class SnapshotFile implements AutoCloseable {
         value.written++;
     }
 
+    /// Writes a step of a stream's tail. {@return the work done, in items}
+    int tail(StreamTail tail) {
+        int items = tail.step(values, writer.out());
+        if (tail.isDone()) {
+            tail.afterEntry(values, writer.out());
+        }
+        return items;
+    }
+
+    /// {@return see [EntryWriter#tailItems]}
+    long tailItems(long entry) {
+        return entries.tailItems(entry);
+    }
+
     private ByteBuf out(boolean isLong) {
         return isLong ? writer.outForLongValue() : writer.out();
     }
@@ -169,10 +183,7 @@ final class SnapshotFile implements AutoCloseable {
         entries.head(values, head, entry);
         heldBytes += counted(head.readableBytes());
         if (value instanceof LargeChain chain && EntryWriter.hasTail(entry)) {
-            ByteBuf tail = chain.tail.out();
-            entries.tail(values, tail, entry, entries.typeOf(entry));
-            entries.afterEntry(values, tail, entry);
-            heldBytes += counted(tail.readableBytes());
+            chain.tail = entries.openTail(entry, entries.typeOf(entry));
         }
     }
 

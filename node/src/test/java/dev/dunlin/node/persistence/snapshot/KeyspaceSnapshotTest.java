@@ -378,6 +378,7 @@ class KeyspaceSnapshotTest {
             assertThat(snapshot.ended()).isFalse();
 
             assertFileHas(box, cut);
+            reclaim(box);
             assertAllIsFreed(box);
         }
     }

@@ -16,11 +16,15 @@ import dev.dunlin.store.offheap.OrderedTree.Tie;
 /// payload    a block with the id of the entry
 /// ```
 ///
-/// A group gets this tree at its first XNACK or CLAIM, so other groups pay nothing for it. A delivery must leave the tree before its time or turn changes.
+/// A group gets this tree at its first XNACK or CLAIM, so other groups pay nothing for it. Until the first CLAIM it has only the released
+/// deliveries, so that neither XNACK nor loading sorts the others. A delivery must leave the tree before its time or turn changes.
 ///
 /// Thread: owned by the node's loop.
 public final class IdleOrder {
     private static final int ID_BYTES = 16;
+
+    /// The kind of a group's entry once its tree has all pending deliveries.
+    private static final int COMPLETE = 1;
 
     private final Allocator allocator;
     private final IdTree trees;
@@ -40,20 +44,41 @@ public final class IdleOrder {
         return Memory.getInt(pointer(group));
     }
 
-    /// Creates the tree if the group has none, in time proportional to its pending deliveries.
-    void require(int group) {
+    /// Prepares for the first released delivery.
+    void requireTree(int group) {
         if (tree(group) == Allocator.NULL) {
             Memory.putInt(pointer(group), trees.create());
-            for (long at = groups.seekGroup(group, 0, 0);
-                    at != StreamGroups.NONE;
-                    at = groups.next(at)) {
+        }
+    }
+
+    /// Completes the tree. The first call takes time in proportion to the group's pending deliveries.
+    void require(int group) {
+        if (isComplete(group)) {
+            return;
+        }
+        boolean hasReleased = tree(group) != Allocator.NULL;
+        requireTree(group);
+        Entry.kind(allocator.address(group), COMPLETE);
+        for (long at = groups.seekGroup(group, 0, 0);
+                at != StreamGroups.NONE;
+                at = groups.next(at)) {
+            if (!hasReleased || !groups.isReleased(groups.delivery(at))) {
                 add(group, groups.delivery(at), groups.ms(at), groups.seq(at));
             }
         }
     }
 
+    private boolean isComplete(int group) {
+        return Entry.kind(allocator.address(group)) == COMPLETE;
+    }
+
+    private boolean belongs(int group, int delivery) {
+        return tree(group) != Allocator.NULL && (isComplete(group) || groups.isReleased(delivery));
+    }
+
     void add(int group, int delivery, long ms, long seq) {
-        if (tree(group) != Allocator.NULL) {
+        if (belongs(group, delivery)) {
+            groups.beforeIdleChange(group, high(delivery), low(delivery));
             int id = allocator.allocate(ID_BYTES);
             Memory.putLong(allocator.address(id), ms);
             Memory.putLong(allocator.address(id) + StreamLayout.SEQUENCE, seq);
@@ -62,7 +87,8 @@ public final class IdleOrder {
     }
 
     void remove(int group, int delivery) {
-        if (tree(group) != Allocator.NULL) {
+        if (belongs(group, delivery)) {
+            groups.beforeIdleChange(group, high(delivery), low(delivery));
             allocator.free(trees.payload(trees.find(tree(group), high(delivery), low(delivery))));
             trees.remove(tree(group), high(delivery), low(delivery));
         }

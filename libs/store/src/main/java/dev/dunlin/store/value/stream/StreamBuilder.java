@@ -29,13 +29,16 @@ public final class StreamBuilder {
         return fresh;
     }
 
+    /// {@return the consumer that a part names, or [StreamGroups#MISSING]}
+    public int consumer(StreamGroups groups, StreamPart.Consumer consumer) {
+        int group = find(groups, consumer.group());
+        return withName(
+                consumer.name(), (address, bytes) -> groups.findConsumer(group, address, bytes));
+    }
+
     private boolean isDuplicate(StreamGroups groups, StreamPart part) {
         if (part instanceof StreamPart.Consumer consumer) {
-            int group = find(groups, consumer.group());
-            return withName(
-                            consumer.name(),
-                            (address, bytes) -> groups.findConsumer(group, address, bytes))
-                    != StreamGroups.MISSING;
+            return consumer(groups, consumer) != StreamGroups.MISSING;
         }
         return part instanceof StreamPart.Group group
                 && find(groups, group.name()) != StreamGroups.MISSING;

@@ -2,14 +2,18 @@
 package dev.dunlin.store.value.stream;
 
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.store.keyspace.GroupsCut;
 import dev.dunlin.store.keyspace.IdTree;
 import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.keyspace.StreamCuts;
 import dev.dunlin.store.keyspace.StreamLayout;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.offheap.HashIndex;
 import dev.dunlin.store.offheap.OrderedTree.Tie;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The consumer groups of the open stream, their consumers, and the entries that were delivered and not acknowledged yet.
@@ -83,6 +87,55 @@ public final class StreamGroups {
         owner().beforeChange();
     }
 
+    // Readers that need the old state. Call [#beforeChange] first, because it may open one.
+
+    private List<GroupsCut> cuts() {
+        StreamCuts all = keyspace.streamCuts();
+        return all.isEmpty() ? List.of() : all.ofGroups(StreamLayout.groups(stream()));
+    }
+
+    private void created(int member) {
+        List<GroupsCut> open = cuts();
+        for (int i = 0; i < open.size(); i++) {
+            open.get(i).created(member);
+        }
+    }
+
+    private void beforeGroupChange(int group) {
+        List<GroupsCut> open = cuts();
+        for (int i = 0; i < open.size(); i++) {
+            open.get(i).beforeGroupChange(group);
+        }
+    }
+
+    private void beforeConsumerChange(int consumer) {
+        List<GroupsCut> open = cuts();
+        for (int i = 0; i < open.size(); i++) {
+            open.get(i).beforeConsumerChange(consumer);
+        }
+    }
+
+    private void beforePendingChange(int group, long ms, long seq) {
+        List<GroupsCut> open = cuts();
+        for (int i = 0; i < open.size(); i++) {
+            open.get(i).beforePendingChange(group, ms, seq);
+        }
+    }
+
+    private void beforeOwnedChange(int consumer, long ms, long seq) {
+        List<GroupsCut> open = cuts();
+        for (int i = 0; i < open.size(); i++) {
+            open.get(i).beforeOwnedChange(consumer, ms, seq);
+        }
+    }
+
+    void beforeIdleChange(int group, long high, long low) {
+        List<GroupsCut> open = cuts();
+        for (int i = 0; i < open.size(); i++) {
+            open.get(i).beforeIdleChange(group, high, low);
+        }
+    }
+
     // Groups
 
     /// {@return how many groups there are}
@@ -132,6 +185,7 @@ public final class StreamGroups {
         long entry = allocator.address(ref);
         Entry.initialize(entry, 0, bytes, valueBytes, false, 0);
         Memory.copy(name, Entry.key(entry), bytes);
+        created(ref);
         return ref;
     }
 
@@ -143,7 +197,7 @@ public final class StreamGroups {
                 group,
                 tables.hash(nameAddress(group), nameBytes(group)));
         countReleased(-idleOrder.released(group));
-        keyspace.disposeGroup(group);
+        keyspace.streamCuts().dispose(StreamLayout.groups(stream()), GroupsCut.STREAM, group);
     }
 
     /// {@return all groups in the order of their names}
@@ -220,6 +274,7 @@ public final class StreamGroups {
 
     public void setLastId(int group, StreamId id) {
         beforeChange();
+        beforeGroupChange(group);
         long at = value(group) + StreamLayout.GROUP_LAST_ID;
         Memory.putLong(at, id.ms());
         Memory.putLong(at + StreamLayout.SEQUENCE, id.seq());
@@ -232,6 +287,7 @@ public final class StreamGroups {
 
     public void entriesRead(int group, long entries) {
         beforeChange();
+        beforeGroupChange(group);
         Memory.putLong(value(group) + StreamLayout.ENTRIES_READ, entries);
     }
 
@@ -256,6 +312,18 @@ public final class StreamGroups {
     }
 
     // Consumers
+
+    /// Visits the groups in any order. The visitor must not change them.
+    public void forEach(IntConsumer visitor) {
+        if (count() > 0) {
+            tables.forEach(StreamLayout.groups(stream()), visitor);
+        }
+    }
+
+    /// Visits the consumers of a group in any order. The visitor must not change them.
+    public void forEachConsumer(int group, IntConsumer visitor) {
+        tables.forEach(consumers(group), visitor);
+    }
 
     public int consumerCount(int group) {
         return tables.size(consumers(group));
@@ -288,18 +356,16 @@ public final class StreamGroups {
         int pending = pendingOf(consumer);
         int ofGroup = pendingOfGroup(group);
         for (long at = trees.first(pending); at != NONE; at = trees.next(at)) {
+            beforePendingChange(group, trees.high(at), trees.low(at));
             trees.remove(ofGroup, trees.high(at), trees.low(at));
             idleOrder.remove(group, trees.payload(at));
+            allocator.free(trees.payload(at));
         }
-        while (!trees.drain(pending, Integer.MAX_VALUE, allocator::free)) {
-            // Each delivery is freed when it leaves the tree.
-        }
-        trees.destroy(pending);
         tables.remove(
                 consumers(group),
                 consumer,
                 tables.hash(nameAddress(consumer), nameBytes(consumer)));
-        allocator.free(consumer);
+        keyspace.streamCuts().dispose(StreamLayout.groups(stream()), group, consumer);
     }
 
     /// {@return all consumers of a group in the order of their names}
@@ -314,6 +380,7 @@ public final class StreamGroups {
 
     public void seenMs(int consumer, long ms) {
         beforeChange();
+        beforeConsumerChange(consumer);
         Memory.putLong(value(consumer) + StreamLayout.SEEN_TIME, ms);
     }
 
@@ -324,6 +391,7 @@ public final class StreamGroups {
 
     public void activeMs(int consumer, long ms) {
         beforeChange();
+        beforeConsumerChange(consumer);
         Memory.putLong(value(consumer) + StreamLayout.ACTIVE_TIME, ms);
     }
 
@@ -433,6 +501,7 @@ public final class StreamGroups {
     /// @return the delivery, or [#MISSING] when the entry already had one
     public int deliver(int group, int consumer, long ms, long seq, long atMs, long count) {
         beforeChange();
+        beforePendingChange(group, ms, seq);
         int delivery = allocator.allocate(StreamLayout.DELIVERY_BYTES);
         if (!trees.insert(pendingOfGroup(group), ms, seq, delivery)) {
             allocator.free(delivery);
@@ -449,6 +518,7 @@ public final class StreamGroups {
     public void deliverAgain(
             int group, int delivery, int consumer, StreamId id, long atMs, long count) {
         beforeChange();
+        beforePendingChange(group, id.ms(), id.seq());
         idleOrder.remove(group, delivery);
         assign(delivery, id.ms(), id.seq(), consumer);
         stamp(group, delivery, atMs, count);
@@ -457,7 +527,7 @@ public final class StreamGroups {
 
     /// Takes a pending entry from its consumer, and makes it the last of the released ones.
     public void release(int group, int delivery, StreamId id, long count) {
-        idleOrder.require(group);
+        idleOrder.requireTree(group);
         deliverAgain(group, delivery, RELEASED, id, 0, count);
     }
 
@@ -482,11 +552,13 @@ public final class StreamGroups {
         if (before == RELEASED) {
             countReleased(-1);
         } else if (before != MISSING) {
+            beforeOwnedChange(before, ms, seq);
             trees.remove(pendingOf(before), ms, seq);
         }
         if (consumer == RELEASED) {
             countReleased(1);
         } else if (consumer != MISSING) {
+            beforeOwnedChange(consumer, ms, seq);
             trees.insert(pendingOf(consumer), ms, seq, delivery);
         }
         Memory.putInt(pointer, consumer);
@@ -500,6 +572,7 @@ public final class StreamGroups {
     /// Removes a pending delivery.
     public void acknowledge(int group, int delivery, long ms, long seq) {
         beforeChange();
+        beforePendingChange(group, ms, seq);
         idleOrder.remove(group, delivery);
         trees.remove(pendingOfGroup(group), ms, seq);
         assign(delivery, ms, seq, MISSING);
