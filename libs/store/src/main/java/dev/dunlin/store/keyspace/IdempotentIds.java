@@ -175,6 +175,11 @@ public final class IdempotentIds {
         tables.forEach(producers(state), visitor);
     }
 
+    /// Visits a part of the producers; see [HashIndex#scan].
+    public long scanProducers(int state, long cursor, IntConsumer visitor) {
+        return tables.scan(producers(state), cursor, visitor);
+    }
+
     public int idCount(int producer) {
         return tables.size(table(producer));
     }

@@ -30,6 +30,7 @@ final class IdleEntries {
         this.stream = stream;
         this.groups = stream.groups();
         this.order = groups.idleOrder();
+        order.require(group);
         this.group = group;
         this.unixMs = unixMs;
         this.deliveredUpToMs = unixMs - minIdleMs;

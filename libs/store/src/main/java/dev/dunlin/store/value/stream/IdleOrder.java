@@ -52,7 +52,7 @@ public final class IdleOrder {
     }
 
     /// Completes the tree. The first call takes time in proportion to the group's pending deliveries.
-    void require(int group) {
+    public void require(int group) {
         if (isComplete(group)) {
             return;
         }
@@ -108,9 +108,9 @@ public final class IdleOrder {
         return tree(group) == Allocator.NULL ? 0 : trees.rank(tree(group), 1, 0, Tie.BEFORE);
     }
 
-    /// {@return the position with so many deliveries before it, or [StreamGroups#NONE]; valid until a delivery changes}
+    /// {@return the position with so many deliveries before it, or [StreamGroups#NONE]; valid until a delivery changes} Call [#require]
+    /// first, unless only released deliveries are read.
     public long at(int group, long before) {
-        require(group);
         return trees.at(tree(group), before);
     }
 

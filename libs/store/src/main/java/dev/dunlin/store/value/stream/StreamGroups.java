@@ -157,7 +157,9 @@ public final class StreamGroups {
     /// @param entriesRead or [#UNKNOWN]
     public int create(long name, int bytes, StreamId lastId, long entriesRead) {
         beforeChange();
-        return create(stream(), name, bytes, lastId.ms(), lastId.seq(), entriesRead);
+        int group = create(stream(), name, bytes, lastId.ms(), lastId.seq(), entriesRead);
+        owner().observer().groupCreated(group);
+        return group;
     }
 
     private int create(
@@ -191,6 +193,7 @@ public final class StreamGroups {
 
     /// Removes a group with everything that belongs to it, which is freed in slices.
     public void remove(int group) {
+        owner().observer().groupRemoving(group);
         beforeChange();
         tables.remove(
                 StreamLayout.groups(stream()),
@@ -347,11 +350,13 @@ public final class StreamGroups {
         Memory.putLong(value + StreamLayout.ACTIVE_TIME, activeMs);
         Memory.putInt(value + StreamLayout.CONSUMER_PENDING, trees.create());
         tables.insert(consumers(group), consumer, tables.hash(nameAddress(consumer), bytes));
+        owner().observer().consumerCreated(group, consumer);
         return consumer;
     }
 
     /// Removes a consumer, and what was delivered to it from the group's pending deliveries.
     public void removeConsumer(int group, int consumer) {
+        owner().observer().consumerRemoving(group, consumer);
         beforeChange();
         int pending = pendingOf(consumer);
         int ofGroup = pendingOfGroup(group);
@@ -366,6 +371,11 @@ public final class StreamGroups {
                 consumer,
                 tables.hash(nameAddress(consumer), nameBytes(consumer)));
         keyspace.streamCuts().dispose(StreamLayout.groups(stream()), group, consumer);
+    }
+
+    /// Visits a part of a group's consumers; see [HashIndex#scan].
+    public long scanConsumers(int group, long cursor, IntConsumer visitor) {
+        return tables.scan(consumers(group), cursor, visitor);
     }
 
     /// {@return all consumers of a group in the order of their names}
@@ -511,6 +521,7 @@ public final class StreamGroups {
         assign(delivery, ms, seq, consumer);
         stamp(group, delivery, atMs, count);
         idleOrder.add(group, delivery, ms, seq);
+        owner().observer().delivered(group, delivery, ms, seq);
         return delivery;
     }
 
@@ -523,6 +534,7 @@ public final class StreamGroups {
         assign(delivery, id.ms(), id.seq(), consumer);
         stamp(group, delivery, atMs, count);
         idleOrder.add(group, delivery, id.ms(), id.seq());
+        owner().observer().delivered(group, delivery, id.ms(), id.seq());
     }
 
     /// Takes a pending entry from its consumer, and makes it the last of the released ones.
@@ -571,6 +583,7 @@ public final class StreamGroups {
 
     /// Removes a pending delivery.
     public void acknowledge(int group, int delivery, long ms, long seq) {
+        owner().observer().acknowledged(group, ms, seq);
         beforeChange();
         beforePendingChange(group, ms, seq);
         idleOrder.remove(group, delivery);

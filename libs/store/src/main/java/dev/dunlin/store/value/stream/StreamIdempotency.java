@@ -57,6 +57,7 @@ public final class StreamIdempotency {
         int state = all.create(limits);
         all.counts(state, all.counts(before));
         all.drop(before);
+        owner.observer().replaced();
         Memory.putInt(owner.address() + StreamLayout.IDEMPOTENCY, state);
         return true;
     }
@@ -97,6 +98,8 @@ public final class StreamIdempotency {
     /// Remembers that a producer has added an entry with an id.
     public void add(long producer, int producerBytes, long id, int idBytes, StreamId entry) {
         all.add(stateToChange(), producer, producerBytes, id, idBytes, entry.ms(), entry.seq());
+        owner.observer()
+                .idempotentIdAdded(producer, producerBytes, id, idBytes, entry.ms(), entry.seq());
     }
 
     /// {@return a copy of a stream's state, or [Allocator#NULL] if it has none}

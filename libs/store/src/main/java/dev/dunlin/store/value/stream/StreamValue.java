@@ -177,6 +177,7 @@ public final class StreamValue extends OpenValue<StreamValue> {
 
     /// Sets what the stream stores about itself. The caller must make sure that the ids are in order.
     public void setLastId(StreamId id) {
+        observer().replaced();
         beforeChange();
         id(StreamLayout.LAST_ID, id.ms(), id.seq());
     }
@@ -286,6 +287,13 @@ public final class StreamValue extends OpenValue<StreamValue> {
     public void append(StreamId id, Texts texts, int first, int pairs) {
         beforeChange();
         nodes.append(address(), id.ms(), id.seq(), texts, first, pairs);
+        if (isObserved()) {
+            long bytes = 0;
+            for (int i = 0; i < 2 * pairs; i++) {
+                bytes += texts.bytes(first + i);
+            }
+            observer().streamEntryAdded(bytes);
+        }
         long stream = address();
         add(stream + StreamLayout.LENGTH, 1);
         add(stream + StreamLayout.ENTRIES_ADDED, 1);
@@ -304,6 +312,7 @@ public final class StreamValue extends OpenValue<StreamValue> {
         }
         beforeChange();
         nodes.delete(address(), ownCursor.node(), ownCursor.entry());
+        observer().streamEntryDeleted(ms, seq);
         add(address() + StreamLayout.LENGTH, -1);
         return true;
     }
