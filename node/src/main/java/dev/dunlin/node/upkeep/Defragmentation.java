@@ -5,6 +5,7 @@ import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.eviction.DefragEffort;
+import dev.dunlin.node.eviction.ResidentRules;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.observe.LatencyMonitor;
 import dev.dunlin.store.keyspace.Defragmenter;
@@ -23,6 +24,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// If most of those slabs could not be emptied, the next round is delayed, because their blocks cannot be moved.
 ///
+/// Above `maxmemory`, each growth of resident memory adds steps to the next turn ([ResidentRules]). The allocator reports the growth, so this holds for every
+/// source of writes: clients, a primary, a migration or a file.
+///
 /// Thread: owned by the node's loop.
 public final class Defragmentation {
     private static final Logger LOG = LoggerFactory.getLogger(Defragmentation.class);
@@ -34,6 +38,14 @@ public final class Defragmentation {
 
     /// How many runs of free pages to return before the clock is read again. Each takes a system call.
     private static final int STEP_RUNS = 8;
+
+    /// The growth that one step of returning pages makes up for. It returns at least twice as much.
+    private static final long RELEASE_STEP_BYTES = 16 << 10;
+
+    /// The most steps that growth adds to one turn: some tens of milliseconds.
+    private static final int CATCH_UP_STEPS_MAX = 4096;
+
+    private static final long WARNING_PAUSE_MS = 600_000;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -64,6 +76,19 @@ public final class Defragmentation {
     private long startedNs;
     private long pauseMs = PAUSE_MS_MIN;
     private long notBeforeMs;
+    private boolean sliceScheduled;
+
+    private ResidentRules rules;
+
+    /// Whether this round, or the next, must keep up with growth.
+    private boolean lagging;
+
+    /// The growth for which no steps have been taken yet.
+    private long growthBytes;
+
+    private long moveStepBytes;
+    private boolean catchUpScheduled;
+    private long nextWarningMs = Long.MIN_VALUE;
 
     public Defragmentation(
             NodeLoop loop,
@@ -77,6 +102,11 @@ public final class Defragmentation {
         this.defragmenter = new Defragmenter(keyspace);
         this.stats = stats;
         this.latency = latency;
+        this.rules = new ResidentRules(settings.get(Directives.MAX_MEMORY));
+        settings.onChange(
+                () -> rules = new ResidentRules(settings.get(Directives.MAX_MEMORY)),
+                Directives.MAX_MEMORY);
+        keyspace.allocator().onGrowth(this::grown);
     }
 
     /// Called on every tick.
@@ -103,13 +133,60 @@ public final class Defragmentation {
         if (!settings.get(Directives.ACTIVE_DEFRAG)) {
             return 0;
         }
-        return new DefragEffort(
-                        settings.get(Directives.DEFRAG_IGNORE_BYTES),
-                        settings.get(Directives.DEFRAG_THRESHOLD_LOWER),
-                        settings.get(Directives.DEFRAG_THRESHOLD_UPPER),
-                        settings.get(Directives.DEFRAG_CYCLE_MIN),
-                        settings.get(Directives.DEFRAG_CYCLE_MAX))
-                .percent(keyspace.usedBytes(), keyspace.allocator().residentBytes());
+        int configured =
+                new DefragEffort(
+                                settings.get(Directives.DEFRAG_IGNORE_BYTES),
+                                settings.get(Directives.DEFRAG_THRESHOLD_LOWER),
+                                settings.get(Directives.DEFRAG_THRESHOLD_UPPER),
+                                settings.get(Directives.DEFRAG_CYCLE_MIN),
+                                settings.get(Directives.DEFRAG_CYCLE_MAX))
+                        .percent(keyspace.usedBytes(), keyspace.allocator().residentBytes());
+        return lagging ? Math.max(1, configured) : configured;
+    }
+
+    private void grown(long bytes) {
+        lagging =
+                settings.get(Directives.ACTIVE_DEFRAG)
+                        && (lagging
+                                || rules.defragLags(
+                                        keyspace.usedBytes(),
+                                        keyspace.allocator().residentBytes()));
+        if (lagging) {
+            growthBytes += bytes;
+            scheduleCatchUp();
+        }
+    }
+
+    /// {@return the growth at which the next step is due}
+    private long stepBytes() {
+        return switch (state) {
+            case WATCH -> rules.growthBetweenRoundsBytes();
+            case MOVE -> moveStepBytes;
+            case RELEASE -> RELEASE_STEP_BYTES;
+        };
+    }
+
+    private void scheduleCatchUp() {
+        if (!catchUpScheduled && growthBytes >= stepBytes()) {
+            catchUpScheduled = true;
+            loop.submitNextTurn(this::catchUp);
+        }
+    }
+
+    private void catchUp() {
+        long startNs = System.nanoTime();
+        for (int i = 0; i < CATCH_UP_STEPS_MAX && growthBytes >= stepBytes(); i++) {
+            growthBytes -= stepBytes();
+            if (state == State.WATCH) {
+                percent = effort();
+                begin();
+            } else {
+                step();
+            }
+        }
+        note(System.nanoTime() - startNs);
+        catchUpScheduled = false;
+        scheduleCatchUp();
     }
 
     private void begin() {
@@ -122,38 +199,52 @@ public final class Defragmentation {
             leavingBytes = 0;
         }
         state = defragmenter.isRunning() ? State.MOVE : State.RELEASE;
-        loop.submitNextTurn(this::slice);
+        moveStepBytes = rules.growthPerStepBytes(defragmenter.estimateVisits() / STEP_VISITS);
+        if (!sliceScheduled) {
+            sliceScheduled = true;
+            loop.submitNextTurn(this::slice);
+        }
     }
 
     private void slice() {
         long startNs = System.nanoTime();
-        long hits = defragmenter.hits();
-        long misses = defragmenter.misses();
-        long keyHits = defragmenter.keyHits();
-        long keyMisses = defragmenter.keyMisses();
-        boolean done;
-        do {
-            done =
-                    state == State.MOVE
-                            ? defragmenter.step(STEP_VISITS)
-                            : keyspace.allocator().releaseFree(STEP_RUNS);
-        } while (!done && System.nanoTime() - startNs < SLICE_NS);
-        stats.defragHits += defragmenter.hits() - hits;
-        stats.defragMisses += defragmenter.misses() - misses;
-        stats.defragKeyHits += defragmenter.keyHits() - keyHits;
-        stats.defragKeyMisses += defragmenter.keyMisses() - keyMisses;
-        long spentNs = System.nanoTime() - startNs;
+        long spentNs = 0;
+        while (state != State.WATCH && spentNs < SLICE_NS) {
+            step();
+            spentNs = System.nanoTime() - startNs;
+        }
         note(spentNs);
-        if (done && state == State.RELEASE) {
-            ended();
+        if (state == State.WATCH) {
+            sliceScheduled = false;
             return;
         }
-        state = done ? State.RELEASE : state;
         // Pause so that the work takes only its share of the time. After MEMORY PURGE that is half,
         // because the operator wants the memory back soon.
         long share = asked ? 50 : Math.max(1, percent);
         loop.submitAfter(
                 Math.max(1, spentNs * (100 - share) / share / NANOS_PER_MILLI), this::slice);
+    }
+
+    private void step() {
+        if (state == State.MOVE) {
+            move();
+        } else if (keyspace.allocator().releaseFree(STEP_RUNS)) {
+            ended();
+        }
+    }
+
+    private void move() {
+        long hits = defragmenter.hits();
+        long misses = defragmenter.misses();
+        long keyHits = defragmenter.keyHits();
+        long keyMisses = defragmenter.keyMisses();
+        if (defragmenter.step(STEP_VISITS)) {
+            state = State.RELEASE;
+        }
+        stats.defragHits += defragmenter.hits() - hits;
+        stats.defragMisses += defragmenter.misses() - misses;
+        stats.defragKeyHits += defragmenter.keyHits() - keyHits;
+        stats.defragKeyMisses += defragmenter.keyMisses() - keyMisses;
     }
 
     private void ended() {
@@ -164,6 +255,11 @@ public final class Defragmentation {
         pauseMs = futile ? Math.min(PAUSE_MS_MAX, pauseMs * 2) : PAUSE_MS_MIN;
         notBeforeMs = loop.steadyMs() + pauseMs;
         asked = false;
+        lagging = false;
+        growthBytes = 0;
+        if (futile) {
+            warnIfExceeded();
+        }
         LOG.debug(
                 "defragmented used={} resident={} resident_before={} emptied={} not_emptied={} ms={}",
                 keyspace.usedBytes(),
@@ -172,6 +268,18 @@ public final class Defragmentation {
                 leavingBytes - defragmenter.leftBytes(),
                 defragmenter.leftBytes(),
                 (System.nanoTime() - startedNs) / NANOS_PER_MILLI);
+    }
+
+    private void warnIfExceeded() {
+        long resident = keyspace.allocator().residentBytes();
+        if (rules.isExceeded(keyspace.usedBytes(), resident) && loop.steadyMs() >= nextWarningMs) {
+            nextWarningMs = loop.steadyMs() + WARNING_PAUSE_MS;
+            LOG.warn(
+                    "defragmentation cannot keep resident memory near maxmemory; if this lasts, restart the node or lower maxmemory used={} resident={} maxmemory={}",
+                    keyspace.usedBytes(),
+                    resident,
+                    rules.maxMemoryBytes());
+        }
     }
 
     private void note(long spentNs) {

@@ -9,6 +9,7 @@ import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.eviction.EvictionPolicy;
 import dev.dunlin.node.eviction.EvictionTime;
+import dev.dunlin.node.eviction.ResidentRules;
 import dev.dunlin.node.eviction.Victims;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.observe.LatencyMonitor;
@@ -21,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps the node's memory below `maxmemory`. If too much is in use when a command arrives, keys are evicted before it runs. If
-/// that takes longer than a command should wait, the rest is evicted in later turns of the loop.
+/// that takes longer than a command should wait, the rest is evicted in later turns of the loop, unless writers outrun that ([ResidentRules]).
 ///
 /// ```
 /// counted        keys, their tables | clients' buffers | the log, up to the size of its backlog
@@ -41,6 +42,9 @@ public final class MemoryLimit {
 
     /// How many steps to take before the clock is read again.
     private static final int STEPS_PER_LOOK = 16;
+
+    /// How long a command may wait for an eviction that lags behind the writers.
+    private static final long LAGGING_TIME_LIMIT_NS = 25_000_000;
 
     /// The part of the data region that is reserved for the last admitted command, and for
     /// fragmentation. A full region stops the node.
@@ -80,6 +84,10 @@ public final class MemoryLimit {
 
     private long limitBytes;
     private long timeLimitNs;
+    private ResidentRules rules = new ResidentRules(0);
+
+    /// The size of the data when eviction last stopped, or the settings changed.
+    private long dataBytesBefore;
 
     /// What the log counts for, as of the last tick.
     private long logBytes;
@@ -133,6 +141,8 @@ public final class MemoryLimit {
                         settings.get(Directives.LFU_LOG_FACTOR),
                         settings.get(Directives.LFU_DECAY_TIME));
         limitBytes = settings.get(Directives.MAX_MEMORY);
+        rules = new ResidentRules(limitBytes);
+        dataBytesBefore = dataBytes();
         timeLimitNs = EvictionTime.limitNanos(settings.get(Directives.EVICTION_TENACITY));
         measureOthers();
     }
@@ -150,7 +160,11 @@ public final class MemoryLimit {
 
     /// {@return the bytes that count towards the limit}
     private long usedBytes() {
-        return keyspace.usedBytes() - keyspace.keptBytes() + logBytes + clients.measuredBytes();
+        return dataBytes() + logBytes + clients.measuredBytes();
+    }
+
+    private long dataBytes() {
+        return keyspace.usedBytes() - keyspace.keptBytes();
     }
 
     private boolean isOver() {
@@ -227,10 +241,11 @@ public final class MemoryLimit {
                     evict();
                 }
             }
-            if (step % STEPS_PER_LOOK == 0 && System.nanoTime() - startNs > timeLimitNs) {
+            if (step % STEPS_PER_LOOK == 0 && isTimeUp(System.nanoTime() - startNs)) {
                 break;
             }
         }
+        dataBytesBefore = dataBytes();
         long endNs = System.nanoTime();
         note("eviction-cycle", endNs - startNs);
         if (!isOver()) {
@@ -240,6 +255,12 @@ public final class MemoryLimit {
             loop.submitNextTurn(this::goOn);
         }
         return found;
+    }
+
+    private boolean isTimeUp(long spentNs) {
+        return spentNs > timeLimitNs
+                && (spentNs > LAGGING_TIME_LIMIT_NS
+                        || !rules.evictionLags(dataBytes(), dataBytesBefore));
     }
 
     private void evict() {

@@ -3,6 +3,7 @@ package dev.dunlin.node.testkit;
 
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.RegionFull;
+import java.util.function.LongConsumer;
 
 /// An [Allocator] that runs out of memory when it is told to.
 public final class FailingAllocator extends Allocator {
@@ -87,6 +88,16 @@ public final class FailingAllocator extends Allocator {
     @Override
     public boolean releaseFree(int runsMax) {
         return inner.releaseFree(runsMax);
+    }
+
+    @Override
+    public void onGrowth(LongConsumer listener) {
+        inner.onGrowth(listener);
+    }
+
+    @Override
+    public long countBlocks() {
+        return inner.countBlocks();
     }
 
     @Override

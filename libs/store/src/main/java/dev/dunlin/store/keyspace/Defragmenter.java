@@ -111,6 +111,12 @@ public final class Defragmenter {
         return bytes;
     }
 
+    /// {@return about how many visits a pass takes: one for each block, for the buckets that refer to them, and for each slot}
+    public long estimateVisits() {
+        return allocator.countBlocks() * 5 / 4
+                + (long) keyspace.databases() * keyspace.database(0).slots();
+    }
+
     /// Does a slice of the pass.
     ///
     /// @param visitsMax about how many blocks to look at

@@ -2,6 +2,7 @@
 package dev.dunlin.store.offheap;
 
 import dev.dunlin.formats.memory.Memory;
+import java.util.function.LongConsumer;
 
 /// Hands out blocks of native memory, each identified by a 32-bit reference.
 ///
@@ -55,6 +56,12 @@ public abstract class Allocator implements AutoCloseable {
 
     /// {@return bytes taken from the system: live blocks, free blocks in slabs, and free pages that were not given back}
     public abstract long residentBytes();
+
+    /// Sets the listener that gets each growth of [#residentBytes], in bytes. It runs inside [#allocate], so it must not change any block.
+    public abstract void onGrowth(LongConsumer listener);
+
+    /// {@return how many blocks are live} Takes time in proportion to the number of slabs.
+    public abstract long countBlocks();
 
     // Defragmenting: blocks move out of slabs that are nearly
     // empty, then these slabs are given back to the system.

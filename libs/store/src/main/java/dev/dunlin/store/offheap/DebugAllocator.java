@@ -4,6 +4,7 @@ package dev.dunlin.store.offheap;
 import dev.dunlin.formats.memory.Memory;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongConsumer;
 
 /// An [Allocator] that detects writes outside a block, use after free, double frees and leaks. It is several times slower.
 ///
@@ -144,6 +145,16 @@ public final class DebugAllocator extends Allocator {
                     live.size() + " blocks leaked, one of them " + leaked.bytes + " bytes",
                     leaked.allocatedAt);
         }
+    }
+
+    @Override
+    public void onGrowth(LongConsumer listener) {
+        inner.onGrowth(listener);
+    }
+
+    @Override
+    public long countBlocks() {
+        return inner.countBlocks();
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.dunlin.formats.memory.NativeRegion;
 import java.util.BitSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +47,7 @@ final class PageAllocator {
     private final BitSet resident = new BitSet();
 
     private long residentPages;
+    private LongConsumer growthListener = _ -> {};
 
     /// The start of the last run that [#releaseFree] has looked at, -1 before the first.
     private int released = -1;
@@ -150,12 +152,20 @@ final class PageAllocator {
         return residentPages * PAGE_BYTES;
     }
 
+    void onGrowth(LongConsumer listener) {
+        growthListener = listener;
+    }
+
     private void markResident(int start, int pages) {
+        long before = residentPages;
         for (int page = resident.nextClearBit(start);
                 page < start + pages;
                 page = resident.nextClearBit(page + 1)) {
             resident.set(page);
             residentPages++;
+        }
+        if (residentPages > before) {
+            growthListener.accept((residentPages - before) * PAGE_BYTES);
         }
     }
 

@@ -4,6 +4,7 @@ package dev.dunlin.store.offheap;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.memory.NativeRegion;
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 
 /// The production [Allocator]: size classes in slabs of 64 KiB, large blocks in runs of pages.
 ///
@@ -75,6 +76,7 @@ public final class SlabAllocator extends Allocator {
     private boolean[] leaving = new boolean[256];
 
     private int leavingSlabs;
+    private int largeBlocks;
     private long usedBytes;
 
     private SlabAllocator(NativeRegion region) {
@@ -265,6 +267,16 @@ public final class SlabAllocator extends Allocator {
     }
 
     @Override
+    public void onGrowth(LongConsumer listener) {
+        pages.onGrowth(listener);
+    }
+
+    @Override
+    public long countBlocks() {
+        return largeBlocks + Arrays.stream(slabLiveBlocks, 0, slabs).asLongStream().sum();
+    }
+
+    @Override
     public void close() {
         region.close();
     }
@@ -298,12 +310,14 @@ public final class SlabAllocator extends Allocator {
         int count = pagesFor(bytes);
         int start = pages.allocate(count);
         own(start, -1 - count);
+        largeBlocks++;
         usedBytes += (long) count * PageAllocator.PAGE_BYTES;
         return start << REF_TO_PAGE_SHIFT;
     }
 
     private void freeLarge(int page, int count) {
         usedBytes -= (long) count * PageAllocator.PAGE_BYTES;
+        largeBlocks--;
         pages.free(page, count);
     }
 
