@@ -53,6 +53,32 @@ class BackupTest {
     }
 
     @Test
+    void givenFullNodes_whenRestoredWithTheSameSettings_thenOnlyACacheMayLackAFewKeys(
+            @TempDir Path temp) throws Exception {
+        try (var node = TestServers.ofDunlins(temp, 1, "--maxmemory", "32mb")) {
+            String fill =
+                    "for i=1,ARGV[2] do redis.call('SET',KEYS[1]..ARGV[1]..i,string.rep('x',980)) end";
+            node.call("EVAL", fill, 1, "{k}", "a", 30_500);
+            backUp(node);
+            node.clusterctl(0, "restore", place, "--flush", "--yes");
+            assertThat(node.each("DBSIZE")).containsExactly("30500");
+
+            node.each("CONFIG", "SET", "maxmemory-policy", "allkeys-lru");
+            node.call("EVAL", fill, 1, "{k}", "b", 3000);
+            backUp(node);
+            assertThat(node.clusterctl(0, "restore", place, "--flush", "--yes"))
+                    .contains("will be a full cache");
+            assertThat(Long.parseLong(node.each("DBSIZE").getFirst())).isGreaterThan(30_000);
+
+            assertThat(node.clusterctl(4, "restore", place, "--merge"))
+                    .contains("not enough memory");
+            node.each("CONFIG", "SET", "maxmemory", "24mb");
+            assertThat(node.clusterctl(4, "restore", place, "--flush", "--yes"))
+                    .contains("not enough memory");
+        }
+    }
+
+    @Test
     void
             givenABackupUnderLoad_whenRestoredIntoThreeAndFiveShards_thenAllThatWasAcknowledgedIsThere()
                     throws Exception {

@@ -13,12 +13,16 @@ import java.util.Set;
 ///
 /// Thread: that of its input.
 final class DryRunOutput implements Output {
+    /// A source that needed much less than the estimate stores data in another way, such as Redis with compressed lists.
+    private static final double ESTIMATE_SHARE_MIN = 0.6;
+
     private final Target target;
     private final SlotSet.Builder slots = SlotSet.builder();
 
     private final Set<Integer> databases = new HashSet<>();
     private final List<Footprint> footprints;
     private final LoadedLibraries libraries = new LoadedLibraries();
+    private long sourceBytes = Long.MAX_VALUE;
 
     DryRunOutput(Target target) {
         this.target = target;
@@ -28,6 +32,14 @@ final class DryRunOutput implements Output {
     /// {@return what would have been written to the shard with this index}
     Footprint footprint(int shard) {
         return footprints.get(shard);
+    }
+
+    /// {@return the memory that the snapshot's keys need in the shard with this index} Together, they are taken to need no more than on their source.
+    long snapshotBytes(int shard) {
+        double all = footprints.stream().mapToLong(Footprint::snapshotBytes).sum();
+        return (long)
+                (footprint(shard).snapshotBytes()
+                        * Math.clamp(sourceBytes / all, ESTIMATE_SHARE_MIN, 1));
     }
 
     /// {@return the slots that would have been written to}
@@ -41,6 +53,11 @@ final class DryRunOutput implements Output {
 
     LoadedLibraries libraries() {
         return libraries;
+    }
+
+    @Override
+    public void sourceMemory(long bytes) {
+        sourceBytes = bytes;
     }
 
     @Override

@@ -137,7 +137,7 @@ public final class LiveImport {
         Duration delay;
         do {
             delay = catchUp(inputs);
-            load.requireNoEvictions(pass);
+            load.checkEvictions(pass);
         } while (delay.compareTo(IN_SYNC_DELAY_MAX) > 0);
         progress.begin("following", 0);
         end.allow();
@@ -149,7 +149,7 @@ public final class LiveImport {
             pause(ROUND_PERIOD);
             delay = catchUp(inputs);
             if (tally.commands().sum() != commands) {
-                load.requireNoEvictions(pass);
+                load.checkEvictions(pass);
                 commands = tally.commands().sum();
                 writtenNs = System.nanoTime();
             }

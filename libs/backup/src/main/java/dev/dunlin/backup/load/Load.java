@@ -20,6 +20,9 @@ import java.util.stream.Stream;
 public final class Load {
     private static final int INPUTS_AT_ONCE = 8;
 
+    /// A full cache may evict up to this part of the keys. More shows that it is too small.
+    private static final int EVICTED_PART_MAX = 8;
+
     /// How far the target has been changed.
     public enum State {
         UNCHANGED,
@@ -36,6 +39,7 @@ public final class Load {
     private final Progress progress;
     private State state = State.UNCHANGED;
     private long evictedBefore;
+    private boolean fullCache;
 
     public Load(Servers servers, LoadOptions options, Progress progress) {
         this.servers = servers;
@@ -168,7 +172,7 @@ public final class Load {
         }
         LoadedLibraries.conflicts(inputs, dryRuns.stream().map(DryRunOutput::libraries).toList())
                 .forEach(progress::note);
-        new MemoryCheck(target, options, progress).run(dryRuns);
+        fullCache = new MemoryCheck(target, options, progress).run(dryRuns);
         return trial;
     }
 
@@ -183,6 +187,7 @@ public final class Load {
         if (withLog) {
             ExpiryRestorer.check(target);
         }
+        fullCache &= !withLog;
         evictedBefore = evicted(target);
         boolean flush = options.existing() == LoadOptions.Existing.FLUSH;
         long toDelete = flush ? target.sum(ServerInfo::keys) : 0;
@@ -208,10 +213,10 @@ public final class Load {
     /// Throws if the target may have lost what it has acknowledged.
     void confirm(Pass pass) throws IOException {
         servers.requireUnchanged(pass.target().shards());
-        requireNoEvictions(pass);
+        checkEvictions(pass);
         for (Shard shard : pass.target().shards()) {
             NodeMemory memory = NodeMemory.of(servers.info(shard).fields());
-            if (memory.evicts() && memory.usedBytes() > memory.limitBytes()) {
+            if (!fullCache && memory.evicts() && memory.usedBytes() > memory.limitBytes()) {
                 throw new BackupException(
                         BackupException.Kind.FAILED,
                         shard.address() + " is over its maxmemory, and is about to evict keys",
@@ -222,13 +227,16 @@ public final class Load {
         state = State.TIMES_HELD;
     }
 
-    void requireNoEvictions(Pass pass) throws IOException {
+    void checkEvictions(Pass pass) throws IOException {
         long evicted = evicted(pass.target()) - evictedBefore;
-        if (evicted > 0) {
+        if (evicted > (fullCache ? pass.tally().keys().sum() / EVICTED_PART_MAX : 0)) {
             throw new BackupException(
                     BackupException.Kind.FAILED,
                     "the target has evicted " + evicted + " keys to make room",
                     "raise maxmemory, or add shards");
+        }
+        if (evicted > 0) {
+            progress.note("warning: " + evicted + " keys were evicted to make room");
         }
     }
 

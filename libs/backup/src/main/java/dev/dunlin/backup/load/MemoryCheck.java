@@ -16,6 +16,12 @@ import java.util.Map;
 ///
 /// Thread: the caller's.
 final class MemoryCheck {
+    /// A cache under load is above its limit by up to this part.
+    private static final int CACHE_EXCESS_PART = 32;
+
+    /// Enough for the buffers of the load, in a target that has no other data.
+    private static final long BUFFER_BYTES = 4 << 20;
+
     private final Target target;
     private final LoadOptions options;
     private final Progress progress;
@@ -27,21 +33,25 @@ final class MemoryCheck {
     }
 
     /// Throws if a shard cannot hold its part, and warns if that is in doubt.
-    void run(List<DryRunOutput> dryRuns) throws IOException {
+    ///
+    /// @return whether a shard will be a full cache, which may evict keys for its buffers and its backlog
+    boolean run(List<DryRunOutput> dryRuns) throws IOException {
+        boolean fullCache = false;
         for (int i = 0; i < target.shards().size(); i++) {
             long snapshotBytes = 0;
             long logBytes = 0;
             for (DryRunOutput dryRun : dryRuns) {
-                snapshotBytes += dryRun.footprint(i).snapshotBytes();
+                snapshotBytes += dryRun.snapshotBytes(i);
                 logBytes += dryRun.footprint(i).logBytes();
             }
             if (snapshotBytes + logBytes > 0) {
-                check(target.shards().get(i), snapshotBytes, logBytes);
+                fullCache |= check(target.shards().get(i), snapshotBytes, logBytes);
             }
         }
+        return fullCache;
     }
 
-    private void check(Shard shard, long snapshotBytes, long logBytes) throws IOException {
+    private boolean check(Shard shard, long snapshotBytes, long logBytes) throws IOException {
         Map<String, String> info = target.servers().info(shard).fields();
         NodeMemory memory = NodeMemory.of(info);
         boolean merge = options.existing() == LoadOptions.Existing.MERGE;
@@ -54,7 +64,22 @@ final class MemoryCheck {
         long likely =
                 snapshotBytes == 0 ? 0 : memory.usedBytesWith(snapshotBytes) - flushed - replaced;
         long most = memory.usedBytesWith(snapshotBytes + logBytes) - flushed;
-        compare(shard.address().toString(), likely, most, memory.limitBytes());
+        // A logged command on an evicted key would leave a wrong value.
+        boolean fullCache =
+                memory.evicts()
+                        && !merge
+                        && logBytes == 0
+                        && NodeMemory.isTight(likely, memory.limitBytes())
+                        && snapshotBytes - memory.limitBytes()
+                                <= memory.limitBytes() / CACHE_EXCESS_PART;
+        if (fullCache) {
+            progress.note(
+                    "warning: "
+                            + shard.address()
+                            + " will be a full cache, and may evict some keys");
+        } else {
+            compare(shard.address().toString(), likely, most, memory.limitBytes());
+        }
         for (HostPort replica :
                 target.isCluster() ? target.servers().replicas(shard) : List.<HostPort>of()) {
             long limit = limitOf(replica);
@@ -62,6 +87,7 @@ final class MemoryCheck {
                 compare("the replica " + replica, likely, most, limit);
             }
         }
+        return fullCache;
     }
 
     /// Slots that were lost have keys only if an earlier load was interrupted.
@@ -83,7 +109,11 @@ final class MemoryCheck {
     }
 
     private void compare(String node, long likely, long most, long limit) throws BackupException {
-        if (!NodeMemory.fits(likely, limit) && !options.skipMemoryCheck()) {
+        boolean fits =
+                NodeMemory.fits(likely, limit)
+                        || (options.existing() != LoadOptions.Existing.MERGE
+                                && likely <= limit - BUFFER_BYTES);
+        if (!fits && !options.skipMemoryCheck()) {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "not enough memory: " + NodeMemory.comparison(node, likely, limit),

@@ -25,6 +25,9 @@ interface Output {
         send(database, slot, command);
     }
 
+    /// Reports how much memory the snapshot's server used for it.
+    default void sourceMemory(long bytes) {}
+
     /// Sends a command without keys to every shard.
     void sendToAll(int database, List<byte[]> command) throws IOException;
 

@@ -85,6 +85,9 @@ public final class Replay {
                 case RdbRecord.Aux(String name, String value)
                         when name.equals("repl-stream-db") && value.matches("\\d{1,9}") ->
                         log.select(Integer.parseInt(value));
+                case RdbRecord.Aux(String name, String value)
+                        when name.equals("used-mem") && value.matches("[1-9]\\d{0,17}") ->
+                        out.sourceMemory(Long.parseLong(value));
                 // Before 7.0, the log may call these scripts with EVALSHA.
                 case RdbRecord.Aux(String name, String script) when name.equals("lua") ->
                         out.sendToAll(0, ValueCommands.words("SCRIPT", "LOAD", script));
