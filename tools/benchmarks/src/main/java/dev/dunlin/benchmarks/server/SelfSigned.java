@@ -4,22 +4,25 @@ package dev.dunlin.benchmarks.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSocketFactory;
 
 /// A certificate for servers, made with `openssl`.
-final class SelfSigned {
+public final class SelfSigned {
     private static final String CERTIFICATE = "tls.crt";
     private static final String KEY = "tls.key";
 
     private final Path directory;
 
     /// Makes the certificate and its key in `directory`.
-    SelfSigned(Path directory) throws IOException {
+    public SelfSigned(Path directory) throws IOException {
         this.directory = directory;
         String command =
                 "openssl req -x509 -nodes -subj /CN=bench -newkey ec -pkeyopt ec_paramgen_curve:P-256 -keyout "
@@ -38,7 +41,7 @@ final class SelfSigned {
     }
 
     /// Has a running server open a TLS port.
-    void serve(ControlClient server, int port) throws IOException {
+    public void serve(ControlClient server, int port) throws IOException {
         server.ask(
                 "CONFIG",
                 "SET",
@@ -50,6 +53,16 @@ final class SelfSigned {
                 "no",
                 "tls-port",
                 Integer.toString(port));
+    }
+
+    /// {@return blocking sockets that trust the certificate}
+    public SSLSocketFactory clientSockets() throws IOException {
+        SslContext context =
+                SslContextBuilder.forClient()
+                        .sslProvider(SslProvider.JDK)
+                        .trustManager(directory.resolve(CERTIFICATE).toFile())
+                        .build();
+        return ((JdkSslContext) context).context().getSocketFactory();
     }
 
     /// {@return engines for clients that trust the certificate} They use BoringSSL, so that the generator keeps up with the server.

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.benchmarks.scale.pod;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Executors;
+
+/// Waiting, and work in parallel. A scenario's timeout ends these waits with an interrupt.
+public final class Waits {
+    private static final Duration POLL = Duration.ofMillis(20);
+
+    /// Something to do.
+    public interface Action {
+        void run() throws IOException, InterruptedException;
+    }
+
+    /// Something to do for each of several numbers.
+    public interface NumberedAction {
+        void run(int number) throws IOException, InterruptedException;
+    }
+
+    /// Something to wait for.
+    public interface Condition {
+        boolean holds() throws IOException, InterruptedException;
+    }
+
+    private Waits() {}
+
+    /// Waits for a condition. An [IOException] counts as "not yet".
+    ///
+    /// @throws InterruptedException with what was awaited, and the last error
+    public static void until(String what, Condition condition) throws InterruptedException {
+        String lastError = "";
+        try {
+            while (true) {
+                try {
+                    if (condition.holds()) {
+                        return;
+                    }
+                    lastError = "";
+                } catch (IOException notYet) {
+                    lastError = " (" + notYet.getMessage() + ")";
+                }
+                pause();
+            }
+        } catch (InterruptedException _) {
+            throw new InterruptedException("waiting until " + what + lastError);
+        }
+    }
+
+    /// Repeats an action until it succeeds.
+    ///
+    /// @throws IOException its last failure, after `limit`
+    public static void retry(Duration limit, Action action)
+            throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + limit.toNanos();
+        while (true) {
+            try {
+                action.run();
+                return;
+            } catch (IOException e) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw e;
+                }
+            }
+            pause();
+        }
+    }
+
+    /// Sleeps for the time between two polls.
+    public static void pause() throws InterruptedException {
+        Thread.sleep(POLL);
+    }
+
+    /// Runs an action for the numbers below `count`, each in a thread of its own. The first failure interrupts the others.
+    public static void inParallel(int count, NumberedAction action)
+            throws IOException, InterruptedException {
+        var threads = Executors.newVirtualThreadPerTaskExecutor();
+        try {
+            var finished = new ExecutorCompletionService<Integer>(threads);
+            for (int i = 0; i < count; i++) {
+                int number = i;
+                var _ =
+                        finished.submit(() -> {
+                            action.run(number);
+                            return number;
+                        });
+            }
+            for (int i = 0; i < count; i++) {
+                finished.take().get();
+            }
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException failure ? failure : new IOException(e);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+}

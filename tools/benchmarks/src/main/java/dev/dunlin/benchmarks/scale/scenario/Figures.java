@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.benchmarks.scale.scenario;
+
+import java.util.List;
+import java.util.Map;
+
+/// What was measured in one scenario.
+///
+/// @param seconds the duration of the work, without set-up and comparison
+/// @param writesPerSecond what the steady writer has achieved, of about 3,000
+/// @param errors unexpected error replies and disconnects of the steady clients
+/// @param counts further figures by name, such as the number of clients
+/// @param series the samples of the soak, by resource
+public record Figures(
+        double seconds,
+        double longestReadMs,
+        double longestWriteMs,
+        long writesPerSecond,
+        long errors,
+        String firstError,
+        Map<String, Long> counts,
+        Map<String, List<Long>> series) {
+    public double longestWaitMs() {
+        return Math.max(longestReadMs, longestWriteMs);
+    }
+}

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.benchmarks.scale.scenario;
+
+import dev.dunlin.benchmarks.scale.pod.Sandbox;
+import java.io.IOException;
+import java.util.List;
+
+/// Scenarios that share one filled cluster. Any of them may be left out, but their order is fixed.
+public record Group(String name, String description, SetUp setUp, List<Scenario> scenarios) {
+    /// Starts and fills the cluster.
+    public interface SetUp {
+        /// @param size the share of the full size, at most 1
+        Testbed create(Sandbox sandbox, double size) throws IOException, InterruptedException;
+    }
+
+    /// {@return the name by which users choose a scenario, such as `keys.save`}
+    public String nameOf(Scenario scenario) {
+        return name + "." + scenario.name();
+    }
+}

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.benchmarks.scale.scenario;
+
+import dev.dunlin.benchmarks.scale.data.Keys;
+import dev.dunlin.benchmarks.scale.data.Model;
+import dev.dunlin.benchmarks.scale.data.Pipeline;
+import dev.dunlin.benchmarks.scale.data.Request;
+import dev.dunlin.benchmarks.scale.data.Shape;
+import dev.dunlin.benchmarks.scale.data.Strings;
+import dev.dunlin.benchmarks.scale.pod.Pod;
+import dev.dunlin.benchmarks.scale.pod.PodCluster;
+import dev.dunlin.benchmarks.scale.pod.Sandbox;
+import dev.dunlin.benchmarks.scale.pod.Waits;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// A cluster, and the data that it must hold.
+///
+/// Thread: the scenario's. The writing client owns the models while it runs.
+public final class Testbed {
+    /// The chart's default. The other two shards stay empty, and vote.
+    static final int SHARDS = 3;
+
+    private static final int NODES = 60;
+    private static final int STEADY_KEYS = 50_000;
+    private static final int STEADY_VALUE_BYTES = 1000;
+    private static final int STEADY_WRITES_PER_BATCH = 30;
+
+    /// The rest of `maxmemory` is for the backlog and the clients, which count towards it.
+    private static final double FULL_SHARE = 0.9;
+
+    final Sandbox sandbox;
+    final PodCluster cluster;
+    final double size;
+
+    /// One block in the first slot. A change of it shows when a copy has caught up.
+    private final Model marker;
+
+    private final Model steady;
+    private final List<Model> dataSets = new ArrayList<>();
+    private long usedBytes;
+
+    /// @param prefix sets this cluster's keys apart from those that are restored into it
+    Testbed(Sandbox sandbox, int shards, double size, String prefix)
+            throws IOException, InterruptedException {
+        this.sandbox = sandbox;
+        this.size = size;
+        cluster = new PodCluster(sandbox, shards);
+        marker = fill(new Strings(prefix + "marker", 8), Shape.BLOCK_ITEMS, Long.MAX_VALUE);
+        steady =
+                fill(
+                        new Strings(prefix + "steady", STEADY_VALUE_BYTES),
+                        scaled(STEADY_KEYS),
+                        Long.MAX_VALUE);
+    }
+
+    /// {@return a cluster with only the keys of the steady writes}
+    static Testbed small(Sandbox sandbox, double size) throws IOException, InterruptedException {
+        var bed = new Testbed(sandbox, SHARDS, size, "");
+        bed.cluster.applyDurability();
+        return bed;
+    }
+
+    static Testbed manyNodes(Sandbox sandbox, double size)
+            throws IOException, InterruptedException {
+        int shards = Math.max(SHARDS, (int) Math.round(NODES * size / 2));
+        var bed = new Testbed(sandbox, shards, size, "");
+        List<Pod> replicas = bed.cluster.join(shards);
+        for (int i = 0; i < shards; i++) {
+            Pod replica = replicas.get(i);
+            bed.cluster.replicate(replica, bed.cluster.primaries().get(i));
+            Waits.until(replica + " is in sync", replica::isInSync);
+        }
+        bed.cluster.awaitAgreement();
+        bed.cluster.applyDurability();
+        return bed;
+    }
+
+    /// {@return a set-up with so many items at full size, or as many as fit}
+    static Group.SetUp filledWith(Shape shape, int items) {
+        return (sandbox, size) -> {
+            var bed = new Testbed(sandbox, SHARDS, size, "");
+            bed.withoutFiles(
+                    () -> bed.dataSets.add(bed.fill(shape, bed.scaled(items), bed.fullBytes())));
+            bed.usedBytes = bed.primary().number("memory", "used_memory");
+            bed.cluster.applyDurability();
+            return bed;
+        };
+    }
+
+    /// {@return `used_memory` after the data set was written; 0 without one}
+    public long usedBytes() {
+        return usedBytes;
+    }
+
+    /// {@return how many keys or elements of the data set have fitted}
+    public int items() {
+        return dataSets.stream().mapToInt(Model::items).sum();
+    }
+
+    Pod primary() {
+        return cluster.primary();
+    }
+
+    int scaled(int count) {
+        return (int) Math.max(1, Math.round(count * size));
+    }
+
+    /// {@return the `used_memory` at which filling stops}
+    long fullBytes() throws IOException {
+        return (long) (primary().number("memory", "maxmemory") * FULL_SHARE * size);
+    }
+
+    Model fill(Shape shape, int itemsMax, long usedBytesMax) throws IOException {
+        try (var pipeline = cluster.pipeline(false)) {
+            return Model.fill(pipeline, shape, itemsMax, usedBytesMax);
+        }
+    }
+
+    /// Fills the primary faster, with one rewrite at the end instead of many.
+    private void withoutFiles(Waits.Action filling) throws IOException, InterruptedException {
+        String appendOnly = primary().configure("appendonly", "no");
+        String savePoints = primary().configure("save", "");
+        filling.run();
+        primary().configure("appendonly", appendOnly);
+        FileWork.awaitRewrite(primary());
+        primary().configure("save", savePoints);
+    }
+
+    /// {@return what the cluster must hold now}
+    List<Model> expected() {
+        return Stream.concat(Stream.of(marker, steady), dataSets.stream())
+                .map(Model::copy)
+                .toList();
+    }
+
+    /// {@return 30 KB of SETs, and one change of the data set}
+    List<Request> nextWrites() {
+        return Stream.concat(
+                        Collections.nCopies(STEADY_WRITES_PER_BATCH, steady).stream(),
+                        dataSets.stream())
+                .map(Model::nextChange)
+                .toList();
+    }
+
+    /// Adds or removes replicas of the first shard, and waits until no node writes a snapshot.
+    void prepare(int replicas) throws IOException, InterruptedException {
+        while (cluster.replicas().size() > replicas) {
+            cluster.removeLastReplica();
+        }
+        for (Pod replica : cluster.join(replicas - cluster.replicas().size())) {
+            cluster.replicate(replica, primary());
+            awaitCaughtUp(replica);
+        }
+        cluster.awaitAgreement();
+        for (Pod pod : cluster.pods().reversed()) {
+            pod.awaitNoSnapshot();
+        }
+    }
+
+    /// Waits until a replica or a standby has every write that the first shard has acknowledged so far.
+    void awaitCaughtUp(Pod copy) throws IOException, InterruptedException {
+        try (var pipeline = new Pipeline(_ -> primary().port(), false)) {
+            pipeline.send(List.of(marker.nextChange()));
+            pipeline.finish();
+        }
+        List<Request> reads = marker.read(0);
+        Waits.until(
+                copy + " has caught up",
+                () -> {
+                    try (var pipeline = readerOf(copy)) {
+                        pipeline.send(reads);
+                        pipeline.finish();
+                        return true;
+                    }
+                });
+    }
+
+    /// Compares all data of the primaries.
+    void compare() throws IOException {
+        try (var pipeline = cluster.pipeline(false)) {
+            Model.compare(pipeline, expected());
+        }
+    }
+
+    /// Compares all data of a replica or a standby.
+    void compareCopy(Pod copy) throws IOException, InterruptedException {
+        awaitCaughtUp(copy);
+        compare(copy, expected());
+    }
+
+    static void compare(Pod pod, List<Model> expected) throws IOException {
+        try (var pipeline = readerOf(pod)) {
+            Model.compare(pipeline, expected);
+        } catch (IOException e) {
+            throw new IOException(pod + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static Pipeline readerOf(Pod pod) throws IOException {
+        var pipeline = new Pipeline(_ -> pod.port(), false);
+        if (pod.number("cluster", "cluster_enabled") == 1) {
+            pipeline.send(List.of(Request.of(Keys.FIRST_SLOT, "READONLY")));
+        }
+        return pipeline;
+    }
+}
