@@ -39,6 +39,8 @@ public final class NodeProgram {
                     // It would compile at its start all that the recording has run.
                     "-XX:-AOTReplayTraining",
                     "-Dio.netty.jfr.enabled=false",
+                    "--add-opens=java.base/java.nio=ALL-UNNAMED",
+                    "-Dio.netty.tryReflectionSetAccessible=true",
                     "--enable-native-access=ALL-UNNAMED",
                     "--sun-misc-unsafe-memory-access=allow",
                     "-Xlog:aot=off",
