@@ -4,6 +4,7 @@ package dev.dunlin.node.client;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.loop.BufferMemory;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RequestParser;
@@ -111,8 +112,9 @@ public final class BusyClients {
     void receive(ClientConnection connection, ByteBuf bytes) {
         ByteBuf before = received.get(connection);
         if (before == null) {
-            memory.grew(bytes.capacity());
-            received.put(connection, bytes);
+            ByteBuf kept = BufferMemory.fitted(bytes);
+            memory.grew(kept.capacity());
+            received.put(connection, kept);
             return;
         }
         int more = bytes.readableBytes();

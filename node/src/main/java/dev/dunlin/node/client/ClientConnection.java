@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
-import static java.util.Objects.requireNonNull;
-
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.ClientLink;
 import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.durability.ReplyBarrier.Decision;
+import dev.dunlin.node.loop.BufferMemory;
 import dev.dunlin.node.replication.PrimaryFeed;
 import dev.dunlin.node.replication.ReplicaSession;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -27,9 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// One client's connection: it reads requests, passes them in batches to the [CommandProcessor],
 /// and sends the replies.
 ///
-/// Requests are parsed in the receive buffer itself. Only an incomplete request at its end is
-/// copied, into `rest`, and completed there by later reads. The replies to all requests of one read
-/// are sent in one write.
+/// The connection only borrows the receive buffer. A long read is parsed in place, and a short one is copied to [TurnReads]. What cannot
+/// run yet is copied into `rest`, and completed there by later reads. The replies to all requests of one read are sent in one write.
 ///
 /// Thread: owned by the node's loop.
 final class ClientConnection extends ChannelInboundHandlerAdapter implements ClientLink {
@@ -45,6 +44,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     /// How many bytes a client may send while its commands may not run. After that, nothing more is read from its socket.
     private static final int BLOCKED_BYTES_MAX = 64 * 1024;
 
+    /// Room for the end of a short request that has arrived in part.
+    private static final int INCOMPLETE_BYTES_MIN = 1024;
+
+    /// `rest` is replaced when it is so many times larger than what remains in it.
+    private static final int OVERSIZE = 4;
+
     /// Clients of a Sentinel port without a password never log in, and some subscribe to all their events at once.
     private static final int SENTINEL_ARGUMENTS_MAX = 128;
 
@@ -56,8 +61,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     private final Client client;
     private final RequestParser parser = new RequestParser();
 
-    /// Bytes received in this turn, which [TurnReads] will run together with those of other clients.
-    private @Nullable ByteBuf arrived;
+    /// The addresses of the bytes received in this turn, which [TurnReads] holds and will run together with those of other clients.
+    private long arrivedFrom;
+
+    private long arrivedTo;
+    private boolean hasArrived;
 
     /// Whether the connection is among those that [TurnReads] will run.
     private boolean gathered;
@@ -101,7 +109,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         this.channel = socket.channel();
         this.unauthenticated = unauthenticated;
         this.activeAtMs = steadyMs;
-        this.replies = new OutgoingReplies(socket);
+        this.replies = new OutgoingReplies(socket, processor.memory().replies());
         this.client =
                 new Client(
                         registry.nextId(),
@@ -128,6 +136,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         } else {
             read(received);
             processor.sendIfMuch();
+            if (rest != null) {
+                processor.limitKeptInput();
+            }
         }
     }
 
@@ -160,36 +171,48 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
                 outputBufferBytes() > 0 ? takesNothingMs() : Long.MAX_VALUE);
     }
 
-    /// Takes received bytes, and runs the requests in them as soon as possible.
+    /// Passes a buffer to [#receive], and releases it.
     void read(ByteBuf received) {
+        try {
+            receive(received.memoryAddress() + received.readerIndex(), received.readableBytes());
+        } finally {
+            received.release();
+        }
+    }
+
+    /// Runs the requests in received bytes as soon as possible. The memory is needed only during the call.
+    private void receive(long address, int bytes) {
         heardOfReplica();
         processArrived();
         ByteBuf waiting = rest;
         if (waiting != null) {
-            append(waiting, received);
-            received.release();
+            append(waiting, address, bytes);
             processRest();
-            return;
+        } else if (bytes > GATHERED_BYTES_MAX || !takesCommands() || !gather(address, bytes)) {
+            runOrKeep(address, address + bytes);
         }
-        if (takesCommands() && received.readableBytes() <= GATHERED_BYTES_MAX) {
-            arrived = received;
-            if (!gathered) {
-                gathered = true;
-                processor.gather(this);
-            }
-            return;
+    }
+
+    /// {@return whether [TurnReads] has taken the bytes}
+    private boolean gather(long address, int bytes) {
+        long copy = processor.reads().copy(address, bytes);
+        if (copy == TurnReads.NO_ROOM) {
+            return false;
         }
-        try {
-            if (!takesCommands()) {
-                keep(received);
-                return;
-            }
-            process(received);
-            if (received.isReadable() && !closed) {
-                keep(received);
-            }
-        } finally {
-            received.release();
+        arrivedFrom = copy;
+        arrivedTo = copy + bytes;
+        hasArrived = true;
+        if (!gathered) {
+            gathered = true;
+            processor.reads().add(this);
+        }
+        return true;
+    }
+
+    private void runOrKeep(long from, long to) {
+        long at = from < to && takesCommands() ? process(from, to) : from;
+        if (at < to) {
+            keep(at, (int) (to - at));
         }
     }
 
@@ -249,14 +272,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         }
     }
 
-    /// Runs the complete requests in `buffer` and moves its reader index after them.
-    private void process(ByteBuf buffer) {
+    /// Runs the complete requests between two addresses, and returns the address after them.
+    private long process(long from, long to) {
         processing = true;
-        long base = buffer.memoryAddress();
-        long from = base + buffer.readerIndex();
-        long to = base + buffer.writerIndex();
         try {
-            buffer.readerIndex((int) (processor.process(this, parser, from, to) - base));
+            return processor.process(this, parser, from, to);
         } finally {
             processing = false;
         }
@@ -277,7 +297,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         if (!takesCommands()) {
             processRemaining();
         }
-        return arrived != null;
+        return hasArrived;
     }
 
     /// Parses the received bytes into the batch. The connection is busy until [#processRemaining].
@@ -285,45 +305,30 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     /// @return the address after the last complete request
     long parseArrived(CommandProcessor batch) {
         processing = true;
-        ByteBuf received = requireNonNull(arrived);
-        long base = received.memoryAddress();
-        return batch.parse(client, parser, arrivedFrom(), base + received.writerIndex());
+        return batch.parse(client, parser, arrivedFrom, arrivedTo);
     }
 
     /// {@return whether the batch still has the received bytes} [BusyClients] may have taken them.
     boolean isInBatch() {
-        return arrived != null;
+        return hasArrived;
     }
 
     /// {@return the address of the first received byte that no command has consumed yet}
     long arrivedFrom() {
-        ByteBuf received = requireNonNull(arrived);
-        return received.memoryAddress() + received.readerIndex();
+        return arrivedFrom;
     }
 
     /// Called when the commands up to `address` have run.
     void consumedArrived(long address) {
-        ByteBuf received = requireNonNull(arrived);
-        received.readerIndex((int) (address - received.memoryAddress()));
+        arrivedFrom = address;
     }
 
     /// Runs, or keeps for later, the received bytes that the batch has not consumed.
     void processRemaining() {
         processing = false;
-        ByteBuf received = arrived;
-        if (received == null) {
-            return;
-        }
-        arrived = null;
-        try {
-            if (received.isReadable() && takesCommands()) {
-                process(received);
-            }
-            if (received.isReadable() && !closed) {
-                keep(received);
-            }
-        } finally {
-            received.release();
+        if (hasArrived) {
+            hasArrived = false;
+            runOrKeep(arrivedFrom, arrivedTo);
         }
     }
 
@@ -331,41 +336,53 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         ByteBuf waiting = rest;
         if (waiting == null
                 || processing
-                || arrived != null
+                || hasArrived
                 || mustPause()
                 || client.closeAfterReply()
                 || waiting.readableBytes() < parser.bytesNeeded()) {
             return;
         }
-        process(waiting);
-        if (closed) {
+        long base = waiting.memoryAddress();
+        long at = process(base + waiting.readerIndex(), base + waiting.writerIndex());
+        waiting.readerIndex((int) (at - base));
+        int bytes = waiting.readableBytes();
+        long neededBytes = Math.max(INCOMPLETE_BYTES_MIN, Math.max(bytes, parser.bytesNeeded()));
+        if (closed || bytes == 0) {
             waiting.release();
             rest = null;
-        } else if (!waiting.isReadable()) {
+        } else if (waiting.readerIndex() > 0 && neededBytes < waiting.capacity() / OVERSIZE) {
+            rest = copy(at, bytes, (int) neededBytes);
             waiting.release();
-            rest = null;
         } else if (waiting.readerIndex() > waiting.capacity() / 2) {
             waiting.discardReadBytes();
         }
     }
 
-    private void keep(ByteBuf received) {
+    private static ByteBuf copy(long address, int bytes, int capacityMin) {
+        return write(BufferMemory.required(Math.max(bytes, capacityMin)), address, bytes);
+    }
+
+    private static ByteBuf write(ByteBuf target, long address, int bytes) {
+        int at = target.writerIndex();
+        target.writerIndex(at + bytes);
+        Memory.copy(address, target.memoryAddress() + at, bytes);
+        return target;
+    }
+
+    private void keep(long address, int bytes) {
         if (closed || client.closeAfterReply()) {
             return;
         }
-        int bytes = received.readableBytes();
-        ByteBuf waiting = channel.alloc().directBuffer(Math.max(bytes, 1024));
-        waiting.writeBytes(received);
+        ByteBuf waiting = copy(address, bytes, mustPause() ? 0 : INCOMPLETE_BYTES_MIN);
         rest = waiting;
-        processor.countWaiting(bytes);
+        processor.countWaiting(waiting.capacity());
         limitRest(waiting);
     }
 
-    private void append(ByteBuf waiting, ByteBuf received) {
+    private void append(ByteBuf waiting, long address, int bytes) {
         if (closed || client.closeAfterReply()) {
             return;
         }
-        int bytes = received.readableBytes();
         if (waiting.readerIndex() > 0 && waiting.writableBytes() < bytes) {
             waiting.discardReadBytes();
         }
@@ -374,10 +391,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
             int all = waiting.readableBytes() + bytes;
             enough = processor.memory().grow(client, waiting, all, parser.bytesNeeded());
             rest = enough;
+            processor.countWaiting(bytes);
         }
         if (enough != null) {
-            enough.writeBytes(received);
-            limitRest(enough);
+            limitRest(write(enough, address, bytes));
         }
     }
 
@@ -409,7 +426,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
             long bytes = reply.writtenBytes();
             processor.countSent(bytes);
             turn.queued(this, bytes);
-            replies.add(reply, dependence);
+            replies.add(reply, dependence, turn.hasManyClients());
             needsLease |= underLease;
         } else if (!client.closeAfterReply()) {
             return;
@@ -433,10 +450,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         }
         if (lease == Decision.ABORT) {
             close();
-        }
-        if (usesTls()) {
-            // Encrypting copies a message that many subscribers share, so there must be room first.
-            processor.memory().enforce();
         }
         Decision writes = closed ? Decision.SEND : replies.transmit(barrier);
         if (writes == Decision.ABORT) {
@@ -470,7 +483,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     void sendEarly() {
         ReplyBarrier barrier = processor.barrier();
         if (!closed
-                && !usesTls()
                 && barrier.checkLease(needsLease) == Decision.SEND
                 && replies.transmit(barrier) == Decision.ABORT) {
             close();
@@ -512,7 +524,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
     /// {@return whether nothing of this client is waiting: no command and no reply}
     boolean isIdle() {
-        return !processing && arrived == null && rest == null && !awaitsSending && takesCommands();
+        return !processing && !hasArrived && rest == null && !awaitsSending && takesCommands();
     }
 
     /// Hands over the received bytes whose commands have not begun; see [BusyClients].
@@ -522,8 +534,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         if (processor.isRunning(this)) {
             return null;
         }
-        ByteBuf bytes = arrived == null ? rest : arrived;
-        arrived = null;
+        ByteBuf bytes = hasArrived ? copy(arrivedFrom, (int) (arrivedTo - arrivedFrom), 1) : rest;
+        hasArrived = false;
         rest = null;
         processing = false;
         parser.forget();
@@ -687,6 +699,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     @Override
     public long outputBufferBytes() {
         return replies.bytes();
+    }
+
+    @Override
+    public long outputMemoryBytes() {
+        return replies.memoryBytes();
     }
 
     @Override

@@ -11,10 +11,10 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.eviction.ClientLimit;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.heap.HeapWatch;
+import dev.dunlin.node.loop.BufferMemory;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -38,6 +38,8 @@ import org.slf4j.LoggerFactory;
 /// Measuring all clients in every turn would cost too much. Instead, the bytes by which they may have grown are added up. They
 /// are measured only when the last result plus that growth could be above a limit, and, if `maxmemory` is set, at each tick and after much growth.
 ///
+/// A buffer that several clients share counts once: each of them is charged an equal part.
+///
 /// What clients keep in the Java heap is charged to their accounts and counts too. As a backstop for what is not charged, the largest clients
 /// are disconnected when the heap is nearly full.
 ///
@@ -53,6 +55,12 @@ public final class ClientMemory {
 
     /// A longer buffer gets its pages as the request arrives. Clearing all of them at once would hold up the loop.
     private static final int POOLED_BYTES_MAX = 4 << 20;
+
+    /// Up to this size, a reply does not wait for slow readers, and a request grows without making room first.
+    private static final int MEDIUM_BYTES_MAX = 64 * 1024;
+
+    /// Within a turn, clients may exceed their limit by this part of the node's share.
+    private static final int EXCESS_PART = 8;
 
     /// The heap is checked after so many bytes of traffic. A waiting reply of a few bytes takes some hundred of the heap.
     private static final int UNWATCHED_BYTES = 64 * 1024;
@@ -76,6 +84,7 @@ public final class ClientMemory {
     private final ClientRegistry registry;
     private final Settings settings;
     private final long bytesMax;
+    private final ReplyRoomRules replies;
     private final KeyspaceStats stats;
     private final LongSupplier steadyMs;
     private long limitBytes;
@@ -112,6 +121,7 @@ public final class ClientMemory {
         this.registry = registry;
         this.settings = settings;
         this.bytesMax = bytesMax;
+        this.replies = new ReplyRoomRules(bytesMax);
         this.stats = stats;
         this.steadyMs = steadyMs;
         settings.onChange(this::configure, Directives.MAX_MEMORY, Directives.MAX_MEMORY_CLIENTS);
@@ -131,12 +141,22 @@ public final class ClientMemory {
                         : Math.max(UNMEASURED_BYTES_MIN, maxMemory / UNMEASURED_PART);
     }
 
+    ReplyRoomRules replies() {
+        return replies;
+    }
+
     /// Returns if the replies of one client may take so many bytes.
     ///
     /// @param ownBytes the part of them that belongs to the running command
     /// @throws ReplyWriter.NoRoom when there will be room later
     /// @throws CommandException when there can never be room for them
     public void require(long bytes, long ownBytes) {
+        if (bytes <= MEDIUM_BYTES_MAX) {
+            if (!replies.mayQueueMore()) {
+                throw noRoom;
+            }
+            return;
+        }
         long room = bytesMax / 4 * 3;
         if (measuredBytes + grownBytes + bytes <= room) {
             return;
@@ -165,6 +185,7 @@ public final class ClientMemory {
         }
         unwatchedBytes = UNWATCHED_BYTES;
         enforce();
+        BufferMemory.checkRoom();
     }
 
     /// Notes that `bytes` more have been received from a client, or wait to be sent to one.
@@ -181,7 +202,7 @@ public final class ClientMemory {
         for (Client client : registry.all()) {
             if (counts(client)) {
                 sum += client.memoryBytes();
-                measuredOutputBytes += client.link().outputBufferBytes();
+                measuredOutputBytes += client.link().outputMemoryBytes();
             }
         }
         measuredBytes = sum;
@@ -234,6 +255,14 @@ public final class ClientMemory {
         }
     }
 
+    /// Same as [#enforce], in the middle of a turn. The margin keeps it from measuring all clients for each that it disconnects.
+    void enforceIfFarOver() {
+        if (Math.min(measuredBytes, limitBytes) + grownBytes
+                > limitBytes + bytesMax / EXCESS_PART) {
+            enforce();
+        }
+    }
+
     /// NO-EVICT is no protection here, because a full heap would end all connections.
     private void protectHeap() {
         if (heap.isOverdrawn()) {
@@ -276,7 +305,7 @@ public final class ClientMemory {
         ByteBuf larger =
                 bytes > POOLED_BYTES_MAX && bytes < Integer.MAX_VALUE / 2
                         ? MappedBuffer.allocate((int) bytes)
-                        : PooledByteBufAllocator.DEFAULT.directBuffer((int) bytes);
+                        : BufferMemory.required((int) bytes);
         larger.writeBytes(full);
         full.release();
         return larger;
@@ -290,7 +319,7 @@ public final class ClientMemory {
         if (!counts(client)) {
             return true;
         }
-        if (measuredBytes + grownBytes + bytes > limitBytes) {
+        if (bytes > MEDIUM_BYTES_MAX && measuredBytes + grownBytes + bytes > limitBytes) {
             measure();
             while (measuredBytes + bytes > limitBytes) {
                 Client largest = largest();
@@ -310,6 +339,7 @@ public final class ClientMemory {
 
     /// Disconnects the client that takes most, because memory has run out although all limits were kept.
     public void ranOut() {
+        BufferMemory.warnOfShortage();
         Client largest = largest();
         if (largest != null) {
             evict(largest, "takes most");

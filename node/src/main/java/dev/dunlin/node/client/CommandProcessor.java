@@ -177,9 +177,8 @@ public final class CommandProcessor {
         return connection == running;
     }
 
-    /// Remembers a connection with received bytes. They run at the end of the turn, together with those of other clients.
-    void gather(ClientConnection connection) {
-        reads.add(connection);
+    TurnReads reads() {
+        return reads;
     }
 
     /// Runs what these connections have received, in batches of several clients.
@@ -224,6 +223,13 @@ public final class CommandProcessor {
             connection.processRemaining();
         } catch (Throwable e) {
             connection.failed(e);
+        }
+    }
+
+    /// Limits what clients keep before the end of the turn, if they have sent much in it.
+    void limitKeptInput() {
+        if (!replying) {
+            clientMemory.enforceIfFarOver();
         }
     }
 

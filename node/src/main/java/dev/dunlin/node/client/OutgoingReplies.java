@@ -5,6 +5,7 @@ import dev.dunlin.base.Invariant;
 import dev.dunlin.node.config.BufferLimits;
 import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.durability.ReplyBarrier.Decision;
+import dev.dunlin.node.loop.BufferMemory;
 import dev.dunlin.node.loop.DirectSend;
 import dev.dunlin.node.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The replies of one client, from the command to the moment when the socket has taken them.
 ///
@@ -24,6 +26,11 @@ final class OutgoingReplies {
     /// How many bytes of replies may wait for the disk before the client's next command has to wait as well.
     private static final long QUEUED_BYTES_MAX = 1 << 20;
 
+    /// So many queued buffers of a client may be mostly empty, unless many clients have some.
+    private static final int LOOSE_BUFFERS_MAX = 2;
+
+    private final ClientSocket socket;
+    private final ReplyRoomRules room;
     private final Channel channel;
     private final DirectSend direct;
 
@@ -41,7 +48,15 @@ final class OutgoingReplies {
 
     private final OutputWatch watch = new OutputWatch();
 
-    OutgoingReplies(ClientSocket socket) {
+    /// What `room` has counted for `queued`.
+    private long countedBytes;
+
+    /// Created for the first shared buffer.
+    private @Nullable SharedWrites shared;
+
+    OutgoingReplies(ClientSocket socket, ReplyRoomRules room) {
+        this.socket = socket;
+        this.room = room;
         this.channel = socket.channel();
         this.direct = new DirectSend(channel, socket.tls() != null);
     }
@@ -49,13 +64,34 @@ final class OutgoingReplies {
     /// Takes the replies that `reply` holds.
     ///
     /// @param dependence what they depend on; see [ReplyBarrier#dependence]
-    void add(ReplyWriter reply, long dependence) {
+    /// @param amongMany whether many other clients have queued replies
+    void add(ReplyWriter reply, long dependence, boolean amongMany) {
         int before = queued.size();
         reply.finish(enqueue);
+        for (int i = amongMany ? before : Math.max(before, LOOSE_BUFFERS_MAX);
+                i < queued.size();
+                i++) {
+            queued.set(i, BufferMemory.fitted(queued.get(i)));
+        }
+        count(countedBytes + ownBytesFrom(before));
         if (queued.size() > dependences.length) {
             dependences = Arrays.copyOf(dependences, 2 * queued.size());
         }
         Arrays.fill(dependences, before, queued.size(), dependence);
+    }
+
+    private long ownBytesFrom(int first) {
+        long bytes = 0;
+        for (int i = first; i < queued.size(); i++) {
+            ByteBuf reply = queued.get(i);
+            bytes += BufferMemory.isShared(reply) ? 0 : reply.capacity();
+        }
+        return bytes;
+    }
+
+    private void count(long bytes) {
+        room.queued(bytes - countedBytes);
+        countedBytes = bytes;
     }
 
     /// Writes replies in order, up to the first one that the barrier does not let pass.
@@ -74,10 +110,11 @@ final class OutgoingReplies {
             writtenBytes += reply.readableBytes();
             if (count == 1 && direct.trySend(reply)) {
                 queued.clear();
+                count(0);
                 reply.release();
                 return decision;
             }
-            channel.write(compact(reply));
+            write(reply);
         }
         // Clear the queue before flushing: if the flush closes the channel, whatever is still
         // queued is released there.
@@ -88,26 +125,23 @@ final class OutgoingReplies {
             System.arraycopy(dependences, safe, dependences, 0, count - safe);
         }
         if (safe > 0) {
+            count(ownBytesFrom(0));
             channel.flush();
         }
         return decision;
     }
 
-    /// A reply that has to wait for a slow client is copied into a buffer of its own size. In the large buffer that it was written to, a
-    /// message of a few bytes would occupy two kilobytes but count as a few bytes.
-    private ByteBuf compact(ByteBuf reply) {
-        int bytes = reply.readableBytes();
+    private void write(ByteBuf reply) {
+        if (BufferMemory.isShared(reply)) {
+            if (shared == null) {
+                shared = new SharedWrites(socket, room);
+            }
+            shared.write(reply);
+            return;
+        }
+        // Behind others, a reply of a few bytes would occupy two kilobytes but count as a few.
         ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
-        if (pending == null || pending.isEmpty() || bytes > reply.capacity() / 4) {
-            return reply;
-        }
-        try {
-            ByteBuf copy = channel.alloc().directBuffer(bytes, bytes).writeBytes(reply);
-            reply.release();
-            return copy;
-        } catch (OutOfMemoryError full) {
-            return reply;
-        }
+        channel.write(pending == null || pending.isEmpty() ? reply : BufferMemory.fitted(reply));
     }
 
     /// {@return whether [#sendAhead] is possible: no earlier reply is waiting}
@@ -126,6 +160,7 @@ final class OutgoingReplies {
     void drop() {
         queued.forEach(ByteBuf::release);
         queued.clear();
+        count(0);
     }
 
     /// {@return whether so much is queued that the client's next command must wait}
@@ -136,7 +171,24 @@ final class OutgoingReplies {
     /// {@return bytes queued here and in the socket's buffer}
     long bytes() {
         ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
-        return (pending == null ? 0 : pending.totalPendingWriteBytes()) + queuedBytes();
+        return (pending == null ? 0 : pending.totalPendingWriteBytes())
+                + queuedBytes()
+                + (shared == null ? 0 : shared.pendingBytes());
+    }
+
+    /// {@return the same, but with only this client's part of what it shares with others}
+    long memoryBytes() {
+        long bytes = bytes();
+        if (bytes == 0) {
+            return 0;
+        }
+        for (int i = 0; i < queued.size(); i++) {
+            ByteBuf reply = queued.get(i);
+            if (BufferMemory.isShared(reply)) {
+                bytes -= reply.readableBytes() - BufferMemory.partBytes(reply);
+            }
+        }
+        return shared == null ? bytes : Math.max(0, bytes - shared.othersBytes());
     }
 
     private long queuedBytes() {
@@ -154,7 +206,7 @@ final class OutgoingReplies {
 
     /// {@return for how many milliseconds the client has taken nothing although something was sent to it; 0 when nothing is pending}
     long takesNothingMs(long steadyMs) {
-        long[] waitingBytes = new long[1];
+        long[] waitingBytes = {shared == null ? 0 : shared.unencryptedBytes()};
         ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
         if (pending != null) {
             try {

@@ -39,10 +39,11 @@ import org.slf4j.LoggerFactory;
 public final class RespServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RespServer.class);
 
-    /// What a read takes at first. A batch of pipelined commands fits.
+    /// What a read takes at first with io_uring, where each read under way has its own buffer. A batch of pipelined commands fits.
     private static final int READ_BYTES = 16 * 1024;
 
-    /// With larger reads, most long values arrive whole and need no copy. With io_uring an idle connection keeps its buffer.
+    /// With larger reads, most long values arrive whole and need no copy. Other transports always read so much: a connection only
+    /// borrows the bytes, so one buffer serves all.
     private static final int READ_BYTES_MAX = 64 * 1024;
 
     /// Reads of one connection in one turn, so that it cannot starve the others.
@@ -170,7 +171,11 @@ public final class RespServer implements AutoCloseable {
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childOption(
                         ChannelOption.RECVBUF_ALLOCATOR,
-                        new ReceiveBuffers(READ_BYTES, READ_BYTES_MAX)
+                        new ReceiveBuffers(
+                                        transport == Transport.IO_URING
+                                                ? READ_BYTES
+                                                : READ_BYTES_MAX,
+                                        READ_BYTES_MAX)
                                 .maxMessagesPerRead(READS_MAX))
                 .childOption(
                         ChannelOption.WRITE_BUFFER_WATER_MARK,

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.loop.NodeLoop;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -15,8 +19,22 @@ import java.util.function.Consumer;
 /// Why not each at once: a client that does not pipeline sends one command per turn, and that command alone would wait for the
 /// memory that it needs. The commands of two hundred such clients together are a batch, just like a pipeline.
 ///
+/// Their bytes are copied into one buffer, so the receive buffer is free for the next socket.
+///
 /// Thread: owned by the node's loop.
 final class TurnReads {
+    /// What [#copy] returns when the buffer is full.
+    static final long NO_ROOM = 0;
+
+    private static final int BYTES_MIN = 16 * 1024;
+    private static final int BYTES_MAX = 1 << 20;
+
+    /// It doubles after a turn that has filled it. The garbage collector frees it.
+    private ByteBuf bytes = allocate(BYTES_MIN);
+
+    private int usedBytes;
+    private boolean wasFull;
+
     private final NodeLoop loop;
     private final Consumer<List<ClientConnection>> processor;
     private final Runnable run;
@@ -28,6 +46,22 @@ final class TurnReads {
         this.loop = loop;
         this.processor = processor;
         this.run = loop.reusable(this::run);
+    }
+
+    private static ByteBuf allocate(int capacity) {
+        return Unpooled.wrappedBuffer(ByteBuffer.allocateDirect(capacity));
+    }
+
+    /// {@return the address of a copy that is valid until the connections of [#add] have run, or [#NO_ROOM]}
+    long copy(long address, int count) {
+        if (count > bytes.capacity() - usedBytes) {
+            wasFull = true;
+            return NO_ROOM;
+        }
+        long copy = bytes.memoryAddress() + usedBytes;
+        Memory.copy(address, copy, count);
+        usedBytes += count;
+        return copy;
     }
 
     /// Remembers a connection with received bytes that were not parsed yet.
@@ -46,6 +80,13 @@ final class TurnReads {
             processor.accept(all);
         } finally {
             all.clear();
+        }
+        if (waiting.isEmpty()) {
+            usedBytes = 0;
+            if (wasFull && bytes.capacity() < BYTES_MAX) {
+                bytes = allocate(2 * bytes.capacity());
+            }
+            wasFull = false;
         }
     }
 }

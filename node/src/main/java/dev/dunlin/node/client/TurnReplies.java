@@ -3,6 +3,7 @@ package dev.dunlin.node.client;
 
 import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -62,6 +63,11 @@ public final class TurnReplies {
     void add(ClientConnection connection) {
         waiting.add(connection);
         commandsRan();
+    }
+
+    /// {@return whether so many clients have queued replies that the free space in their buffers matters}
+    boolean hasManyClients() {
+        return waiting.size() >= ReplyWriter.REUSED_BUFFERS_MAX - 1;
     }
 
     /// Notes that a connection has queued so many more bytes.

@@ -459,7 +459,7 @@ public final class Client {
     public long memoryBytes() {
         return link.queryBufferBytes()
                 + link.queryBufferFreeBytes()
-                + link.outputBufferBytes()
+                + link.outputMemoryBytes()
                 + transaction.memoryBytes()
                 + heap.bytes()
                 + (subscriber == null ? 0 : subscriber.waitingBytes());

@@ -12,7 +12,6 @@ import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.tracking.Tracker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -160,6 +159,7 @@ public final class KeyWaiters {
     private final Map<KeyName, Map<Need, SequencedSet<Waiter>>> byKey = new HashMap<>();
     private final Set<Waiter> all = new LinkedHashSet<>();
     private final LinkedHashSet<KeyName> ready = new LinkedHashSet<>();
+    private final EqualAnswers answers = new EqualAnswers();
     private @Nullable Waiter trying;
     private long arrivals;
 
@@ -253,8 +253,12 @@ public final class KeyWaiters {
     /// Tries the commands of the clients whose keys have changed. If such a command changes further
     /// keys, the clients that wait for those follow.
     void serve(CommandContext ctx, CommandRunner runner, long unixMs) {
-        while (!ready.isEmpty()) {
-            serve(ready.removeFirst(), ctx, runner, unixMs);
+        try {
+            while (!ready.isEmpty()) {
+                serve(ready.removeFirst(), ctx, runner, unixMs);
+            }
+        } finally {
+            answers.clear();
         }
     }
 
@@ -298,16 +302,17 @@ public final class KeyWaiters {
         } finally {
             trying = null;
         }
-        List<ByteBuf> answer = new ArrayList<>(1);
-        reply.finish(answer::add);
         if (waiter.asksAgain || waiter.client.wantsNoReply()) {
-            answer.forEach(ByteBuf::release);
-            answer.clear();
+            reply.finish(ByteBuf::release);
         }
         if (!waiter.asksAgain) {
+            List<ByteBuf> answer = answers.share(reply.finishToKeep(true), reply.resp3());
             waiter.end(out -> {
-                answer.forEach(out::shared);
-                answer.forEach(ByteBuf::release);
+                try {
+                    answer.forEach(out::shared);
+                } finally {
+                    answer.forEach(ByteBuf::release);
+                }
             });
         }
     }

@@ -48,6 +48,7 @@ public final class ReceiveBuffers extends AdaptiveRecvByteBufAllocator {
             try {
                 return reused.take(guess(), allocator);
             } catch (OutOfMemoryError full) {
+                BufferMemory.warnOfShortage();
                 return MappedBuffer.allocate(guess());
             }
         }

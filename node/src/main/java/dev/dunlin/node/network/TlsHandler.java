@@ -2,6 +2,7 @@
 package dev.dunlin.node.network;
 
 import dev.dunlin.clusterbus.transport.RareWarning;
+import dev.dunlin.node.loop.BufferMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -75,6 +76,18 @@ public final class TlsHandler extends SslHandler {
             handshakeBytes += ((ByteBuf) message).readableBytes();
         }
         super.channelRead(context, message);
+    }
+
+    /// An incomplete record would keep the whole receive buffer, so it is replaced by a copy.
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+        ByteBuf incomplete = internalBuffer();
+        if (incomplete.isReadable() && context.channel().isActive() && !engine().isInboundDone()) {
+            super.channelRead(
+                    context,
+                    BufferMemory.required(incomplete.readableBytes()).writeBytes(incomplete));
+        }
+        super.channelReadComplete(context);
     }
 
     @Override

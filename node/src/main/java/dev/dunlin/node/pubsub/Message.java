@@ -5,16 +5,34 @@ import dev.dunlin.node.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/// A published message, as the members of one [Audience] get it.
-///
-/// @param word the first element, encoded; null if `body` is all that is sent
-/// @param pattern the second element if the audience has subscribed to a pattern, else null
-/// @param body the channel and the content, encoded; owned by [PubSub]
-record Message(byte @Nullable [] word, byte @Nullable [] pattern, ByteBuf body) {
+/// A published message, as the members of one [Audience] get it. It equals only itself.
+final class Message {
     /// A longer body is not copied for each subscriber: all their sockets send from the same memory.
-    private static final int COPIED_BYTES_MAX = 16 * 1024;
+    static final int COPIED_BYTES_MAX = 16 * 1024;
 
-    void writeTo(ReplyWriter reply) {
+    /// About what comes before the pattern and the body.
+    private static final int HEADER_BYTES = 24;
+
+    private final byte @Nullable [] word;
+    private final byte @Nullable [] pattern;
+    private final ByteBuf body;
+
+    /// @param word the first element, encoded; null if `body` is all that is sent
+    /// @param pattern the second element if the audience has subscribed to a pattern, else null
+    /// @param body the channel and the content, encoded; owned by [PubSub]
+    Message(byte @Nullable [] word, byte @Nullable [] pattern, ByteBuf body) {
+        this.word = word;
+        this.pattern = pattern;
+        this.body = body;
+    }
+
+    /// {@return about how many bytes a subscriber is sent}
+    long bytes() {
+        return HEADER_BYTES + (pattern == null ? 0L : pattern.length) + body.readableBytes();
+    }
+
+    /// @param copiedBytesMax a longer body is shared
+    void writeTo(ReplyWriter reply, int copiedBytesMax) {
         if (word != null) {
             reply.push(pattern == null ? 3 : 4);
             reply.raw(word);
@@ -22,7 +40,7 @@ record Message(byte @Nullable [] word, byte @Nullable [] pattern, ByteBuf body) 
         if (pattern != null) {
             reply.bulk(pattern);
         }
-        if (body.readableBytes() <= COPIED_BYTES_MAX) {
+        if (body.readableBytes() <= copiedBytesMax) {
             reply.raw(body.memoryAddress(), body.readableBytes());
         } else {
             reply.shared(body);

@@ -9,7 +9,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,6 +45,9 @@ public final class PubSub {
     /// From here on, waiting messages are moved out of the Java heap.
     private static final int WAITING_HEAP_BYTES_MAX = 2 << 20;
 
+    /// If a copy for each subscriber would take more than this, subscribers share their [Delivery].
+    private static final int REPEATED_BYTES_MAX = 1 << 20;
+
     /// Room for `$`, a length and a line end.
     private static final int HEADER_BYTES_MAX = 16;
 
@@ -63,6 +65,10 @@ public final class PubSub {
     private long heapBytes;
 
     private long bodyBytes;
+
+    /// The length of the waiting messages, once for each subscriber but the first.
+    private long repeatedBytes;
+
     private boolean scheduled;
 
     /// The subscribers with waiting messages, and the memory of these messages.
@@ -187,7 +193,7 @@ public final class PubSub {
 
     private void keep(ByteBuf body) {
         if (heapBytes > WAITING_HEAP_BYTES_MAX || bodyBytes > waitingBytesMax / 4) {
-            encodeWaiting();
+            encodeWaiting(waitingBytesMax);
         }
         if (!scheduled) {
             scheduled = true;
@@ -196,6 +202,7 @@ public final class PubSub {
         bodies.add(body);
         heapBytes += BODY_BYTES;
         bodyBytes += body.capacity();
+        repeatedBytes -= body.readableBytes();
     }
 
     private void add(Collection<Subscriber> receivers, Message message) {
@@ -205,23 +212,22 @@ public final class PubSub {
             }
         }
         heapBytes += AUDIENCE_BYTES + (long) MEMBER_BYTES * receivers.size();
+        repeatedBytes += message.bytes() * receivers.size();
     }
 
-    private void encodeWaiting() {
+    private void encodeWaiting(long bytesMax) {
+        Delivery.encodeAll(waiting, encoder, bytesMax);
+        releaseBodies();
+        waiting.forEach(subscriber -> subscriber.countEncoded(bytesMax));
         long total = waiting.stream().mapToLong(Subscriber::waitingBytes).sum();
-        for (Subscriber subscriber : waiting) {
-            total -= subscriber.waitingBytes();
-            subscriber.encodeWaiting(encoder, waitingBytesMax - subscriber.waitingBytes());
-            total += subscriber.waitingBytes();
-            while (total > waitingBytesMax) {
-                Subscriber largest =
-                        Collections.max(
-                                waiting, Comparator.comparingLong(Subscriber::waitingBytes));
-                total -= largest.waitingBytes();
-                largest.overflow();
+        if (total > bytesMax) {
+            List<Subscriber> bySize = new ArrayList<>(waiting);
+            bySize.sort(Comparator.comparingLong(Subscriber::waitingBytes));
+            while (total > bytesMax) {
+                total -= bySize.getLast().waitingBytes();
+                bySize.removeLast().overflow();
             }
         }
-        releaseBodies();
     }
 
     private void releaseBodies() {
@@ -229,6 +235,7 @@ public final class PubSub {
         bodies.clear();
         heapBytes = 0;
         bodyBytes = 0;
+        repeatedBytes = 0;
     }
 
     /// Same, for a message that another node of the cluster has sent.
@@ -293,6 +300,10 @@ public final class PubSub {
     /// Runs as a task of its own, when no batch is running, so that everything is written before the messages are released.
     private void sendWaiting() {
         scheduled = false;
+        if (repeatedBytes > REPEATED_BYTES_MAX) {
+            // They are sent next, so they need not leave room for further messages.
+            encodeWaiting(2 * waitingBytesMax);
+        }
         List<Subscriber> all = waiting;
         waiting = new ArrayList<>();
         try {

@@ -3,11 +3,13 @@ package dev.dunlin.node.pubsub;
 
 import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.node.heap.HeapAccount;
+import dev.dunlin.node.loop.BufferMemory;
 import dev.dunlin.node.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -31,6 +33,9 @@ public final class Subscriber {
     /// A list that has grown beyond this is not kept for the next turn.
     private static final int KEPT_MESSAGES_MAX = 128;
 
+    /// About what an encoded buffer takes of the Java heap for each subscriber, until it is sent.
+    private static final int BUFFER_BYTES = 128;
+
     private final Outlet outlet;
     private final HeapAccount heap;
     private final BooleanSupplier resp3;
@@ -40,10 +45,14 @@ public final class Subscriber {
     private final ArrayList<Message> waiting = new ArrayList<>(1);
     private int total;
 
-    /// Messages that come before those in `waiting`, as they are sent; see [#encodeWaiting].
+    /// Messages that come before those in `waiting`, as they are sent; see [Delivery].
     private final ArrayList<ByteBuf> encoded = new ArrayList<>(0);
 
+    /// The length of `encoded`, and this subscriber's part of the memory of its first `countedBuffers`.
     private long encodedBytes;
+
+    private long partBytes;
+    private int countedBuffers;
 
     /// Whether it is on the list of those that [PubSub] serves after the batch.
     private boolean listed;
@@ -108,34 +117,37 @@ public final class Subscriber {
     /// Writes what is waiting now, so that it comes before the next reply. Only for the reply of a command of this client.
     public void writeWaiting(ReplyWriter reply) {
         encoded.forEach(reply::shared);
-        waiting.forEach(message -> message.writeTo(reply));
+        waiting.forEach(message -> message.writeTo(reply, Message.COPIED_BYTES_MAX));
         dropWaiting();
     }
 
-    /// {@return native memory of the messages that [#encodeWaiting] has moved there}
+    /// {@return this subscriber's part of the memory of its encoded messages}
     public long waitingBytes() {
-        return encodedBytes;
+        return partBytes;
     }
 
-    /// Moves the waiting messages out of the Java heap, so that their bodies can be released.
-    ///
-    /// @param bytesMax how much more memory they may take; if that is too little, the client is
-    ///     disconnected
-    void encodeWaiting(ReplyWriter writer, long bytesMax) {
-        writer.begin(resp3.getAsBoolean());
-        boolean fits = true;
-        try {
-            for (int i = 0; i < waiting.size() && fits; i++) {
-                waiting.get(i).writeTo(writer);
-                fits = writer.takenBytes() <= bytesMax;
-            }
-        } catch (OutOfMemoryError noBuffer) {
-            fits = false;
+    /// {@return the messages that are not encoded yet; valid until they change}
+    Delivery.Content waiting() {
+        return new Delivery.Content(waiting, resp3.getAsBoolean());
+    }
+
+    /// Replaces the waiting messages by their encoding, which it retains.
+    void replaceWaiting(List<ByteBuf> buffers) {
+        for (ByteBuf buffer : buffers) {
+            encoded.add(buffer.retain());
+            encodedBytes += buffer.readableBytes();
         }
-        encodedBytes += writer.takenBytes();
-        writer.finish(encoded::add);
         forgetMessages();
-        if (!fits) {
+    }
+
+    /// Adds the new buffers to [#waitingBytes], once all their holders are known.
+    ///
+    /// @param bytesMax with longer messages than this, shared or not, the subscriber overflows
+    void countEncoded(long bytesMax) {
+        while (countedBuffers < encoded.size()) {
+            partBytes += BUFFER_BYTES + BufferMemory.partBytes(encoded.get(countedBuffers++));
+        }
+        if (encodedBytes > bytesMax) {
             overflow();
         }
     }
@@ -194,6 +206,8 @@ public final class Subscriber {
             encoded.clear();
             encoded.trimToSize();
             encodedBytes = 0;
+            partBytes = 0;
+            countedBuffers = 0;
         }
     }
 

@@ -2,6 +2,7 @@
 package dev.dunlin.node.relay;
 
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.node.loop.BufferMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -127,7 +128,7 @@ final class Relay {
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
-            to.write(message);
+            to.write(BufferMemory.fitted((ByteBuf) message));
             if (!to.isWritable()) {
                 context.channel().config().setAutoRead(false);
                 to.flush();

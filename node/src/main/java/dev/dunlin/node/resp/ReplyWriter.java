@@ -8,10 +8,12 @@ import dev.dunlin.formats.memory.MappedBuffer;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.formats.number.ScoreText;
+import dev.dunlin.node.loop.BufferMemory;
 import dev.dunlin.node.loop.ReusedBuffers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Writes replies in RESP2 or RESP3 into buffers that go to the socket as they are.
@@ -25,14 +27,19 @@ public final class ReplyWriter {
     /// Enough for the replies to most batches. It is small because a turn of the loop holds a buffer for each of its clients.
     private static final int FIRST_BUFFER_BYTES = 2 * 1024;
 
-    private static final int REUSED_BUFFERS_MAX = 256;
+    /// How many such buffers are kept for reuse.
+    public static final int REUSED_BUFFERS_MAX = 256;
+
     private static final int BUFFER_BYTES = 16 * 1024;
 
     /// Each buffer costs Java heap, so those of a long reply grow to this size.
     private static final int LONG_BUFFER_BYTES = 256 * 1024;
 
-    /// How many bytes the replies to a client may take before [Room] is asked.
-    private static final int SMALL_BYTES_MAX = 64 * 1024;
+    /// Sharing fewer bytes between clients takes more memory than a copy for each.
+    public static final int SHARED_BYTES_MIN = 512;
+
+    /// [#finishToKeep] joins replies up to this length.
+    private static final int JOINED_BYTES_MAX = 1 << 20;
 
     /// Copying a shorter value costs less than a system call of its own.
     private static final int SHORTCUT_BYTES_MIN = 16 * 1024;
@@ -127,7 +134,7 @@ public final class ReplyWriter {
         this(allocator, (_, _) -> {});
     }
 
-    /// @param room asked before replies become long, if [#mayWait]
+    /// @param room asked before replies outgrow their first buffer, if [#mayWait]
     public ReplyWriter(ByteBufAllocator allocator, Room room) {
         this.allocator = allocator;
         this.room = room;
@@ -237,6 +244,28 @@ public final class ReplyWriter {
             start = 0;
             target.accept(last);
         }
+    }
+
+    /// Same as [#finish], for replies that are sent later with [#shared]: the buffers have little free space.
+    ///
+    /// @param joined whether to copy them into one buffer, unless they are long
+    public List<ByteBuf> finishToKeep(boolean joined) {
+        long bytes = writtenBytes();
+        if (joined && !finished.isEmpty() && bytes <= JOINED_BYTES_MAX) {
+            try {
+                ByteBuf whole = allocator.directBuffer((int) bytes);
+                finish(part -> {
+                    whole.writeBytes(part);
+                    part.release();
+                });
+                return List.of(whole);
+            } catch (OutOfMemoryError full) {
+                BufferMemory.warnOfShortage();
+            }
+        }
+        List<ByteBuf> parts = new ArrayList<>(finished.size() + 1);
+        finish(part -> parts.add(BufferMemory.fitted(part)));
+        return parts;
     }
 
     /// {@return the current position in the replies, for [#rewind]}
@@ -528,10 +557,14 @@ public final class ReplyWriter {
         at += bytes;
     }
 
-    /// Encoded bytes that several clients get. They are not copied: each client's socket sends from `encoded`, which must not
+    /// Encoded bytes that several clients get. Unless they are few, they are not copied: each client's socket sends from `encoded`, which must not
     /// change any more. The caller still releases it.
     public void shared(ByteBuf encoded) {
         if (dropping) {
+            return;
+        }
+        if (encoded.readableBytes() < SHARED_BYTES_MIN) {
+            raw(encoded.memoryAddress() + encoded.readerIndex(), encoded.readableBytes());
             return;
         }
         putAway(current);
@@ -539,8 +572,9 @@ public final class ReplyWriter {
         at = 0;
         limit = 0;
         start = 0;
-        takenBytes += encoded.capacity();
-        finished.add(encoded.retainedDuplicate());
+        takenBytes += encoded.readableBytes();
+        // Unlike retainedSlice, this has one reference count for all holders.
+        finished.add(encoded.slice().retain());
     }
 
     private void putAway(@Nullable ByteBuf buffer) {
@@ -605,7 +639,7 @@ public final class ReplyWriter {
                                 BUFFER_BYTES,
                                 LONG_BUFFER_BYTES);
         int nextBytes = (int) Math.max(usualBytes, bytes);
-        if (mayWait && takenBytes + nextBytes > SMALL_BYTES_MAX) {
+        if (mayWait && takenBytes + nextBytes > FIRST_BUFFER_BYTES) {
             room.require(takenBytes + nextBytes, takenBytes - earlierBytes + nextBytes);
         }
         ByteBuf next = allocate(nextBytes);
@@ -626,6 +660,7 @@ public final class ReplyWriter {
                     ? firstBuffers.take(bytes, allocator)
                     : drop();
         } catch (OutOfMemoryError full) {
+            BufferMemory.warnOfShortage();
             return drop();
         }
     }

@@ -2,8 +2,8 @@
 package dev.dunlin.node.resp;
 
 import dev.dunlin.base.HeapBudget;
+import dev.dunlin.node.loop.BufferMemory;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -87,7 +87,7 @@ public final class Requests {
 
     /// {@return the address of new memory that is freed with this batch}
     long scratch(int bytes) {
-        ByteBuf memory = PooledByteBufAllocator.DEFAULT.directBuffer(bytes);
+        ByteBuf memory = BufferMemory.required(bytes);
         scratch.add(memory);
         return memory.memoryAddress();
     }

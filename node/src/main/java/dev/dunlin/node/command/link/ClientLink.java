@@ -70,6 +70,9 @@ public interface ClientLink extends Subscriber.Outlet {
     /// {@return bytes of replies that are waiting to be sent}
     long outputBufferBytes();
 
+    /// {@return the memory of those replies} Of bytes that several clients share, it includes only this client's part.
+    long outputMemoryBytes();
+
     /// {@return for how many milliseconds the client has read nothing although replies are waiting for it} This is only noticed
     /// by calling the method, so the time counts from the first call that found the client in this state.
     long takesNothingMs();

@@ -75,6 +75,11 @@ public class NoLink implements ClientLink {
     }
 
     @Override
+    public long outputMemoryBytes() {
+        return 0;
+    }
+
+    @Override
     public long outputBufferBytes() {
         return 0;
     }

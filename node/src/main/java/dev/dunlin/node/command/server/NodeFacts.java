@@ -175,7 +175,7 @@ public final class NodeFacts implements InfoFacts {
         long replicas = 0;
         long normal = 0;
         for (Client client : services.clients()) {
-            long bytes = client.link().queryBufferBytes() + client.link().outputBufferBytes();
+            long bytes = client.link().queryBufferBytes() + client.link().outputMemoryBytes();
             if (client.replica()) {
                 replicas += bytes;
             } else {
