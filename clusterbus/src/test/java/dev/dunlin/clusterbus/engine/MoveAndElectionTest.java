@@ -10,6 +10,8 @@ import dev.dunlin.clusterbus.wire.FailoverAuthAck;
 import dev.dunlin.clusterbus.wire.FailoverAuthRequest;
 import dev.dunlin.clusterbus.wire.Pong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Node 2 gives slots away, or takes some, while a replica is elected in its place. Only one of two claimants may ever serve them.
 class MoveAndElectionTest {
@@ -155,5 +157,30 @@ class MoveAndElectionTest {
 
         assertThat(isConfirmed(harness, 2)).isTrue();
         assertThat(harness.node(2).slots()).isEqualTo(taken);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void givenEqualEpochs_whenTheSourceResolvesThatWhileWeTakeItsSlot_thenOurClaimWins(
+            boolean atomic) {
+        var harness = EngineHarness.primary();
+        var source = harness.peer(2);
+        source.configEpoch = harness.peer(3).configEpoch;
+        harness.pings(2);
+        long known = harness.view.currentEpoch();
+        if (atomic) {
+            harness.command(
+                    new ClusterCommand.TakeSlots(MOVING, EngineHarness.id(2).value(), 1003));
+        } else {
+            harness.command(new ClusterCommand.SetSlotImporting(6000, EngineHarness.id(2).value()));
+            harness.command(new ClusterCommand.SetSlotNode(6000, EngineHarness.id(1).value(), 0));
+        }
+
+        source.configEpoch = known + 2;
+        source.currentEpoch = known + 2;
+        harness.pings(2);
+
+        assertThat(harness.me().slots().contains(6000)).isTrue();
+        assertThat(harness.me().configEpoch()).isGreaterThan(source.configEpoch);
     }
 }

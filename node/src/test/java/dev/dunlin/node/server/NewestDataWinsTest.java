@@ -148,8 +148,7 @@ class NewestDataWinsTest {
         ServerProcess source = start(Kind.DUNLIN);
         form(target, replica);
         source.answering();
-        // A migration fails if its two nodes are still resolving a collision of their epochs.
-        assertThat(source.ask("CLUSTER", "SET-CONFIG-EPOCH", "10")).isEqualTo("+OK");
+
         source.ask("CLUSTER", "MEET", "127.0.0.1", Integer.toString(target.port()));
         Await.until(
                 "they know each other",

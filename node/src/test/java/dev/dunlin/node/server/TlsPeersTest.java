@@ -90,8 +90,7 @@ class TlsPeersTest {
         var second = servers.node(CLUSTER);
         var redis = servers.redis(CLUSTER);
         first.ask("CLUSTER", "ADDSLOTSRANGE", 0, 16_383);
-        // A migration fails while its two nodes resolve a collision of their epochs.
-        first.ask("CLUSTER", "SET-CONFIG-EPOCH", 10);
+
         meet(second, first, first.tlsPort());
         meet(redis, first, first.tlsPort());
         meet(second, redis, redis.tlsPort());

@@ -82,6 +82,18 @@ public final class Epochs {
         }
     }
 
+    /// {@return how far above all known epochs a primary may be by now} If it shares its epoch, it may have resolved that collision
+    /// unnoticed, and further ones with each other node. It would then win back the slots that we take from it.
+    public int unnoticedBumpsMax(Node primary) {
+        boolean collides =
+                core.table.nodes().stream()
+                        .anyMatch(other ->
+                                other != primary
+                                        && other.isPrimary()
+                                        && other.configEpoch == primary.configEpoch);
+        return collides ? core.table.size() : 0;
+    }
+
     /// Takes a new configEpoch that is above `epoch` too.
     public void takeAbove(long epoch) {
         core.table.raiseCurrentEpoch(epoch);

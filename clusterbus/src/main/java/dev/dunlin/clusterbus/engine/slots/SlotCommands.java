@@ -168,11 +168,15 @@ public final class SlotCommands {
             roles.replicate(target);
             core.outbox.saveAndSync();
         }
-        if (target == myself && core.table.importing.remove(slot) != null) {
+        Node source = target == myself ? core.table.importing.remove(slot) : null;
+        if (source != null) {
             // The source forgets the slot next, so a power cut must not make us forget it too.
             core.outbox.saveAndSync();
             // The new epoch is what lets our claim win over the source's, everywhere.
-            if (!epochs.bump()) {
+            int margin = epochs.unnoticedBumpsMax(source);
+            if (margin > 0 && myself.configEpoch <= source.configEpoch + margin) {
+                epochs.takeAbove(core.table.maxEpoch() + margin);
+            } else if (!epochs.bump()) {
                 heartbeats.announceToAll();
             }
         }
@@ -197,7 +201,8 @@ public final class SlotCommands {
             return CommandResult.error("The epochs of the cluster have changed too much");
         }
         bindToMyself(slots);
-        epochs.takeAbove(core.table.maxEpoch());
+        int margin = source == null ? 0 : epochs.unnoticedBumpsMax(source);
+        epochs.takeAbove(Math.min(core.table.maxEpoch() + margin, command.epochMax() - 1));
         return changed();
     }
 
