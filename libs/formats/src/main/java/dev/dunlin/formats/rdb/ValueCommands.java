@@ -6,9 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.dunlin.formats.memory.Blob;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +28,7 @@ public final class ValueCommands {
     private final Sink sink;
 
     // Used for the stream that is being written.
-    private final Map<String, long[]> deliveries = new HashMap<>();
+    private final Deliveries deliveries = new Deliveries();
     private boolean streamHasEntries;
     private StreamPart.@Nullable Facts streamFacts;
     private boolean inexact;
@@ -111,7 +109,8 @@ public final class ValueCommands {
         }
     }
 
-    private static String score(double score) {
+    /// {@return a score as an argument of ZADD}
+    public static String score(double score) {
         return Double.isInfinite(score) ? (score > 0 ? "inf" : "-inf") : Double.toString(score);
     }
 
@@ -121,13 +120,16 @@ public final class ValueCommands {
             throws IOException {
         streamHasEntries = false;
         inexact = false;
-        for (StreamPart part : taken) {
-            part(key, part);
+        try {
+            for (StreamPart part : taken) {
+                part(key, part);
+            }
+            for (StreamPart part = parts.next(); part != null; part = parts.next()) {
+                part(key, part);
+            }
+        } finally {
+            deliveries.clear();
         }
-        for (StreamPart part = parts.next(); part != null; part = parts.next()) {
-            part(key, part);
-        }
-        deliveries.clear();
         return inexact;
     }
 
@@ -159,11 +161,7 @@ public final class ValueCommands {
             }
             case StreamPart.Pending pending -> {
                 inexact |= mayBeDeleted(pending.ids()[0], pending.ids()[1]);
-                for (int i = 0; i < pending.deliveredMs().length; i++) {
-                    deliveries.put(
-                            id(pending.ids()[2 * i], pending.ids()[2 * i + 1]),
-                            new long[] {pending.deliveredMs()[i], pending.deliveries()[i]});
-                }
+                deliveries.add(pending);
             }
             case StreamPart.Consumer consumer ->
                     command("XGROUP", "CREATECONSUMER", key, consumer.group(), consumer.name());
@@ -221,7 +219,7 @@ public final class ValueCommands {
                 || compare(ms, seq, facts.maxDeletedMs(), facts.maxDeletedSeq()) <= 0;
     }
 
-    private static int compare(long ms, long seq, long otherMs, long otherSeq) {
+    static int compare(long ms, long seq, long otherMs, long otherSeq) {
         return ms == otherMs
                 ? Long.compareUnsigned(seq, otherSeq)
                 : Long.compareUnsigned(ms, otherMs);
@@ -230,7 +228,7 @@ public final class ValueCommands {
     private void owned(byte[] key, StreamPart.Owned owned) throws IOException {
         for (int i = 0; i < owned.ids().length; i += 2) {
             String id = id(owned.ids()[i], owned.ids()[i + 1]);
-            long[] delivery = Objects.requireNonNull(deliveries.get(id));
+            int row = deliveries.find(owned.ids()[i], owned.ids()[i + 1]);
             command(
                     "XCLAIM",
                     key,
@@ -239,9 +237,9 @@ public final class ValueCommands {
                     0,
                     id,
                     "TIME",
-                    delivery[0],
+                    deliveries.deliveredMs(row),
                     "RETRYCOUNT",
-                    delivery[1],
+                    deliveries.count(row),
                     "JUSTID",
                     "FORCE");
         }
@@ -250,7 +248,8 @@ public final class ValueCommands {
     private void released(byte[] key, StreamPart.Released released) throws IOException {
         for (int i = 0; i < released.ids().length; i += 2) {
             String id = id(released.ids()[i], released.ids()[i + 1]);
-            long count = Objects.requireNonNull(deliveries.get(id))[1];
+            long count =
+                    deliveries.count(deliveries.find(released.ids()[i], released.ids()[i + 1]));
             command(
                     "XNACK",
                     key,
