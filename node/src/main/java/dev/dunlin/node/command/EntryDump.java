@@ -58,7 +58,11 @@ public final class EntryDump {
             }
             return out.retain();
         } finally {
-            out.release();
+            if (dump == null) {
+                out.release();
+            } else {
+                dump.close();
+            }
         }
     }
 

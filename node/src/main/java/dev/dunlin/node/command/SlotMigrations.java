@@ -7,6 +7,8 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.Handover;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.StandbyPosition;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.resp.ReplyWriter;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -79,7 +81,11 @@ public interface SlotMigrations {
     /// Answers the other node when this one is ready to take the slots.
     ///
     /// @throws CommandException when `client` sends no slots
-    void prepare(Client client);
+    /// @param poll whether the answer may be that the replicas are still catching up
+    void prepare(Client client, boolean poll);
+
+    /// Runs `RESTORE key ttl payload [REPLACE] SLICE step` for the current client.
+    void restoreSlice(SliceStep step, Args args, ReplyWriter reply);
 
     /// Logs what a follower needs to go on with the slots that `client` has sent.
     ///

@@ -19,6 +19,8 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.replication.AckWaits;
+import dev.dunlin.node.replication.ReplicaProgress;
+import dev.dunlin.node.replication.ReplicaState;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
@@ -40,6 +42,8 @@ final class IncomingMigrations {
     static final long REPLICAS_MS_MAX = 10_000;
 
     static final long REPLICAS_REST_MS_MAX = 1000;
+
+    private static final long POLL_MS = 50;
 
     private static final long LONG_VALUE_BYTES = 4 << 20;
 
@@ -221,6 +225,41 @@ final class IncomingMigrations {
                     long epochMax = markPrepared(receiver);
                     return reply -> reply.integer(epochMax);
                 });
+    }
+
+    /// Same as [#prepare], but answers soon, so that the source can send further changes while the replicas catch up.
+    void poll(Client client) {
+        MigrationTarget receiver = require(client);
+        AckWaits.Goal goal = receiver.firstGoal(replicated());
+        client.block(() -> {});
+        await(
+                goal,
+                POLL_MS,
+                reached -> {
+                    if (reached || replicasAdvance(receiver)) {
+                        long answer =
+                                reached ? markPrepared(receiver) : MigrationSourceRules.NOT_YET;
+                        client.link().endWait(reply -> reply.integer(answer));
+                    } else {
+                        client.link().endWait(reply -> reply.error(SLOW_REPLICAS));
+                    }
+                });
+    }
+
+    private boolean replicasAdvance(MigrationTarget receiver) {
+        List<ReplicaProgress> replicas = replication.asPrimary().acks().replicas();
+        boolean allConnected = replicas.size() >= cluster.view().myReplicas().size();
+        return receiver.rules()
+                .mayWaitForReplicas(
+                        allConnected
+                                ? replicas.stream()
+                                        .mapToLong(ReplicaProgress::ackOffset)
+                                        .min()
+                                        .orElse(0)
+                                : 0,
+                        replicas.stream()
+                                .anyMatch(replica -> replica.state() != ReplicaState.ONLINE),
+                        cluster.steadyMs());
     }
 
     /// {@return the newest epoch under which this node may claim the slots}

@@ -5,6 +5,7 @@ import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.EntryDump;
 import dev.dunlin.node.command.KeyPayload;
+import dev.dunlin.node.command.SliceStep;
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.replication.DataFormat;
@@ -13,6 +14,7 @@ import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -37,6 +39,7 @@ final class KeyBatch {
     private static final byte[] PXAT = KeyPayload.word("PXAT");
     private static final byte[] RESTORE = KeyPayload.word("RESTORE");
     private static final byte[] RESTORE_ASKING = KeyPayload.word("RESTORE-ASKING");
+    private static final byte[] SLICE = KeyPayload.word("SLICE");
     private static final List<byte[]> OPTIONS =
             List.of(KeyPayload.word("REPLACE"), KeyPayload.word("ABSTTL"));
 
@@ -144,7 +147,11 @@ final class KeyBatch {
         long entry = context.entry(ref);
         return (Entry.expires(entry) && seenAtMs > Entry.expireAtMs(entry))
                 || (TimedHash.is(Entry.kind(entry))
-                        && context.values().hashes().open(ref).seenAt(seenAtMs).shownCount() == 0);
+                        && !context.values()
+                                .hashes()
+                                .open(ref)
+                                .seenAt(seenAtMs)
+                                .random(context.random()));
     }
 
     void command(List<byte[]> words) {
@@ -222,15 +229,12 @@ final class KeyBatch {
     /// Adds what comes before the payload in a RESTORE.
     void beginRestore(int ref, Mode mode, int dumpBytes) {
         long entry = context.entry(ref);
-        long expiry =
-                Entry.expires(entry)
-                        ? Math.max(1, Entry.expireAtMs(entry) - (mode == Mode.COPY ? 0 : unixMs))
-                        : 0;
+
         endStrings();
         KeyPayload.header(payload, '*', 4 + mode.options);
-        KeyPayload.bulk(payload, context.services().clusterEnabled() ? RESTORE_ASKING : RESTORE);
+        KeyPayload.bulk(payload, restoreWord());
         KeyPayload.bulk(payload, Entry.key(entry), Entry.keyBytes(entry));
-        KeyPayload.bulk(payload, number(expiry));
+        KeyPayload.bulk(payload, number(expiry(ref, mode)));
         KeyPayload.header(payload, '$', dumpBytes);
     }
 
@@ -244,6 +248,44 @@ final class KeyBatch {
         for (int i = 0; i < mode.options; i++) {
             KeyPayload.bulk(payload, OPTIONS.get(i));
         }
+        replies++;
+    }
+
+    private byte[] restoreWord() {
+        return context.services().clusterEnabled() ? RESTORE_ASKING : RESTORE;
+    }
+
+    /// {@return the argument of RESTORE that says when an entry expires}
+    long expiry(int ref, Mode mode) {
+        long entry = context.entry(ref);
+        return Entry.expires(entry)
+                ? Math.max(1, Entry.expireAtMs(entry) - (mode == Mode.COPY ? 0 : unixMs))
+                : 0;
+    }
+
+    /// Adds a step that has no payload.
+    void sliceStep(SliceStep step, KeyName key, long expiry, Mode mode) {
+        List<byte[]> words =
+                new ArrayList<>(List.of(restoreWord(), key.name(), number(expiry), new byte[0]));
+        words.addAll(OPTIONS.subList(0, mode.options));
+        words.addAll(List.of(SLICE, KeyPayload.word(step.name())));
+        command(words);
+    }
+
+    /// Adds what comes before the payload of a [Slice].
+    void beginSlice(KeyName key, int bytes) {
+        endStrings();
+        KeyPayload.header(payload, '*', 6);
+        KeyPayload.bulk(payload, restoreWord());
+        KeyPayload.bulk(payload, key.name());
+        KeyPayload.bulk(payload, number(0));
+        KeyPayload.header(payload, '$', bytes);
+    }
+
+    void endSlice(SliceStep step) {
+        KeyPayload.endLine(payload);
+        KeyPayload.bulk(payload, SLICE);
+        KeyPayload.bulk(payload, KeyPayload.word(step.name()));
         replies++;
     }
 }

@@ -217,7 +217,8 @@ public final class KeyMigrator implements Migrator {
                     failed(
                             "IOERR error or timeout "
                                     + (writing ? "writing" : "reading")
-                                    + " to target instance"));
+                                    + " to target instance"
+                                    + keys.suspectKey()));
         }
 
         /// Sends a batch. The next one follows when the socket has taken it.

@@ -11,19 +11,18 @@ import dev.dunlin.store.offheap.Entry;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/// The RESTORE of a long value on its way to another node. First its payload is written, a slice for each batch; then it is sent, a piece in
+/// The one RESTORE of a long value that cannot go as a [SlicedKey]. First its payload is written, a slice for each batch; then it is sent, a piece in
 /// each batch. Nothing else may be added to these batches. In an atomic migration, a string needs no payload of its own; see [StreamedString].
 ///
 /// Thread: owned by the node's loop.
 final class LongKey {
-    static final String TOO_LONG_TEXT = "A value is too long to be sent; split it or delete it";
 
     enum Progress {
         MORE,
         SENT,
         /// The key does not exist any more, and nothing was sent.
         GONE,
-        /// No buffer can take its payload, and nothing was sent.
+        /// Its payload exceeds a buffer or the limit of the target, and nothing was sent.
         TOO_LONG
     }
 
@@ -31,12 +30,19 @@ final class LongKey {
     private final KeyName name;
     private final KeyBatch.Mode mode;
     private final DataFormat format;
+    private final TargetLimit limit;
     private @Nullable SlicedDump dump;
     private @Nullable ByteBuf complete;
     private @Nullable StreamedString streamed;
     private boolean changed;
 
-    LongKey(CommandContext context, KeyName name, KeyBatch.Mode mode, DataFormat format) {
+    LongKey(
+            CommandContext context,
+            KeyName name,
+            KeyBatch.Mode mode,
+            DataFormat format,
+            TargetLimit limit) {
+        this.limit = limit;
         this.context = context;
         this.name = name;
         this.mode = mode;
@@ -87,6 +93,10 @@ final class LongKey {
         } catch (IndexOutOfBoundsException full) {
             return Progress.TOO_LONG;
         }
+        ByteBuf written = complete == null && dump != null ? dump.payload() : complete;
+        if (written != null && !limit.allows(name, written.readableBytes())) {
+            return Progress.TOO_LONG;
+        }
         if (complete != null) {
             batch.beginRestore(ref, mode, complete.readableBytes());
         }
@@ -106,7 +116,7 @@ final class LongKey {
 
     void close() {
         if (dump != null) {
-            dump.payload().release();
+            dump.close();
         }
         if (complete != null) {
             complete.release();

@@ -17,6 +17,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.KeyPayload;
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
@@ -25,7 +26,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +41,9 @@ final class MigrationSource implements TargetLink.Listener {
     /// The pause before the target is asked again whether it has deleted old copies, and before an
     /// answer that arrived during a script is processed.
     private static final int PAUSE_MS = 10;
+
+    /// How long the writers of a value wait for its slices at most.
+    private static final int THROTTLE_MS_MAX = 100;
 
     private static final Consumer<KeyBatch> INCLUDE_EXPIRED = KeyBatch::includeExpired;
 
@@ -72,6 +75,9 @@ final class MigrationSource implements TargetLink.Listener {
     private String haltAt = "";
 
     private @Nullable Runnable halted;
+
+    /// Runs while writers wait for slices.
+    private @Nullable Timer throttling;
 
     /// @param onProgress called when the state has changed
     /// @param credentials the arguments of AUTH; empty when none are needed
@@ -186,11 +192,33 @@ final class MigrationSource implements TargetLink.Listener {
 
     void changed(KeyName key) {
         copy.changed(key);
+        if (throttling == null && !copy.sliced().throttled().isEmpty()) {
+            throttling =
+                    loop.timer(
+                            THROTTLE_MS_MAX,
+                            () -> {
+                                copy.sliced().endThrottling();
+                                releaseWriters();
+                            });
+        }
     }
 
-    /// {@return the keys that must not be written until the migration ends}
-    Set<KeyName> frozen() {
-        return copy.frozen();
+    /// Runs the commands that no longer have to wait for a value.
+    private void releaseWriters() {
+        if (throttling != null && copy.sliced().throttled().isEmpty()) {
+            throttling.cancel();
+            throttling = null;
+        }
+        context.services().migrator().retryHeldSoon();
+    }
+
+    /// {@return whether the writers of some long values must wait}
+    boolean holdsWrites() {
+        return copy.holdsWrites();
+    }
+
+    boolean holdsWrites(KeyName key) {
+        return copy.holdsWrites(key);
     }
 
     /// Looks at what has changed without the target.
@@ -226,6 +254,9 @@ final class MigrationSource implements TargetLink.Listener {
                 cluster.feed().migrationEnded(slots);
                 close();
                 answerRequester();
+                if (copy.holdsWrites()) {
+                    releaseWriters();
+                }
             }
             onProgress.run();
         }
@@ -277,6 +308,7 @@ final class MigrationSource implements TargetLink.Listener {
         }
         record.heard(loop.steadyMs());
         record.bytesUnderWay(0);
+        copy.answered(number);
         if (copy.hasLong() && !rules.state().isLast()) {
             rules.progressed(cluster.steadyMs());
             send(copy::continueLong);
@@ -289,13 +321,23 @@ final class MigrationSource implements TargetLink.Listener {
 
     @Override
     public void refused(String error) {
-        rules.refused(error);
+        if (copy.isProbing()) {
+            // An earlier release. Any other cause shows again at the key itself.
+            answered(0);
+            return;
+        }
+        rules.refused(
+                error
+                        + (error.startsWith("-ERR") || error.startsWith("-OOM")
+                                ? copy.keyUnderWay()
+                                : ""));
         progress();
     }
 
     @Override
     public void disconnected() {
-        rules.disconnected();
+        // A server closes the connection when a request exceeds its limit.
+        rules.disconnected(copy.targetTakesSlices() ? "" : copy.keyUnderWay());
         progress();
     }
 
@@ -315,6 +357,9 @@ final class MigrationSource implements TargetLink.Listener {
             // override the winner's. In lossless mode, the offer must be written first.
             loop.timer(PAUSE_MS, this::proceed);
             return;
+        }
+        if (state == MigrationSourceRules.State.HOLDING) {
+            copy.sliced().lastRound();
         }
         MigrationSourceRules.Step step = rules.next(copy.changedKeys(), cluster.steadyMs());
         progress();
@@ -367,7 +412,9 @@ final class MigrationSource implements TargetLink.Listener {
     }
 
     private void askToPrepare() {
-        if (redis == null) {
+        if (copy.targetTakesSlices()) {
+            ask(List.of("CLUSTER", "SYNCSLOTS", "PREPARE", "POLL"));
+        } else if (redis == null) {
             ask(List.of("CLUSTER", "SYNCSLOTS", "PREPARE"));
         } else {
             redis.endSnapshot(
@@ -432,8 +479,11 @@ final class MigrationSource implements TargetLink.Listener {
                     KeyBatch.of(
                             context, loop, handsOver ? INCLUDE_EXPIRED.andThen(filler) : filler);
         } catch (OutOfMemoryError e) {
-            rules.fail("No memory for buffers: " + e.getMessage());
+            rules.fail("No memory for buffers: " + e.getMessage() + copy.keyUnderWay());
             return;
+        }
+        if (throttling != null) {
+            releaseWriters();
         }
         record.bytesUnderWay(batch.payload().readableBytes());
         requireNonNull(link).send(batch.payload(), batch.replies());

@@ -27,13 +27,16 @@ final class MigrationSourceRules {
     /// How long after its agreement the target may take the slots.
     static final long CLAIM_MS = 3000;
 
+    /// The answer to `PREPARE POLL` while the replicas of the target are catching up.
+    static final long NOT_YET = -1;
+
     /// How long a Redis target is given to take the slots, as by a Redis source. It promises no limit (ADR 41).
     static final long REDIS_CLAIM_MS = 10_000;
 
     /// How long the rest of the keys may take while clients wait. It leaves the target time for its replicas.
     static final long REST_MS_MAX = 1500;
 
-    /// How long the writers of long values may wait before the other clients do.
+    /// How long the writers of long values may wait for the handover after the last of those values was sent.
     private static final long FROZEN_MS_MAX = 10_000;
 
     /// How long a claim may take to become known.
@@ -234,6 +237,7 @@ final class MigrationSourceRules {
 
     /// A part of a long request has been sent, so the target is not silent.
     void progressed(long steadyMs) {
+        frozenSinceMs = steadyMs;
         askedMs = steadyMs;
     }
 
@@ -257,6 +261,14 @@ final class MigrationSourceRules {
                 }
             }
             case PREPARING -> {
+                if (number == NOT_YET) {
+                    // One more round follows, so that the changes do not pile up.
+                    state = State.CATCHING_UP;
+                    roundLeft = Math.max(REST_KEYS, roundKeys);
+                    roundKeys = Integer.MAX_VALUE;
+                    longRounds = 0;
+                    return;
+                }
                 epochMax = number;
                 heldSinceMs = steadyMs;
                 state = State.HOLDING;
@@ -292,10 +304,16 @@ final class MigrationSourceRules {
 
     /// The connection is gone. If the target was asked to take the slots, it may have done so.
     void disconnected() {
+        disconnected("");
+    }
+
+    /// @param key the end of the message, if a key may be the cause
+    void disconnected(String key) {
         if (state != State.TAKING) {
             fail(
                     "Connection lost to target. Check CLUSTER GETSLOTMIGRATIONS on the target node for"
-                            + " more information.");
+                            + " more information."
+                            + key);
         }
     }
 

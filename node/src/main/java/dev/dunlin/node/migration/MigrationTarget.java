@@ -4,6 +4,8 @@ package dev.dunlin.node.migration;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.node.command.Client;
+import dev.dunlin.node.replication.AckWaits;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +20,8 @@ final class MigrationTarget {
     private final Client client;
     private final MigrationRecord record;
     private final MigrationTargetRules rules;
+    private AckWaits.@Nullable Goal goal;
+    private long receivedBytes;
 
     MigrationTarget(
             Client client, SlotSet slots, MigrationRecord record, MigrationTargetRules rules) {
@@ -43,6 +47,14 @@ final class MigrationTarget {
         return rules;
     }
 
+    /// {@return the goal of the first poll} Distant replicas would never reach a new one within each poll.
+    AckWaits.Goal firstGoal(AckWaits.Goal now) {
+        if (goal == null) {
+            goal = now;
+        }
+        return goal;
+    }
+
     /// Looks at what has changed without the source.
     ///
     /// @param steadyMs the steady clock at this instant
@@ -50,8 +62,13 @@ final class MigrationTarget {
     void checkProgress(ClusterView view, long steadyMs, long turnMs) {
         if (client.blocked() == null) {
             // A command that has to wait is retried repeatedly, even if its sender is gone.
-            record.heard(client.lastCommandAtMs());
+            record.heard(Math.max(record.heardMs(), client.lastCommandAtMs()));
         }
+        if (client.link().queryBufferBytes() > receivedBytes) {
+            // More of a long command has arrived.
+            record.heard(turnMs);
+        }
+        receivedBytes = client.link().queryBufferBytes();
         long silentMs = Math.max(0, turnMs - record.heardMs());
         rules.checkProgress(
                 SlotOwner.of(view, slots, record.source()), steadyMs - silentMs, steadyMs);

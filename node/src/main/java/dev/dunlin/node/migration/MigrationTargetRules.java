@@ -30,7 +30,16 @@ final class MigrationTargetRules {
         }
     }
 
+    /// How long replicas may make no progress before the handover, and how long they may take in all.
+    private static final long REPLICAS_STALLED_MS_MAX = 10_000;
+
+    private static final long REPLICAS_MS_MAX = 3_600_000;
+
     private final long silenceMsMax;
+    private boolean waitsForReplicas;
+    private long waitingSinceMs;
+    private long replicasAdvancedMs;
+    private long replicasOffset;
     private State state = State.CLEANING;
     private String message = "";
     private long heardMs;
@@ -68,6 +77,21 @@ final class MigrationTargetRules {
         if (state == State.CLEANING && oldCopies == 0) {
             state = State.RECEIVING;
         }
+    }
+
+    /// {@return whether the migration may go on waiting for replicas that lack keys}
+    ///
+    /// @param offset what all of them have acknowledged
+    /// @param syncing whether one of them is in a full sync
+    boolean mayWaitForReplicas(long offset, boolean syncing, long steadyMs) {
+        if (!waitsForReplicas || syncing || offset > replicasOffset) {
+            replicasAdvancedMs = steadyMs;
+        }
+        waitingSinceMs = waitsForReplicas ? waitingSinceMs : steadyMs;
+        waitsForReplicas = true;
+        replicasOffset = Math.max(replicasOffset, offset);
+        return steadyMs - replicasAdvancedMs < REPLICAS_STALLED_MS_MAX
+                && steadyMs - waitingSinceMs < REPLICAS_MS_MAX;
     }
 
     /// This node has agreed to take the slots soon; only then does the source stop serving them.

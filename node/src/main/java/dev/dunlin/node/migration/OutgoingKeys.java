@@ -4,6 +4,7 @@ package dev.dunlin.node.migration;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.EntryDump;
 import dev.dunlin.node.command.MigrateRequest;
+import dev.dunlin.node.command.SliceStep;
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
 import dev.dunlin.node.replication.DataFormat;
@@ -44,6 +45,20 @@ final class OutgoingKeys {
     /// The first of `unsent`, if that is long.
     private @Nullable LongKey longKey;
 
+    /// The same, if it goes in slices.
+    private @Nullable SlicedKey slicedKey;
+
+    private boolean slicesComplete;
+
+    /// The step whose answer comes after those of `unanswered`. Nothing is sent until then.
+    private @Nullable SliceStep awaited;
+
+    /// Null until the target has answered the probe, which precedes the first very long value.
+    private @Nullable TargetLimit limit;
+
+    /// A very long value that has been sent in one RESTORE, completely or in part.
+    private @Nullable KeyName sentWhole;
+
     OutgoingKeys(CommandContext context, MigrateRequest request) {
         this.context = context;
         this.request = request;
@@ -58,7 +73,7 @@ final class OutgoingKeys {
     }
 
     boolean hasUnsent() {
-        return !unsent.isEmpty();
+        return !unsent.isEmpty() && awaited == null;
     }
 
     boolean isAnswered() {
@@ -75,6 +90,11 @@ final class OutgoingKeys {
         return error;
     }
 
+    /// {@return the end of a message that names a key which may exceed the target's limit of a request, or an empty text}
+    String suspectKey() {
+        return sentWhole == null ? "" : TargetLimit.naming(sentWhole);
+    }
+
     void fill(KeyBatch batch) {
         if (!greeted) {
             greet(batch);
@@ -82,10 +102,12 @@ final class OutgoingKeys {
         do {
             if (longKey != null) {
                 advance(longKey, batch);
+            } else if (slicedKey != null) {
+                advance(slicedKey, batch);
             } else {
                 add(unsent.element(), batch);
             }
-        } while (longKey == null && hasUnsent() && !batch.isFull());
+        } while (longKey == null && slicedKey == null && hasUnsent() && !batch.isFull());
     }
 
     private void greet(KeyBatch batch) {
@@ -108,10 +130,82 @@ final class OutgoingKeys {
         }
         DataFormat format = EntryDump.formatFor(context, ref, attempt.format);
         if (SlicedDump.isLong(context.keyspace(), ref)) {
-            longKey = new LongKey(context, attempt.key, mode, format);
+            if (!SlicedDump.isVeryLong(context.keyspace(), ref)
+                    || !beginSlices(attempt.key, ref, batch)) {
+                longKey = new LongKey(context, attempt.key, mode, format, limit());
+            }
         } else {
             batch.restore(ref, mode, format);
             unanswered.add(new Attempt(unsent.remove().key, format));
+        }
+    }
+
+    private TargetLimit limit() {
+        return limit == null ? TargetLimit.UNKNOWN : limit;
+    }
+
+    /// {@return false if the value must go in one RESTORE}
+    private boolean beginSlices(KeyName key, int ref, KeyBatch batch) {
+        if (limit != null) {
+            slicedKey = SlicedKey.of(context, key, ref, SliceStep.ADD, limit, new ChangeBudget());
+            if (slicedKey == null) {
+                sentWhole = key;
+                return false;
+            }
+        }
+        slicesComplete = false;
+        awaited = limit == null ? SliceStep.PROBE : SliceStep.BEGIN;
+        batch.sliceStep(awaited, key, 0, mode);
+        return true;
+    }
+
+    private void advance(SlicedKey key, KeyBatch batch) {
+        int ref = batch.findStored(key.name());
+        if (slicesComplete && ref != CommandContext.MISSING) {
+            awaited = SliceStep.END;
+            batch.sliceStep(awaited, key.name(), batch.expiry(ref, mode), mode);
+            return;
+        }
+        SlicedKey.Progress progress = key.advance(batch, false);
+        slicesComplete = progress == SlicedKey.Progress.CAUGHT_UP;
+        switch (progress) {
+            case MORE, CAUGHT_UP -> awaited = SliceStep.ADD;
+            case OUTDATED -> {
+                if (ref != CommandContext.MISSING) {
+                    fail(
+                            "The value has changed while it was sent, try again"
+                                    + TargetLimit.naming(key.name()));
+                }
+                awaited = SliceStep.ABORT;
+                batch.sliceStep(awaited, key.name(), 0, mode);
+            }
+            case TOO_LONG -> {
+                fail(limit().refusal(key.name()));
+                unsent.remove();
+                close();
+            }
+            case PIECE -> {}
+        }
+    }
+
+    private void stepAnswered(SliceStep step, String line) {
+        awaited = null;
+        if (step == SliceStep.PROBE && !unwelcome) {
+            limit = new TargetLimit(TargetLink.number(line));
+        } else if (line.startsWith("-") || unwelcome) {
+            KeyName key = unsent.remove().key;
+            // Tools compare the text of BUSYKEY.
+            fail(
+                    "Target instance replied with error: "
+                            + line.substring(1)
+                            + (line.startsWith("-BUSYKEY") ? "" : TargetLimit.naming(key)));
+            close();
+        } else if (step == SliceStep.END) {
+            arrived.add(unsent.remove().key.name());
+            close();
+        } else if (step == SliceStep.ABORT) {
+            unsent.remove();
+            close();
         }
     }
 
@@ -121,7 +215,7 @@ final class OutgoingKeys {
                 return;
             }
             case SENT -> unanswered.add(new Attempt(key.name(), key.format()));
-            case TOO_LONG -> fail(LongKey.TOO_LONG_TEXT);
+            case TOO_LONG -> fail(limit().refusal(key.name()));
             case GONE -> {}
         }
         unsent.remove();
@@ -129,6 +223,10 @@ final class OutgoingKeys {
     }
 
     void replied(String line) {
+        if (awaited != null && greetings == 0 && unanswered.isEmpty()) {
+            stepAnswered(awaited, line);
+            return;
+        }
         boolean refused = line.startsWith("-");
         Attempt attempt = greetings > 0 ? null : unanswered.poll();
         if (greetings > 0) {
@@ -144,6 +242,7 @@ final class OutgoingKeys {
             fail("Target instance replied with error: " + line.substring(1));
         } else if (attempt != null && !unwelcome) {
             arrived.add(attempt.key.name());
+            sentWhole = attempt.key.equals(sentWhole) ? null : sentWhole;
         }
     }
 
@@ -166,8 +265,12 @@ final class OutgoingKeys {
         }
     }
 
-    /// Frees the payload of a long value.
+    /// Frees what a long value holds.
     void close() {
+        if (slicedKey != null) {
+            slicedKey.close();
+            slicedKey = null;
+        }
         if (longKey != null) {
             longKey.close();
             longKey = null;

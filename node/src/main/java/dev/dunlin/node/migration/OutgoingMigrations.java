@@ -25,7 +25,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -248,8 +247,8 @@ final class OutgoingMigrations implements KeyChanges {
             return false;
         }
         for (int i = 0; i < running.size(); i++) {
-            Set<KeyName> frozen = running.get(i).frozen();
-            if (!frozen.isEmpty()
+            MigrationSource sender = running.get(i);
+            if (sender.holdsWrites()
                     && routing.mayWrite(client, command)
                     && routing.mayUse(
                             context,
@@ -257,7 +256,7 @@ final class OutgoingMigrations implements KeyChanges {
                             command,
                             args,
                             (database, its, key) ->
-                                    frozen.contains(new KeyName(database, its.copy(key))))) {
+                                    sender.holdsWrites(new KeyName(database, its.copy(key))))) {
                 return true;
             }
         }

@@ -1,17 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.SliceStep;
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.IntConsumer;
@@ -19,12 +24,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Which keys of leaving slots the target lacks: those that the walk has not reached, and those that have changed since they were sent.
 ///
-/// A long value that changes would be sent in every round, and at last while all clients of the
-/// slots wait. So it is deferred until the other keys have caught up. Then only clients that write
-/// to it wait, from when it is read until the migration ends.
+/// A long value goes in slices if the target takes them, and later only its changes are sent ([SlicedKeys]).
+///
+/// Any other long value that changes would be sent in every round, and at last while all clients of the slots wait. The same holds for one
+/// that is replaced again and again. So it is deferred until the other keys have caught up. Then only clients that write to it wait, from
+/// when it is read until the migration ends.
 ///
 /// Thread: owned by the node's loop.
 final class SlotCopy {
+    /// How often a value in slices may begin again before it is deferred.
+    private static final int RESTARTS_MAX = 2;
+
     private final CommandContext context;
     private final MigrationSourceRules rules;
     private final DataFormat format;
@@ -38,6 +48,20 @@ final class SlotCopy {
     private final SequencedSet<KeyName> due = new LinkedHashSet<>();
     private final Set<KeyName> frozen = new HashSet<>();
     private @Nullable LongKey current;
+    private final SlicedKeys sliced = new SlicedKeys();
+    private final ChangeBudget budget = new ChangeBudget();
+    private final Map<KeyName, Integer> restarts = new HashMap<>();
+
+    /// Null until the target has answered the probe, which precedes the first long value.
+    private @Nullable TargetLimit limit;
+
+    private boolean probing;
+
+    /// Whether the last batch of [#continueLong] went to changed keys.
+    private boolean servedChanges;
+
+    /// The long key of the last batch, if that had no other keys.
+    private @Nullable KeyName underWay;
 
     /// The database that the connection has selected.
     private int selected;
@@ -53,6 +77,7 @@ final class SlotCopy {
         this.format = format;
         this.context = context;
         this.rules = rules;
+        this.limit = format == DataFormat.REDIS ? TargetLimit.UNKNOWN : null;
         this.walk = new SlotWalk(context.keyspace(), slots);
         this.changed = new ChangedKeys(nameBytesMax);
         this.longKeys = new ChangedKeys(nameBytesMax / 4);
@@ -63,12 +88,43 @@ final class SlotCopy {
     }
 
     int changedKeys() {
-        return changed.size();
+        return changed.size() + sliced.changedCount();
     }
 
-    /// {@return the keys that must not be written}
-    Set<KeyName> frozen() {
-        return frozen;
+    SlicedKeys sliced() {
+        return sliced;
+    }
+
+    /// {@return whether [#holdsWrites] is true for any key}
+    boolean holdsWrites() {
+        return !frozen.isEmpty() || !sliced.throttled().isEmpty();
+    }
+
+    boolean holdsWrites(KeyName key) {
+        return frozen.contains(key) || sliced.throttled().contains(key);
+    }
+
+    /// {@return whether the next answer is that to the probe}
+    boolean isProbing() {
+        return probing;
+    }
+
+    boolean targetTakesSlices() {
+        return limit != null && limit.takesSlices();
+    }
+
+    /// The target has answered the last batch.
+    void answered(long number) {
+        if (probing) {
+            probing = false;
+            limit = new TargetLimit(number);
+        }
+        underWay = current == null ? null : underWay;
+    }
+
+    /// {@return the end of a message that names the long key under way, or an empty text}
+    String keyUnderWay() {
+        return underWay == null ? "" : TargetLimit.naming(underWay);
     }
 
     void changed(KeyName key) {
@@ -76,11 +132,13 @@ final class SlotCopy {
                 current != null && current.isBeingRead() && current.name().equals(key)
                         ? current
                         : null;
-        if (rules.putsOffLongKeys() && longKeys.contains(key)) {
-            putOff.add(key);
-            rules.longKeyChanged();
+        if (sliced.changed(key)) {
+            return;
+        }
+        if (rules.putsOffLongKeys() && longKeys.contains(key) && !mayRestart(key)) {
+            putOff(key);
             if (read != null) {
-                close();
+                closeCurrent();
             }
         } else if (read != null) {
             read.changed();
@@ -89,8 +147,20 @@ final class SlotCopy {
         }
     }
 
+    private void putOff(KeyName key) {
+        putOff.add(key);
+        rules.longKeyChanged();
+    }
+
+    private boolean mayRestart(KeyName key) {
+        return restarts.getOrDefault(key, Integer.MAX_VALUE) <= RESTARTS_MAX;
+    }
+
     /// Adds the next keys of the walk.
     void copy(KeyBatch batch) {
+        if (!resendSliced(batch)) {
+            return;
+        }
         IntConsumer visitor = ref -> visit(batch, ref);
         do {
             if (!walk.next(visitor)) {
@@ -101,7 +171,7 @@ final class SlotCopy {
     }
 
     private void visit(KeyBatch batch, int ref) {
-        if (batch.hasExpired(ref)) {
+        if (batch.hasExpired(ref) || (!restarts.isEmpty() && sliced.contains(walk.name(ref)))) {
             return;
         }
         requireReadable(ref);
@@ -115,22 +185,53 @@ final class SlotCopy {
 
     /// Adds keys that have changed.
     void resend(KeyBatch batch) {
+        if (!resendSliced(batch)) {
+            return;
+        }
+        int dueBefore = due.size();
         for (KeyName key = changed.poll();
                 key != null;
-                key = due.isEmpty() && !batch.isFull() ? changed.poll() : null) {
+                key = due.size() == dueBefore && !batch.isFull() ? changed.poll() : null) {
             rules.resent(1);
-            select(batch, key.database());
-            int ref = batch.find(key);
-            if (ref == CommandContext.MISSING) {
-                batch.command(List.of(CommandContext.DEL, key.name()));
-                continue;
+            if (!sliced.changed(key)) {
+                resend(batch, key);
             }
-            requireReadable(ref);
-            if (SlicedDump.isLong(context.keyspace(), ref)) {
-                due.add(key);
-            } else {
-                batch.copy(Slot.ofKey(key.name()), ref, format);
+        }
+    }
+
+    private void resend(KeyBatch batch, KeyName key) {
+        select(batch, key.database());
+        int ref = batch.find(key);
+        if (ref == CommandContext.MISSING) {
+            batch.command(List.of(CommandContext.DEL, key.name()));
+            return;
+        }
+        requireReadable(ref);
+        if (SlicedDump.isLong(context.keyspace(), ref)) {
+            due.add(key);
+        } else {
+            batch.copy(Slot.ofKey(key.name()), ref, format);
+        }
+    }
+
+    /// Adds the changes of values that the target had completely. {@return whether more may be added}
+    private boolean resendSliced(KeyBatch batch) {
+        while (sliced.changedCount() > 0 && !sliced.isSending() && !batch.isFull()) {
+            rules.resent(1);
+            advance(sliced.nextChanged(), batch);
+        }
+        return !sliced.isSending() && !rules.state().isLast();
+    }
+
+    private void advance(SlicedKey key, KeyBatch batch) {
+        select(batch, key.name().database());
+        switch (sliced.advance(key, batch)) {
+            case OUTDATED -> {
+                restarts.merge(key.name(), 1, Integer::sum);
+                changed(key.name());
             }
+            case TOO_LONG -> rules.fail(requireNonNull(limit).refusal(key.name()));
+            case PIECE, MORE, CAUGHT_UP -> {}
         }
     }
 
@@ -143,11 +244,39 @@ final class SlotCopy {
 
     /// {@return whether [#continueLong] must fill the next batch}
     boolean hasLong() {
-        return current != null || !due.isEmpty();
+        return current != null || !due.isEmpty() || sliced.hasUnfinished();
     }
 
     void continueLong(KeyBatch batch) {
-        LongKey key = current != null ? current : begin(due.removeFirst());
+        if (limit == null) {
+            probing = true;
+            batch.sliceStep(SliceStep.PROBE, due.getFirst(), 0, KeyBatch.Mode.CREATE);
+            return;
+        }
+        // Changes get every second batch, or they would pile up during a very long value.
+        servedChanges =
+                !servedChanges
+                        && current == null
+                        && !sliced.isSending()
+                        && sliced.hasUnfinished()
+                        && changedKeys() > 0;
+        if (servedChanges) {
+            resend(batch);
+            return;
+        }
+        if (current == null && !sliced.hasUnfinished()) {
+            begin(batch, due.removeFirst(), limit);
+        }
+        if (current != null) {
+            underWay = current.name();
+            continueWhole(current, batch);
+        } else if (sliced.hasUnfinished()) {
+            underWay = sliced.nextUnfinished().name();
+            advance(sliced.nextUnfinished(), batch);
+        }
+    }
+
+    private void continueWhole(LongKey key, KeyBatch batch) {
         select(batch, key.name().database());
         int ref = key.isBeingRead() ? batch.find(key.name()) : CommandContext.MISSING;
         if (ref != CommandContext.MISSING) {
@@ -158,19 +287,36 @@ final class SlotCopy {
                 return;
             }
             case GONE -> batch.command(List.of(CommandContext.DEL, key.name().name()));
-            case TOO_LONG -> rules.fail(LongKey.TOO_LONG_TEXT);
+            case TOO_LONG -> rules.fail(requireNonNull(limit).refusal(key.name()));
             case SENT -> {}
         }
-        close();
+        closeCurrent();
     }
 
-    private LongKey begin(KeyName name) {
+    private void begin(KeyBatch batch, KeyName name, TargetLimit known) {
+        if (sliced.contains(name)) {
+            return;
+        }
+        int ref = batch.find(name);
         // Without room for its name, it is sent again like a short key.
-        if (longKeys.add(name) && !rules.putsOffLongKeys()) {
+        boolean remembered = longKeys.add(name);
+        SlicedKey key =
+                ref != CommandContext.MISSING
+                                && (remembered
+                                        ? SlicedDump.isLong(context.keyspace(), ref)
+                                        : SlicedDump.isVeryLong(context.keyspace(), ref))
+                        ? SlicedKey.of(context, name, ref, SliceStep.APPLY, known, budget)
+                        : null;
+        if (key == null) {
+            restarts.remove(name);
+            current = new LongKey(context, name, KeyBatch.Mode.COPY, format, known);
+        } else {
+            restarts.putIfAbsent(name, 0);
+            sliced.add(key);
+        }
+        if (remembered && !rules.putsOffLongKeys() && !mayRestart(name)) {
             frozen.add(name);
         }
-        current = new LongKey(context, name, KeyBatch.Mode.COPY, format);
-        return current;
     }
 
     /// Redis does not report a command that fails during an import, so it gets only the types that every build of it has.
@@ -189,7 +335,8 @@ final class SlotCopy {
             rules.fail(
                     "A key of type "
                             + ValueKind.typeName(entry)
-                            + " cannot migrate atomically to Redis; use clusterctl or redis-cli --cluster reshard");
+                            + " cannot migrate atomically to Redis; use clusterctl or redis-cli --cluster reshard"
+                            + TargetLimit.naming(walk.name(ref)));
         }
     }
 
@@ -206,8 +353,13 @@ final class SlotCopy {
         }
     }
 
-    /// Frees the payload of a long value.
+    /// Frees what the long values hold.
     void close() {
+        closeCurrent();
+        sliced.close();
+    }
+
+    private void closeCurrent() {
         if (current != null) {
             current.close();
             current = null;

@@ -11,6 +11,7 @@ import dev.dunlin.base.feed.StandbyPosition;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.SliceStep;
 import dev.dunlin.node.command.SlotMigrationInfo;
 import dev.dunlin.node.command.SlotMigrations;
 import dev.dunlin.node.command.Watches;
@@ -21,6 +22,7 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -46,6 +48,7 @@ public final class SlotMigrator implements SlotMigrations {
     private final OpenSlotLog openSlots;
     private final OutgoingMigrations senders;
     private final IncomingMigrations receivers;
+    private final IncomingSlices slices;
     private final ImportParts importParts;
     private final MigrationHistory importLog;
     private final RandomGenerator random;
@@ -93,6 +96,7 @@ public final class SlotMigrator implements SlotMigrations {
         receivers =
                 new IncomingMigrations(
                         loop, settings, context.keyspace(), replication, cluster, log, oldCopies);
+        slices = new IncomingSlices(loop, context, replication, deletions);
         importParts =
                 new ImportParts(
                         loop,
@@ -194,8 +198,17 @@ public final class SlotMigrator implements SlotMigrations {
     }
 
     @Override
-    public void prepare(Client client) {
-        receivers.prepare(client);
+    public void prepare(Client client, boolean poll) {
+        if (poll) {
+            receivers.poll(client);
+        } else {
+            receivers.prepare(client);
+        }
+    }
+
+    @Override
+    public void restoreSlice(SliceStep step, Args args, ReplyWriter reply) {
+        slices.run(step, args, reply);
     }
 
     @Override
@@ -294,6 +307,7 @@ public final class SlotMigrator implements SlotMigrations {
     /// A client has disconnected. If it has sent slots, the migration is over.
     public void clientGone(Client client) {
         receivers.clientGone(client);
+        slices.clientGone(client);
         senders.clientGone(client);
     }
 

@@ -160,7 +160,8 @@ final class TargetLink extends SimpleChannelInboundHandler<ByteBuf> implements M
         }
     }
 
-    private static long number(String line) {
+    /// {@return the number in a reply, or 0}
+    static long number(String line) {
         try {
             return line.startsWith(":") ? Long.parseLong(line, 1, line.length(), 10) : 0;
         } catch (NumberFormatException notANumber) {

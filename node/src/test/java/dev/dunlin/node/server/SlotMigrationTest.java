@@ -163,6 +163,8 @@ class SlotMigrationTest {
                 var cache = new RawConnection(source.port());
                 var writer = new RawConnection(source.port())) {
             writer.call("EVAL", LongValuesTest.FILL, "1", "{b}");
+            // No commands can build a filter, so it is sent whole.
+            writer.call("BF.RESERVE", "{b}filter", "0.01", "1000000");
             watcher.call("WATCH", "{b}missing");
             blocked.send("BLPOP {b}missing 0\r\n");
             subscriber.call("SSUBSCRIBE", "{b}");
@@ -173,12 +175,16 @@ class SlotMigrationTest {
             migrateSlots(source, target, "3300", "3300");
             Await.until("all are copied", () -> size(target) == size(source));
             assertThat(writer.call("HSET", "{b}hash", "late", "1")).isEqualTo(":1");
-            String digests = LongValuesTest.digests(source);
+            assertThat(writer.call("BF.ADD", "{b}filter", "late")).isEqualTo(":1");
 
             haltAt(source, "waiting-to-pause");
             Await.until("it is sent again", () -> state(source).equals("waiting-to-pause"));
-            writer.send("HSET {b}hash later 1\r\n");
-            assertThat(watcher.call("HGET", "{b}hash", "late")).as("readers go on").isEqualTo("$1");
+            assertThat(writer.call("HSET", "{b}hash", "later", "1")).isEqualTo(":1");
+            String digests = LongValuesTest.digests(source);
+            writer.send("BF.ADD {b}filter later\r\n");
+            assertThat(watcher.call("BF.EXISTS", "{b}filter", "late"))
+                    .as("readers go on")
+                    .isEqualTo(":1");
             haltAt(source, "off");
 
             assertThat(writer.reply()).startsWith("-MOVED 3300");

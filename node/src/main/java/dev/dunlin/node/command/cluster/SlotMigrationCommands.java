@@ -234,7 +234,7 @@ final class SlotMigrationCommands {
         }
     }
 
-    /// `SYNCSLOTS IMPORT SOURCE id TARGET id NAME name SLOTSRANGE first last ...`, then `PREPARE`, then `TAKE`, with the id of the migration in lossless mode.
+    /// `SYNCSLOTS IMPORT SOURCE id TARGET id NAME name SLOTSRANGE first last ...`, then `PREPARE [POLL]`, then `TAKE`, with the id of the migration in lossless mode.
     /// While its change feed is on, the source also sends `FEED` before `IMPORT`, and `HANDOVER handover pairing position` before `TAKE`.
     /// A target sends `SYNCSLOTS EXPORT name id first last ...` to make the source begin.
     static void syncSlots(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -254,8 +254,9 @@ final class SlotMigrationCommands {
         if (ctx.inTransaction()) {
             throw new CommandException(RespError.NOT_IN_MULTI);
         }
-        if (args.is(2, "prepare") && args.count() == 3) {
-            migrations(ctx).prepare(ctx.client());
+        if (args.is(2, "prepare")
+                && (args.count() == 3 || (args.count() == 4 && args.is(3, "poll")))) {
+            migrations(ctx).prepare(ctx.client(), args.count() == 4);
         } else if (args.is(2, "feed") && args.count() == 3) {
             ctx.client().offersExpired(true);
             reply.ok();

@@ -14,6 +14,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.EntryDump;
 import dev.dunlin.node.command.FieldExpiry;
 import dev.dunlin.node.command.MigrateRequest;
+import dev.dunlin.node.command.SliceStep;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
@@ -24,6 +25,8 @@ import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.Database;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// DUMP, RESTORE and MIGRATE: migrating keys between nodes.
 ///
@@ -65,7 +68,26 @@ public final class MigrationCommands {
         }
     }
 
+    /// {@return the step if the options are `[REPLACE] SLICE step`, else null}
+    private static @Nullable SliceStep sliceStep(Args args) {
+        int at = args.count() > 4 && args.is(4, "replace") ? 5 : 4;
+        if (args.count() == at + 2 && args.is(at, "slice")) {
+            for (SliceStep step : SliceStep.values()) {
+                if (args.is(at + 1, step.name().toLowerCase(Locale.ROOT))) {
+                    return step;
+                }
+            }
+        }
+        return null;
+    }
+
     private static void restore(CommandContext ctx, Args args, ReplyWriter reply) {
+        SliceStep step = sliceStep(args);
+        if (step != null && ctx.mayBlock() && !ctx.services().isWritableReplica()) {
+            CommandException.check(args.longAt(2) >= 0, INVALID_TTL);
+            ctx.services().slotMigrations().restoreSlice(step, args, reply);
+            return;
+        }
         boolean replace = false;
         boolean absolute = false;
         long idleSeconds = RdbRecord.Entry.UNKNOWN;

@@ -222,7 +222,7 @@ final class Restoration implements UnfinishedWork {
             value.discard();
         }
         if (logForm != null) {
-            logForm.payload().release();
+            logForm.close();
             logForm = null;
         }
     }

@@ -36,7 +36,7 @@ final class FieldChanges {
     ///
     /// @return whether it was deleted
     boolean expire(int field, long atMs) {
-        if (atMs <= ctx.unixMs() && ctx.services().mayExpire()) {
+        if (atMs <= ctx.unixMs() && ctx.services().mayExpire() && !ctx.client().copiesExpired()) {
             delete(field);
             return true;
         }

@@ -9,12 +9,16 @@ import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.formats.rdb.RdbType;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.keyspace.StreamLayout;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.offheap.NodeChain;
+import dev.dunlin.store.value.stream.StreamGroups;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Writes the DUMP payload of a value a slice at a time, so that a long one does not hold up the loop.
 ///
@@ -29,6 +33,8 @@ public final class SlicedDump {
     /// A value that is more work than this is long.
     private static final int SHORT_BYTES_MAX = 512 << 10;
 
+    private static final int VERY_LONG_BYTES = 4 << 20;
+
     /// Finding an element is as much work as writing so many bytes.
     private static final int ELEMENT_BYTES = 64;
 
@@ -38,6 +44,7 @@ public final class SlicedDump {
         ELEMENTS,
         TIMES,
         NODES,
+        TAIL,
         CHECKSUM,
         DONE
     }
@@ -58,6 +65,7 @@ public final class SlicedDump {
 
     private long work;
     private int trailerStart;
+    private @Nullable StreamTail tail;
     private int summed;
     private long crc = Crc64.START;
 
@@ -84,32 +92,61 @@ public final class SlicedDump {
 
     /// {@return whether the value of an entry should be written in slices}
     public static boolean isLong(Keyspace keyspace, int ref) {
+        return exceeds(keyspace, ref, SHORT_BYTES_MAX);
+    }
+
+    /// {@return whether the value of an entry should not even be one command}
+    public static boolean isVeryLong(Keyspace keyspace, int ref) {
+        return exceeds(keyspace, ref, VERY_LONG_BYTES);
+    }
+
+    private static boolean exceeds(Keyspace keyspace, int ref, long bytesMax) {
         long entry = keyspace.allocator().address(ref);
         int table = EntryWriter.table(entry);
         if (table != Allocator.NULL) {
-            return isLongTable(keyspace, table);
+            return isLongTable(keyspace, table, bytesMax);
         }
         long bytes =
                 Entry.kind(entry) == ValueKind.HASH_LISTPACK_TIMED ? 0 : Entry.valueBytes(entry);
         int node =
                 EntryWriter.isChain(entry) ? NodeChain.first(Entry.value(entry)) : Allocator.NULL;
-        for (;
-                node != Allocator.NULL && bytes <= SHORT_BYTES_MAX;
-                node = keyspace.chains().next(node)) {
+        for (; node != Allocator.NULL && bytes <= bytesMax; node = keyspace.chains().next(node)) {
             bytes += keyspace.chains().bytes(node);
         }
-        return bytes > SHORT_BYTES_MAX;
+        return bytes > bytesMax
+                || (EntryWriter.hasTail(entry)
+                        && hasMoreItems(
+                                keyspace, Entry.value(entry), (bytesMax - bytes) / ELEMENT_BYTES));
     }
 
-    private static boolean isLongTable(Keyspace keyspace, int table) {
+    /// {@return whether a stream has more groups, consumers, pending entries and idempotent ids than this}
+    private static boolean hasMoreItems(Keyspace keyspace, long stream, long itemsMax) {
+        StreamGroups groups = new StreamGroups(keyspace).of(stream);
+        int state = StreamLayout.idempotency(stream);
+        long[] items = {
+            groups.count() + (state == Allocator.NULL ? 0 : keyspace.idempotentIds().ids(state))
+        };
+        if (groups.count() > 0 && items[0] <= itemsMax) {
+            keyspace.index()
+                    .forEach(
+                            StreamLayout.groups(stream),
+                            group ->
+                                    items[0] +=
+                                            (long) groups.consumerCount(group)
+                                                    + groups.groupPending(group));
+        }
+        return items[0] > itemsMax;
+    }
+
+    private static boolean isLongTable(Keyspace keyspace, int table, long bytesMax) {
         long[] bytes = {(long) keyspace.index().size(table) * ELEMENT_BYTES};
-        if (bytes[0] <= SHORT_BYTES_MAX) {
+        if (bytes[0] <= bytesMax) {
             keyspace.index()
                     .forEach(
                             table,
                             ref -> bytes[0] += Entry.bytes(keyspace.allocator().address(ref)));
         }
-        return bytes[0] > SHORT_BYTES_MAX;
+        return bytes[0] > bytesMax;
     }
 
     private int size(long entry) {
@@ -128,7 +165,7 @@ public final class SlicedDump {
         return Entry.kind(entry) == kind && size(entry) == size;
     }
 
-    /// {@return the payload, as far as it is written; the caller must release it in any case}
+    /// {@return the payload, as far as it is written; it is valid until [#close]}
     public ByteBuf payload() {
         return out;
     }
@@ -148,6 +185,7 @@ public final class SlicedDump {
                         case ELEMENTS -> elements(entry);
                         case TIMES -> times(entry);
                         case NODES -> nodes(entry);
+                        case TAIL -> tail(Objects.requireNonNull(tail));
                         case CHECKSUM, DONE -> checksum();
                     };
         }
@@ -227,9 +265,21 @@ public final class SlicedDump {
             return Phase.NODES;
         }
         if (EntryWriter.hasTail(entry)) {
-            writer.tail(encoder, out, entry, type);
+            tail = writer.openTail(entry, type);
+            return Phase.TAIL;
         }
         return Phase.CHECKSUM;
+    }
+
+    private Phase tail(StreamTail open) {
+        if (open.isDone()) {
+            open.close();
+            return Phase.CHECKSUM;
+        }
+        int start = out.writerIndex();
+        long items = open.step(encoder, out);
+        work += (1 + items) * ELEMENT_BYTES + out.writerIndex() - start;
+        return Phase.TAIL;
     }
 
     private Phase checksum() {
@@ -242,5 +292,13 @@ public final class SlicedDump {
         }
         DumpPayload.sealSummed(out, out.getByte(0), crc);
         return Phase.DONE;
+    }
+
+    /// Releases the payload. The owner must call this in any case.
+    public void close() {
+        if (tail != null) {
+            tail.close();
+        }
+        out.release();
     }
 }
