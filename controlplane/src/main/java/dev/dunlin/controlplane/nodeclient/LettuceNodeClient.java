@@ -34,9 +34,11 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The node client over Lettuce: it writes the commands and reads the replies, which
@@ -315,6 +317,15 @@ public final class LettuceNodeClient implements NodeClient {
             bytes += new KeySampler(connections, node, database).measure(slots);
         }
         return bytes;
+    }
+
+    @Override
+    public Optional<SizedKey> largestKey(HostPort node, int slot) throws NodeException {
+        var largest = new ArrayList<SizedKey>();
+        for (int database : databases(node)) {
+            new KeySampler(connections, node, database).largest(slot).ifPresent(largest::add);
+        }
+        return largest.stream().max(Comparator.comparingLong(SizedKey::bytes));
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// What the control plane asks of a node. Each method is one command of the Redis protocol, or one
 /// pipeline of them.
@@ -114,6 +115,13 @@ public interface NodeClient extends AutoCloseable {
     /// {@return an estimate of the memory that the keys of these slots take, from MEMORY USAGE of
     /// some keys in each slot}
     long measureKeys(HostPort node, SlotSet slots) throws NodeException;
+
+    /// A key and its MEMORY USAGE.
+    @SuppressWarnings("ArrayRecordComponent") // It is not compared.
+    record SizedKey(int database, byte[] name, long bytes) {}
+
+    /// {@return the largest of the first 65,536 keys that each database has in a slot}
+    Optional<SizedKey> largestKey(HostPort node, int slot) throws NodeException;
 
     /// Moves keys of a database from `node` to `target`; keys that no longer exist are skipped.
     void migrate(

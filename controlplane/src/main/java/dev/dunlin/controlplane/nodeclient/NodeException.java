@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.nodeclient;
 
 import dev.dunlin.base.cluster.HostPort;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -41,6 +42,8 @@ public final class NodeException extends Exception {
         REPLICA_NOT_IN_SYNC(true),
         /// The target of a migration is at its memory limit, or would be.
         NO_ROOM(false),
+        /// One key cannot migrate, however it is sent. The text names it.
+        KEY_REFUSED(false),
         /// It wants a password, or does not allow the command.
         DENIED(false),
         /// Any other error; asking again would not help.
@@ -60,7 +63,7 @@ public final class NodeException extends Exception {
         /// {@return whether the target of a migration could not keep the keys, however they are
         /// sent}
         public boolean isRefusalOfTarget() {
-            return this == NO_ROOM || this == REPLICA_NOT_IN_SYNC;
+            return this == NO_ROOM || this == KEY_REFUSED || this == REPLICA_NOT_IN_SYNC;
         }
     }
 
@@ -74,6 +77,12 @@ public final class NodeException extends Exception {
             Pattern.compile(
                     "SYNCSLOTS|syntax error|of its own kind|AUTH|NOPERM|manually"
                             + "|Too many keys|Timed out (before|while)");
+
+    /// How the name of a key begins at the end of a text.
+    private static final String KEY = " (key '";
+
+    private static final String VALUE_TOO_LONG = "A value is too long to be sent";
+    private static final int KEY_BYTES_SHOWN = 128;
 
     private final HostPort node;
     private final Reason reason;
@@ -95,7 +104,7 @@ public final class NodeException extends Exception {
         // A node that does not know AUTH or MIGRATE quotes their arguments, password included.
         int quoted = text.indexOf(", with args beginning with");
         String safe = quoted < 0 ? text : text.substring(0, quoted);
-        Reason reason = reasonOf(safe);
+        Reason reason = reasonOf(withoutKey(safe));
         return new NodeException(
                 node, reason, safe, reason == Reason.DENIED ? adviceWhenDenied(safe) : "");
     }
@@ -105,14 +114,42 @@ public final class NodeException extends Exception {
     /// @param text the message in CLUSTER GETSLOTMIGRATIONS
     public static NodeException migrationFailed(HostPort target, String text) {
         Reason reason;
-        if (text.contains("OOM")) {
+        String cause = withoutKey(text);
+        if (cause.contains(VALUE_TOO_LONG)) {
+            reason = Reason.KEY_REFUSED;
+        } else if (cause.contains("OOM")) {
             reason = Reason.NO_ROOM;
-        } else if (REPLICAS.matcher(text).find()) {
+        } else if (REPLICAS.matcher(cause).find()) {
             reason = Reason.REPLICA_NOT_IN_SYNC;
         } else {
-            reason = PERMANENT.matcher(text).find() ? Reason.OTHER : Reason.MIGRATION_INTERRUPTED;
+            reason = PERMANENT.matcher(cause).find() ? Reason.OTHER : Reason.MIGRATION_INTERRUPTED;
         }
         return new NodeException(target, reason, text);
+    }
+
+    /// The name of a key may contain any of the words that decide the reason.
+    private static String withoutKey(String text) {
+        int key = text.indexOf(KEY);
+        return key < 0 ? text : text.substring(0, key);
+    }
+
+    /// {@return whether a transfer broke off at the key that the text names} A server closes the connection if a request is too long.
+    public boolean suspectsKey() {
+        return (reason == Reason.IO_ERROR || reason == Reason.MIGRATION_INTERRUPTED)
+                && text().contains(KEY)
+                && !withoutKey(text()).contains("connecting");
+    }
+
+    /// {@return the same failure, with the name of the key that was sent}
+    public NodeException naming(byte[] key) {
+        String name =
+                new String(key, 0, Math.min(key.length, KEY_BYTES_SHOWN), StandardCharsets.UTF_8)
+                        .replaceAll("\\p{Cntrl}", " ");
+        return new NodeException(
+                node,
+                reason,
+                withoutKey(text()).substring((node + ": ").length()) + KEY + name + "')",
+                advice);
     }
 
     private static String adviceWhenDenied(String text) {
@@ -149,6 +186,9 @@ public final class NodeException extends Exception {
     }
 
     private static Reason reasonOfSentence(String text) {
+        if (text.contains(VALUE_TOO_LONG)) {
+            return Reason.KEY_REFUSED;
+        }
         if (text.contains("Please use SETSLOT only with masters")
                 || text.contains("Target node is not a master")
                 || text.contains("I can only replicate a master")

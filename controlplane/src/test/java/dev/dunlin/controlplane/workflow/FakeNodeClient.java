@@ -9,6 +9,8 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
+import dev.dunlin.controlplane.nodeclient.NodeClient.MigrationStatus;
+import dev.dunlin.controlplane.nodeclient.NodeClient.SlotState;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
 import dev.dunlin.controlplane.nodeclient.Reply;
@@ -19,9 +21,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Talks to a [FakeCluster], with Redis's own error texts, and makes something go wrong at the n-th call.
 public final class FakeNodeClient implements NodeClient {
@@ -58,6 +62,9 @@ public final class FakeNodeClient implements NodeClient {
 
     /// If set, the next MIGRATE copies the keys to the target, but the acknowledgement gets lost and the source keeps its copies.
     boolean loseNextMigrateAck;
+
+    /// A key at which every target closes the connection.
+    volatile @Nullable String oversizedKey;
 
     /// Happens once, after the next MIGRATE.
     Runnable afterMigrate = () -> {};
@@ -541,6 +548,13 @@ public final class FakeNodeClient implements NodeClient {
     }
 
     @Override
+    public Optional<SizedKey> largestKey(HostPort address, int slot) {
+        return Optional.ofNullable(oversizedKey)
+                .map(key -> new SizedKey(0, key.getBytes(StandardCharsets.UTF_8), 60_000_000))
+                .filter(key -> Slot.ofKey(key.name()) == slot);
+    }
+
+    @Override
     public void migrate(
             HostPort address,
             HostPort target,
@@ -575,6 +589,9 @@ public final class FakeNodeClient implements NodeClient {
         String value = from.data.keys(slot).get(key);
         if (value == null) {
             return;
+        }
+        if (key.equals(oversizedKey)) {
+            throw error(from, "IOERR error or timeout writing to target instance");
         }
         String failure = "ERR Target instance replied with error: ";
         if (!to.isPrimary() || (!to.importing.containsKey(slot) && !to.slots.contains(slot))) {

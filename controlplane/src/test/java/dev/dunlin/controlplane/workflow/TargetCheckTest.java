@@ -213,4 +213,39 @@ class TargetCheckTest {
         replica.failed = true;
         assertThatThrownBy(this::reshard).hasMessageContaining("replica 127.0.0.1:7005 has failed");
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "A value is too long to be sent; split it or delete it, 1",
+        "Connection lost to target., 3"
+    })
+    void givenAKeyThatCannotMigrate_whenMovedAtomically_thenItIsNamedAndNoSlotIsOpened(
+            String reason, int attempts) throws Exception {
+        cluster.migratesAtomically = true;
+        target.importRefusal = reason + " (key 'ROOM:AUTH')";
+        target.importRefusalsLeft = attempts;
+
+        Failure failure = failureOf(reshard());
+
+        assertThat(failure.code()).isEqualTo("KEY_REFUSED");
+        assertThat(failure.toString()).contains("ROOM:AUTH", "none is half moved");
+        assertThat(client.firstSetSlot()).isZero();
+        assertRetrySucceeds();
+    }
+
+    @Test
+    void givenAKeyThatCannotMigrate_whenMovedKeyByKey_thenItIsNamedAndTheSlotIsClosedAgain()
+            throws Exception {
+        for (int i = 1000; i < 5000; i++) {
+            source.data.slot(SLOT).put("{b}" + i, "v");
+            cluster.acknowledged.put("{b}" + i, "v");
+        }
+        client.oversizedKey = "{b}777";
+
+        Failure failure = failureOf(reshard());
+
+        assertThat(failure.code()).isEqualTo("KEY_REFUSED");
+        assertThat(failure.toString()).contains("{b}777", "closed again");
+        assertThat(cluster.verify()).isEmpty();
+    }
 }

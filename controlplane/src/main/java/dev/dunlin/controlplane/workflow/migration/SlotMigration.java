@@ -5,11 +5,13 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.NodeMemory;
 import dev.dunlin.base.cluster.OpenSlot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
+import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeClient.SlotState;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
@@ -23,7 +25,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +56,12 @@ public final class SlotMigration {
     /// This long because of single huge values: waiting for one is better than sending it again.
     private static final Duration MIGRATE_TIMEOUT = Duration.ofSeconds(60);
 
+    /// How often the transfer of one key may break off before that key counts as the cause.
+    private static final int KEY_FAILURES_MAX = 3;
+
+    /// A smaller key fits into a request of any usual target.
+    private static final long LARGE_KEY_BYTES = 4 << 20;
+
     private final StepContext context;
     private final Step.MigrateSlots step;
 
@@ -75,6 +85,9 @@ public final class SlotMigration {
     /// Which run of the source opened the slots, empty while not known. If it restarts between two
     /// commands, none of them fails.
     private String sourceRun = "";
+
+    /// Whether the source had enough data for a large key when `sourceRun` was read.
+    private boolean mayHaveLargeKeys;
 
     /// Whether one of the two shards is lossless, according to the latest [#refresh].
     private boolean lossless;
@@ -158,6 +171,7 @@ public final class SlotMigration {
                 }
                 again =
                         e.reason().isRefusalOfTarget()
+                                || e.suspectsKey()
                                 || (e.isTransient()
                                         && interruptions < context.retry().interruptionsMax());
                 if (again) {
@@ -229,14 +243,18 @@ public final class SlotMigration {
                         e.reason().name(),
                         e.text(),
                         "the slots of this step belong to " + target.name(),
-                        remedy(e));
+                        remedy(e.reason()));
             }
             LOG.warn("cannot check the target for evictions reason=\"{}\"", e.text());
         }
     }
 
-    private String remedy(NodeException e) {
-        return switch (e.reason()) {
+    private String remedy(Reason reason) {
+        return switch (reason) {
+            case KEY_REFUSED ->
+                    "split or delete the key, or raise the limit of a request at "
+                            + target.name()
+                            + " (docs/limits.md), then clusterctl workflow retry WORKFLOW";
             case NO_ROOM ->
                     "raise maxmemory in the shard of "
                             + target.name()
@@ -295,8 +313,10 @@ public final class SlotMigration {
     /// Counts failures in a row. The count starts again when keys have arrived.
     private final class Failures {
         private int inARow;
+        private int atAKey;
 
         void progressed() {
+            atAKey = 0;
             inARow = 0;
         }
 
@@ -305,12 +325,14 @@ public final class SlotMigration {
         void failed(NodeException e, int slot)
                 throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
             inARow++;
-            if (!e.isTransient() || inARow >= context.retry().attemptsMax()) {
+            boolean keyRefused = e.suspectsKey() && ++atAKey >= KEY_FAILURES_MAX;
+            if (keyRefused || !e.isTransient() || inARow >= context.retry().attemptsMax()) {
+                Reason reason = keyRefused ? Reason.KEY_REFUSED : e.reason();
                 throw new Failure.StepFailed(
-                        e.reason().name(),
+                        reason.name(),
                         "slot " + slot + ": " + e.text(),
                         leave(slot).text(),
-                        remedy(e));
+                        remedy(reason));
             }
             if (e.reason() == Reason.UNREACHABLE) {
                 sourceIsNewer = false;
@@ -385,12 +407,14 @@ public final class SlotMigration {
                 guard.beforeSlots(targetShard(), address(source), SlotSet.of(slot));
                 if (!opened) {
                     if (sourceRun.isEmpty()) {
-                        sourceRun = runOf(source);
+                        Map<String, String> info = context.client().info(address(source));
+                        sourceRun = info.getOrDefault("run_id", "");
+                        mayHaveLargeKeys = NodeMemory.of(info).dataBytes() >= LARGE_KEY_BYTES;
                     }
                     sourceIsNewer = !isOpen(slot);
                     opened = true;
                 }
-                open(slot);
+                openWithLargestKey(slot, moved, failures);
                 migrateKeys(slot, moved, failures);
                 settle(slot, moved, failures);
                 finished(moved, startNs);
@@ -414,6 +438,41 @@ public final class SlotMigration {
 
     private boolean isOpen(int slot) {
         return hasMark(source, slot) || hasMark(target, slot);
+    }
+
+    /// Opens the slot, and migrates its largest key first. If the target refuses that key, the slot can still be closed again.
+    private void openWithLargestKey(int slot, Moved moved, Failures failures)
+            throws NodeException, Failure.StepFailed {
+        Optional<NodeClient.SizedKey> largest =
+                mayHaveLargeKeys ? largeKey(slot) : Optional.empty();
+        open(slot);
+        if (largest.isPresent()) {
+            try {
+                migrateBatch(
+                        slot,
+                        largest.get().database(),
+                        List.of(largest.get().name()),
+                        moved,
+                        failures);
+            } catch (NodeException e) {
+                throw e.naming(largest.get().name());
+            }
+        }
+    }
+
+    private Optional<NodeClient.SizedKey> largeKey(int slot) throws NodeException {
+        try {
+            return context.client()
+                    .largestKey(address(source), slot)
+                    .filter(key -> key.bytes() >= LARGE_KEY_BYTES);
+        } catch (NodeException e) {
+            if (e.reason() == Reason.UNREACHABLE) {
+                throw e;
+            }
+            // MEMORY USAGE is not allowed, or was redirected.
+            LOG.debug("cannot find the largest key slot={} reason={}", slot, e.text());
+            return Optional.empty();
+        }
     }
 
     private void open(int slot) throws NodeException {
@@ -442,20 +501,28 @@ public final class SlotMigration {
             if (moved.keys > 0) {
                 guard.betweenBatches(targetShard());
             }
-            long startNs = context.pacer().nowNs();
-            migrate(slot, database, keys);
-            guard.keysMoved();
-            long tookNs = context.pacer().nowNs() - startNs;
-            moved.keys += keys.size();
-            moved.tookNs += tookNs;
-            failures.progressed();
-            context.meter().keysMoved(keys.size(), tookNs);
+            long tookNs = migrateBatch(slot, database, keys, moved, failures);
             batch.moved(keys.size(), tookNs, questionNs);
             if (keys.size() < keysMax) {
                 // If a key has been added since, the source will refuse to give the slot away.
                 return;
             }
         }
+    }
+
+    /// {@return how long it took, in nanoseconds}
+    private long migrateBatch(
+            int slot, int database, List<byte[]> keys, Moved moved, Failures failures)
+            throws NodeException, Failure.StepFailed {
+        long startNs = context.pacer().nowNs();
+        migrate(slot, database, keys);
+        guard.keysMoved();
+        long tookNs = context.pacer().nowNs() - startNs;
+        moved.keys += keys.size();
+        moved.tookNs += tookNs;
+        failures.progressed();
+        context.meter().keysMoved(keys.size(), tookNs);
+        return tookNs;
     }
 
     private void migrate(int slot, int database, List<byte[]> keys)
