@@ -375,10 +375,13 @@ public final class DumpSaver implements Persistence {
         loop.turn();
         saving = null;
         boolean lackedMemory =
-                outcome instanceof SnapshotJob.Outcome.Failed && ending.snapshot.lackedMemory();
+                outcome instanceof SnapshotJob.Outcome.Failed
+                        && (ending.snapshot.lackedMemory() || ending.snapshot.keptTooMuch());
         if (tries.again(lackedMemory)) {
             LOG.warn("Background saving is retried reason=\"no memory\"");
-            makeRoom.run();
+            if (ending.snapshot.lackedMemory()) {
+                makeRoom.run();
+            }
             waiting.addAll(ending.ends);
             want(ending.counts);
             snapshots.sweep();

@@ -2,11 +2,19 @@
 package dev.dunlin.node.persistence;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.node.config.BufferShares;
+import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
 import dev.dunlin.node.persistence.snapshot.SnapshotForm;
+import dev.dunlin.node.persistence.snapshot.Spill;
+import dev.dunlin.node.persistence.snapshot.SpillFile;
+import dev.dunlin.node.replication.SnapshotPace;
 import dev.dunlin.store.keyspace.Keyspace;
+import java.nio.file.Path;
 import java.util.LinkedHashSet;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /// The node's cooperative snapshots. There is only one at a time, whatever it is for.
@@ -23,27 +31,48 @@ public final class Snapshots {
         SYNC
     }
 
-    /// How long writes wait for a snapshot whose file cannot keep up. After that the snapshot may fail, because a disk that hangs
+    /// How long writes wait for a disk that takes no old values. After that the snapshot may fail, because a disk that hangs
     /// must not stop writes. It does not in Redis either.
     private static final long HOLD_MS_MAX = 5_000;
 
     private final NodeLoop loop;
     private final Keyspace keyspace;
-    private final long heldBytesMax;
+    private final Settings settings;
+    private final Executor background;
+    private final Runnable onRoom;
+    private final SnapshotPace aheadPace = new SnapshotPace(System.nanoTime());
+    private SnapshotMemoryRules rules;
+    private @Nullable Spill spill;
+    private boolean writingAhead;
     private @Nullable KeyspaceSnapshot open;
     private @Nullable Use use;
     private final LinkedHashSet<Use> reserved = new LinkedHashSet<>();
     private boolean sweeping;
     private boolean forbidden;
 
-    /// Since when the snapshot has held so much old data that writes wait, or 0.
-    private long crowdedSinceMs;
+    /// When writes last did not wait, or the disk last ended a transfer.
+    private long progressMs;
 
-    /// @param heldBytesMax how much old data a snapshot may hold in memory
-    public Snapshots(NodeLoop loop, Keyspace keyspace, long heldBytesMax) {
+    private long transfersSeen;
+
+    /// @param onRoom called when [#holdsWrites] may have ended
+    public Snapshots(
+            NodeLoop loop,
+            Keyspace keyspace,
+            Settings settings,
+            Executor background,
+            Runnable onRoom) {
         this.loop = loop;
         this.keyspace = keyspace;
-        this.heldBytesMax = heldBytesMax;
+        this.settings = settings;
+        this.background = background;
+        this.onRoom = onRoom;
+        this.rules = rules(settings);
+    }
+
+    private static SnapshotMemoryRules rules(Settings settings) {
+        return new SnapshotMemoryRules(
+                settings.get(Directives.MAX_MEMORY), BufferShares.ofProcess().snapshotBytes());
     }
 
     /// {@return whether a snapshot for this use may start now} Cleaning up after an abandoned snapshot may take a moment, and a
@@ -78,38 +107,86 @@ public final class Snapshots {
             throw Invariant.broken("a snapshot for " + use + " is open, or reserved");
         }
         reserved.remove(forUse);
+        Path directory = Path.of(settings.get(Directives.DIR));
+        var file =
+                new SpillFile(
+                        directory, directory.toFile()::getUsableSpace, background, loop::submit);
+        rules = rules(settings);
+        var oldValues = new Spill(rules.heldBytesMax(), file, this::spilled);
         KeyspaceSnapshot opened =
-                KeyspaceSnapshot.begin(
-                        keyspace, form, loop.unixMs(), () -> open = null, heldBytesMax);
+                KeyspaceSnapshot.begin(keyspace, form, loop.unixMs(), this::released, oldValues);
         open = opened;
+        spill = oldValues;
         use = forUse;
+        progressMs = loop.steadyMs();
         return opened;
     }
 
-    /// {@return whether writes must wait, because the old data that they change has to be kept for a
-    /// snapshot that cannot keep up}
-    public boolean holdsWrites() {
-        KeyspaceSnapshot current = open;
-        return current != null && current.isCrowded() && !isHopeless();
+    private void released() {
+        open = null;
+        spill = null;
     }
 
-    /// {@return whether writes should not wait for the snapshot any longer} A snapshot for replicas never needs this: replicas
-    /// that accept nothing are dropped, which ends the snapshot. A file may hang for any length of time.
-    private boolean isHopeless() {
-        return use != Use.SYNC
-                && crowdedSinceMs != 0
-                && loop.steadyMs() - crowdedSinceMs > HOLD_MS_MAX;
+    private void spilled() {
+        onRoom.run();
+        writeAhead();
+    }
+
+    /// {@return whether writes must wait, because they create old values faster than the local disk takes them} The receiver of a
+    /// snapshot has no part in this.
+    public boolean holdsWrites() {
+        Spill oldValues = spill;
+        return oldValues != null
+                && oldValues.isBehind()
+                && rules.waitsForDisk(keyspace.usedBytes(), oldValues.memoryBytes());
     }
 
     /// Watches the current snapshot, and cleans up after an abandoned one. Called at each tick.
     public void tick() {
-        KeyspaceSnapshot current = open;
-        if (current == null || !current.isCrowded()) {
-            crowdedSinceMs = 0;
-        } else if (crowdedSinceMs == 0) {
-            crowdedSinceMs = loop.steadyMs();
+        if (open != null && spill != null) {
+            watch(open, spill);
         }
         sweep();
+    }
+
+    private void watch(KeyspaceSnapshot snapshot, Spill oldValues) {
+        rules = rules(settings);
+        if (!holdsWrites() || oldValues.transfers() != transfersSeen) {
+            transfersSeen = oldValues.transfers();
+            progressMs = loop.steadyMs();
+        } else if (loop.steadyMs() - progressMs > HOLD_MS_MAX) {
+            oldValues.stall();
+        }
+        if (rules.fails(keyspace.usedBytes(), keyspace.keptBytes(), oldValues.memoryBytes())) {
+            snapshot.failForKept(rules.excessBytesMax());
+        }
+        writeAhead();
+    }
+
+    /// Moves kept data to disk, a slice per turn. A save or rewrite already does that as fast as it can.
+    private void writeAhead() {
+        if (!writingAhead
+                && use == Use.SYNC
+                && rules.writesAhead(keyspace.usedBytes(), keyspace.keptBytes())) {
+            writingAhead = true;
+            loop.submitNextTurn(this::writeSliceAhead);
+        }
+    }
+
+    private void writeSliceAhead() {
+        writingAhead = false;
+        KeyspaceSnapshot snapshot = open;
+        if (snapshot == null) {
+            return;
+        }
+        boolean more = true;
+        if (aheadPace.begin(System.nanoTime()) > 0) {
+            more = snapshot.writeAhead();
+            aheadPace.end(System.nanoTime());
+        }
+        if (more) {
+            writeAhead();
+        }
     }
 
     /// Starts to clean up after an abandoned snapshot, one slice per turn of the loop.

@@ -238,7 +238,7 @@ final class NodeParts {
             stop.run();
         });
 
-        snapshots = new Snapshots(loop, keyspace, BufferShares.ofProcess().snapshotBytes());
+        snapshots = new Snapshots(loop, keyspace, settings, background, retries);
         dataSet = newDataSet();
         replication = newReplication();
         settings.onChange(

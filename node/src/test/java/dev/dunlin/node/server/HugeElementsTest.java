@@ -179,7 +179,7 @@ class HugeElementsTest {
         }
     }
 
-    private static void skipPast(InputStream in, char mark) throws IOException {
+    static void skipPast(InputStream in, char mark) throws IOException {
         for (int next = in.read(); next != mark; next = in.read()) {
             assertThat(next).as("the end of the connection").isNotNegative();
         }

@@ -3,7 +3,6 @@ package dev.dunlin.formats.rdb;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.base.Invariant;
 import dev.dunlin.formats.codec.Crc64;
 import dev.dunlin.formats.memory.MappedBuffer;
 import io.netty.buffer.ByteBuf;
@@ -106,16 +105,6 @@ public final class RdbWriter implements AutoCloseable {
         return taken;
     }
 
-    /// Replaces the current buffer, which must be empty, by one that was filled elsewhere. The writer takes ownership of it, and
-    /// continues after its content.
-    public void adopt(ByteBuf filled) {
-        if (out.isReadable()) {
-            throw Invariant.broken("the current buffer is not empty");
-        }
-        out.release();
-        out = filled;
-    }
-
     /// Writes the first bytes of the file.
     public void header() {
         header(VERSION);
@@ -147,7 +136,7 @@ public final class RdbWriter implements AutoCloseable {
         text(value);
     }
 
-    /// Writes an auxiliary field into a buffer that will be adopted or copied.
+    /// Writes an auxiliary field into a buffer that will be copied.
     public static void aux(RdbEncoder values, ByteBuf out, String name, byte[] value) {
         out.writeByte(RdbOpcode.AUX);
         values.string(out, name.getBytes(ISO_8859_1), 0, name.length());
@@ -172,7 +161,7 @@ public final class RdbWriter implements AutoCloseable {
         selectDb(values, out, db);
     }
 
-    /// Same as [#selectDb(int)], but writes into a buffer that will be adopted.
+    /// Same as [#selectDb(int)], but writes into a buffer that will be copied.
     public static void selectDb(RdbEncoder values, ByteBuf out, int db) {
         out.writeByte(RdbOpcode.SELECT_DB);
         values.length(out, db);
@@ -212,7 +201,7 @@ public final class RdbWriter implements AutoCloseable {
         beginEntry(values, out, type, key, keyBytes, expireAtMs);
     }
 
-    /// Same as [#beginEntry(RdbType, long, int, long)], but writes into a buffer that will be adopted or copied.
+    /// Same as [#beginEntry(RdbType, long, int, long)], but writes into a buffer that will be copied.
     public static void beginEntry(
             RdbEncoder values, ByteBuf out, RdbType type, long key, int keyBytes, long expireAtMs) {
         beginEntry(out, type, expireAtMs);

@@ -18,10 +18,20 @@ import java.nio.ByteBuffer;
 /// Translates a [SketchType]'s value between its form in memory and that in RDB files, where RedisBloom reads and writes it: a
 /// number for the type, then each field behind an opcode, and an opcode for the end.
 public final class SketchRecord {
+    /// Appends a string of a value.
+    public interface Strings {
+        void write(long address, int bytes);
+    }
+
     private SketchRecord() {}
 
     /// Appends a value that is in native memory, without the byte for [RdbType#MODULE]. A t-digest must have only merged nodes.
     public static void write(RdbEncoder encoder, ByteBuf out, long value) {
+        write(encoder, out, value, (address, bytes) -> encoder.string(out, address, bytes));
+    }
+
+    /// Same as [#write(RdbEncoder, ByteBuf, long)], but leaves the strings to the caller.
+    public static void write(RdbEncoder encoder, ByteBuf out, long value, Strings strings) {
         SketchType type = SketchType.ofCode(Memory.getByte(value));
         encoder.length(out, type.moduleId());
         long first = value + 1;
@@ -29,7 +39,7 @@ public final class SketchRecord {
         for (SketchType.Part part : type.parts()) {
             long start = at;
             for (long left = times(part, first); left > 0; left--) {
-                at = write(encoder, out, part.fields(), at);
+                at = write(encoder, out, part.fields(), at, strings);
             }
             if (part.roomField() >= 0) {
                 at = start + 8 * Memory.getLong(first + 8L * part.roomField());
@@ -42,7 +52,8 @@ public final class SketchRecord {
         return part.countField() < 0 ? 1 : Memory.getLong(first + 8L * part.countField());
     }
 
-    private static long write(RdbEncoder encoder, ByteBuf out, String fields, long from) {
+    private static long write(
+            RdbEncoder encoder, ByteBuf out, String fields, long from, Strings strings) {
         long at = from;
         for (int i = 0; i < fields.length(); i++) {
             int opcode = opcode(fields.charAt(i));
@@ -52,7 +63,7 @@ public final class SketchRecord {
             switch (opcode) {
                 case ModuleData.DOUBLE -> out.writeLongLE(field);
                 case ModuleData.STRING -> {
-                    encoder.string(out, at, (int) field);
+                    strings.write(at, (int) field);
                     at += field;
                 }
                 default -> encoder.length(out, field);

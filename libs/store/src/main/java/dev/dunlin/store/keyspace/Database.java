@@ -177,12 +177,32 @@ public final class Database {
         if (observers != null && ValueKind.isString(Entry.kind(allocator.address(ref)))) {
             observer(ref).replaced();
         }
-        return resizeForPatch(slot, ref, hash, valueBytes);
+        beforeEntryChange(ref);
+        int resized = resize(slot, ref, hash, valueBytes);
+        if (resized == ref) {
+            beforeChange(ref);
+        } else {
+            keyspace.dropEntry(ref);
+        }
+        return resized;
     }
 
-    /// Same as [#resizeValue], for a caller that reports the bytes it writes with [ValueObserver#bytesChanged].
+    /// Same as [#resizeValue], for a caller that reports with [#beforeChange(int, int, int)] which of the kept bytes it overwrites, and
+    /// those of a string with [ValueObserver#bytesChanged] too.
     public int resizeForPatch(int slot, int ref, long hash, int valueBytes) {
-        beforeChange(ref);
+        beforeChange(
+                ref,
+                valueBytes,
+                Math.max(0, Entry.valueBytes(allocator.address(ref)) - valueBytes));
+        int resized = resize(slot, ref, hash, valueBytes);
+        if (resized != ref) {
+            keyspace.moved(ref, resized);
+        }
+        return resized;
+    }
+
+    /// {@return the resized entry} If that is another block, the caller frees the old one.
+    private int resize(int slot, int ref, long hash, int valueBytes) {
         long entry = allocator.address(ref);
         int oldBytes = Entry.valueBytes(entry);
         if (oldBytes == valueBytes) {
@@ -209,7 +229,6 @@ public final class Database {
             copyExpiry(entry, target, moved);
         }
         index.replace(roots[slot], ref, hash, moved);
-        allocator.free(ref);
         if (TimedHash.is(Entry.kind(target))) {
             timed.moved(moved);
         }
@@ -224,12 +243,12 @@ public final class Database {
         boolean expires = expireAtMs != NO_EXPIRY;
         if (expires == Entry.expires(entry)) {
             if (expires) {
-                beforeChange(ref);
+                beforeEntryChange(ref);
                 Entry.expireAtMs(entry, expireAtMs);
             }
             return ref;
         }
-        beforeChange(ref);
+        beforeEntryChange(ref);
         int keyBytes = Entry.keyBytes(entry);
         int valueBytes = Entry.valueBytes(entry);
         int moved = allocator.allocate(Entry.bytes(keyBytes, valueBytes, expires));
@@ -245,7 +264,7 @@ public final class Database {
             removeFromExpiring(entry);
         }
         index.replace(roots[slot], ref, hash, moved);
-        allocator.free(ref);
+        keyspace.moved(ref, moved);
         if (TimedHash.is(Entry.kind(target))) {
             timed.moved(moved);
         }
@@ -266,7 +285,7 @@ public final class Database {
             int keyBytes,
             long targetHash) {
         observer(ref).replaced();
-        beforeChange(ref);
+        beforeEntryChange(ref);
         long entry = allocator.address(ref);
         int moved =
                 target.insert(
@@ -289,14 +308,14 @@ public final class Database {
             timed.remove(ref);
             target.timed.add(moved, TimedHash.dueMs(entry));
         }
-        allocator.free(ref);
+        keyspace.moved(ref, moved);
         return moved;
     }
 
     /// Removes an entry and frees it. The table of a large collection is freed later, in slices.
     public void delete(int slot, int ref, long hash) {
         observer(ref).replaced();
-        beforeChange(ref);
+        beforeEntryChange(ref);
         unlink(slot, ref, hash);
         freeEntry(ref);
     }
@@ -339,7 +358,17 @@ public final class Database {
 
     /// Notifies a running snapshot that the entry is about to be changed or removed.
     public void beforeChange(int ref) {
-        keyspace.beforeChange(number, ref);
+        beforeChange(ref, 0, Integer.MAX_VALUE);
+    }
+
+    /// Same as [#beforeChange(int)] if only these bytes of a string or sketch change, so that a snapshot need not copy all of a long one.
+    public void beforeChange(int ref, int offset, int bytes) {
+        keyspace.beforeChange(number, ref, offset, bytes);
+    }
+
+    /// Same as [#beforeChange(int)] if no byte of the value is overwritten.
+    private void beforeEntryChange(int ref) {
+        beforeChange(ref, 0, 0);
     }
 
     /// Notifies a running snapshot that an element of a value that is a table is about to be
@@ -576,6 +605,6 @@ public final class Database {
             }
             default -> {}
         }
-        allocator.free(ref);
+        keyspace.dropEntry(ref);
     }
 }

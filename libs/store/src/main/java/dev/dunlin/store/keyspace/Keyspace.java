@@ -47,6 +47,7 @@ public final class Keyspace implements AutoCloseable {
 
     private @Nullable SnapshotHook snapshot;
     private boolean currentMark;
+    private long keptEntryBytes;
 
     /// How the heap of a large hash sees the fields in it: as elements that have the form of an [Entry].
     private record ElementTimes(Allocator allocator) implements ExpiryHeap.Items {
@@ -186,7 +187,7 @@ public final class Keyspace implements AutoCloseable {
 
     /// {@return about how many of the used bytes belong to data that was removed, and that only a running snapshot still needs}
     public long keptBytes() {
-        return kept.bytes() + chains.leftBytes() + streamCuts.keptBytes();
+        return kept.bytes() + chains.leftBytes() + keptEntryBytes + streamCuts.keptBytes();
     }
 
     /// {@return how entries record accesses}
@@ -324,10 +325,10 @@ public final class Keyspace implements AutoCloseable {
         return reclaimer;
     }
 
-    void beforeChange(int database, int ref) {
+    void beforeChange(int database, int ref, int offset, int bytes) {
         SnapshotHook hook = snapshot;
         if (hook != null) {
-            hook.beforeChange(database, ref);
+            hook.beforeChange(database, ref, offset, bytes);
         }
     }
 
@@ -336,6 +337,31 @@ public final class Keyspace implements AutoCloseable {
         if (hook != null) {
             hook.beforeElementChange(root, element);
         }
+    }
+
+    /// Frees the block that an entry has moved out of.
+    void moved(int ref, int newRef) {
+        SnapshotHook hook = snapshot;
+        if (hook != null) {
+            hook.moved(ref, newRef);
+        }
+        allocator.free(ref);
+    }
+
+    /// Frees the block of an entry, or leaves it to a running snapshot that still needs it.
+    void dropEntry(int ref) {
+        SnapshotHook hook = snapshot;
+        if (hook == null || !hook.keepsEntry(ref)) {
+            allocator.free(ref);
+        } else {
+            keptEntryBytes += allocator.capacity(ref);
+        }
+    }
+
+    /// Frees a block that a snapshot has kept ([SnapshotHook#keepsEntry]).
+    public void freeKeptEntry(int ref) {
+        keptEntryBytes -= allocator.capacity(ref);
+        allocator.free(ref);
     }
 
     /// Frees a value's own table, or leaves it to a running snapshot that still needs it.

@@ -12,7 +12,17 @@ public interface SnapshotHook {
     /// The entry is about to be changed, moved or deleted; or, if its value is a table or a chain, to gain or lose elements. If
     /// nodes of a chain must stay as they are, the snapshot has to pin them before it returns
     /// ([dev.dunlin.store.offheap.NodeChain]).
-    void beforeChange(int database, int ref);
+    ///
+    /// @param offset with `bytes`, the part of the value that may be overwritten in place; it may reach beyond the value's end
+    void beforeChange(int database, int ref, int offset, int bytes);
+
+    /// The entry has moved to another block, after [#beforeChange] was called for it. The bytes of its value have kept their offsets.
+    void moved(int ref, int newRef);
+
+    /// The block of an entry is no longer in use.
+    ///
+    /// @return whether the snapshot still needs it. If so it frees it later with [Keyspace#freeKeptEntry]
+    boolean keepsEntry(int ref);
 
     /// An element of a value that is a table is about to be changed, or to be removed and freed. [#beforeChange] was called for
     /// the entry first.

@@ -134,6 +134,7 @@ final class BitfieldCommand {
                 } else {
                     boolean set = operation == Operation.SET;
                     // A field of 64 bits that is not aligned touches nine bytes.
+                    ctx.database().beforeChange(ref, (int) (position >>> 3), Long.BYTES + 1);
                     ctx.database().observer(ref).bytesChanged(position >>> 3, Long.BYTES + 1);
                     boolean changed =
                             write(

@@ -63,6 +63,7 @@ public final class BitmapCommands {
         boolean old = Bitmap.bit(value, position);
         // A command that changes nothing need not be logged.
         if (old != on || Entry.valueBytes(entry) != oldBytes) {
+            ctx.database().beforeChange(ref, (int) (position >>> 3), 1);
             Bitmap.bit(value, position, on);
             ctx.database().observer(ref).bytesChanged(position >>> 3, 1);
             ctx.changed(args, 1);
@@ -180,7 +181,7 @@ public final class BitmapCommands {
         return position;
     }
 
-    /// Creates or extends a string so that it has a bit at `position`. New bytes are zero.
+    /// Creates or extends a string so that it has a bit at `position`. New bytes are zero. The caller tells the database which bytes it changes.
     ///
     /// @param ref what a lookup of the key in argument 1 returned
     /// @return the entry, which may have moved

@@ -71,6 +71,7 @@ final class StringRangeCommands {
             CommandContext ctx, Args args, int ref, int offset, int argument, int bytes) {
         int oldBytes = Entry.valueBytes(ctx.entry(ref));
         int target = ctx.database().resizeForPatch(args.slot(1), ref, args.hash(1), bytes);
+        ctx.database().beforeChange(target, offset, args.bytes(argument));
         ctx.database().observer(target).bytesChanged(offset, args.bytes(argument));
         long entry = ctx.entry(target);
         Entry.kind(entry, ValueKind.STRING_RAW);

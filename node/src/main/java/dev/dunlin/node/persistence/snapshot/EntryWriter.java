@@ -86,6 +86,10 @@ public final class EntryWriter {
         return Entry.bytes(keyspace.allocator().address(ref)) > SHORT_BYTES_MAX;
     }
 
+    static boolean hasLongKey(long entry) {
+        return Entry.keyBytes(entry) > SHORT_BYTES_MAX;
+    }
+
     boolean isLongNode(int node) {
         return keyspace.chains().bytes(node) > SHORT_BYTES_MAX;
     }
@@ -310,7 +314,8 @@ public final class EntryWriter {
         };
     }
 
-    private void key(RdbEncoder values, ByteBuf out, long entry) {
+    /// Writes what comes before the value of an entry.
+    void key(RdbEncoder values, ByteBuf out, long entry) {
         AccessStamp access = keyspace.access();
         switch (access.recorded()) {
             case IDLE_TIME, UNCHANGED_TIME ->

@@ -15,6 +15,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
 import java.util.ArrayDeque;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// So every entry that existed at the cut is written exactly once, in the state that it had then. The only extra memory is for
-/// the old values that are held.
+/// the old values that are held. A [Spill] moves them to disk, so a slow receiver never makes writes wait.
 ///
 /// A large table or chain is never written in one go: it becomes a [LargeValue], when the walk finds it or when the first write
 /// does. Elements of a table have mark bits of their own, so a write to an element that was not written yet sets only that
@@ -40,6 +41,8 @@ import org.slf4j.LoggerFactory;
 /// the key is deleted, the snapshot keeps the table, or the nodes, until they are written. The same goes for a slot that is
 /// dropped, and for a database that is emptied. Only when all databases are emptied does the snapshot fail, as Redis stops its
 /// saving child process then.
+///
+/// A long string or sketch is a [LargeBlob], and the groups of a stream are a [StreamTail].
 ///
 /// There is only one at a time. An abandoned snapshot continues its walk without writing, until all entries are marked again.
 ///
@@ -62,8 +65,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
     /// Writing this many bytes of a node counts as one visit. A node counts as [#SMALL_ELEMENTS_MAX] visits at most.
     private static final int BYTES_PER_VISIT = 64;
 
-    /// Default limit for the old data that is held; above it the snapshot fails. Redis lets a replica fall behind by as much.
-    /// Writing the rest of a large value in one go instead would need more memory, not less, and would stall the loop.
+    /// The limit for the old values of a snapshot that has no disk.
     private static final long HELD_BYTES_MAX = 256L << 20;
 
     private final Keyspace keyspace;
@@ -71,6 +73,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
     private final HashIndex index;
     private final NodeChain chains;
     private final SnapshotFile file;
+    private final Spill spill;
     private final Runnable released;
     private final SnapshotWalk walk;
     private final IntConsumer visitElement = this::visitElement;
@@ -85,6 +88,13 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
     /// All large tables that are not completely written yet, by their root.
     private final IntObjectMap<LargeTable> byTable = new IntObjectHashMap<>();
 
+    /// All long strings and sketches that are not completely written yet, by their entry.
+    private final IntObjectMap<LargeBlob> byEntry = new IntObjectHashMap<>();
+
+    /// The next bytes of the file, which [#writeAhead] has made before the receiver asked for them.
+    private final HeldBytes ahead;
+
+    private Runnable onMore = () -> {};
     private long keysTotal;
     private long keysProcessed;
     private long visits;
@@ -96,9 +106,9 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
     private boolean abandoned;
     private @Nullable String failure;
     private boolean lackedMemory;
+    private boolean keptTooMuch;
 
-    private KeyspaceSnapshot(
-            Keyspace keyspace, SnapshotForm form, Runnable released, long heldBytesMax) {
+    private KeyspaceSnapshot(Keyspace keyspace, SnapshotForm form, Runnable released, Spill spill) {
         this.keyspace = keyspace;
         this.allocator = keyspace.allocator();
         this.index = keyspace.index();
@@ -108,7 +118,9 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
                         new EntryWriter(keyspace, form.formatFor(keyspace)),
                         form.compress(),
                         form.trailer(),
-                        heldBytesMax);
+                        spill);
+        this.spill = spill;
+        this.ahead = new HeldBytes(spill);
         this.released = released;
         this.walk = new SnapshotWalk(keyspace, this::visitEntry);
     }
@@ -118,17 +130,14 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
     /// @param released called when another snapshot may start
     public static KeyspaceSnapshot begin(
             Keyspace keyspace, SnapshotForm form, long unixMs, Runnable released) {
-        return begin(keyspace, form, unixMs, released, HELD_BYTES_MAX);
+        return begin(keyspace, form, unixMs, released, new Spill(HELD_BYTES_MAX, null, () -> {}));
     }
 
-    /// Same as [#begin(Keyspace, SnapshotForm, long, Runnable)], but with another limit for the old data that is held.
+    /// Same as [#begin(Keyspace, SnapshotForm, long, Runnable)], but old values wait in `spill`, which the snapshot closes.
     public static KeyspaceSnapshot begin(
-            Keyspace keyspace,
-            SnapshotForm form,
-            long unixMs,
-            Runnable released,
-            long heldBytesMax) {
-        var snapshot = new KeyspaceSnapshot(keyspace, form, released, heldBytesMax);
+            Keyspace keyspace, SnapshotForm form, long unixMs, Runnable released, Spill spill) {
+        var snapshot = new KeyspaceSnapshot(keyspace, form, released, spill);
+        spill.onTransfer(snapshot::transferred);
         snapshot.file.header(form, unixMs, keyspace);
         snapshot.sizes();
         keyspace.beginSnapshot(snapshot);
@@ -156,20 +165,61 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
             return null;
         }
         try {
-            advance(Math.min(maxBytes, SnapshotFile.SLICE_BYTES));
-            if (!writing) {
-                return null;
+            ByteBuf slice = ahead.isEmpty() ? writeSlice(maxBytes) : ahead.take();
+            if (slice == null) {
+                checkHeld();
             }
-            if (finished) {
-                file.end();
-            }
-            ByteBuf slice = file.take();
-            ended = finished;
             return slice;
         } catch (OutOfMemoryError e) {
             failForMemory(e);
             return null;
         }
+    }
+
+    private @Nullable ByteBuf writeSlice(int maxBytes) {
+        boolean waitsForDisk = !advance(Math.min(maxBytes, SnapshotFile.SLICE_BYTES), this::step);
+        if (!writing || (waitsForDisk && file.bufferedBytes() == 0)) {
+            return null;
+        }
+        if (finished) {
+            file.end();
+        }
+        ByteBuf slice = file.take();
+        ended = finished;
+        return slice;
+    }
+
+    /// Writes a slice of the large values and dropped slots without waiting for the receiver, to free the memory that is kept for them.
+    ///
+    /// @return whether there may be another slice right now
+    public boolean writeAhead() {
+        if (!writing || finished || !spill.hasRoom()) {
+            return false;
+        }
+        try {
+            boolean more = advance(SnapshotFile.SLICE_BYTES, this::stepOfKept);
+            if (writing) {
+                holdSlice();
+            }
+            return more;
+        } catch (OutOfMemoryError e) {
+            failForMemory(e);
+            return false;
+        }
+    }
+
+    private void holdSlice() {
+        ByteBuf slice = file.take();
+        try {
+            ahead.append(slice);
+        } finally {
+            slice.release();
+        }
+    }
+
+    private void transferred() {
+        checkHeld();
+        onMore.run();
     }
 
     @Override
@@ -187,20 +237,31 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         return lackedMemory;
     }
 
+    /// {@return whether it failed by [#failForKept]}
+    public boolean keptTooMuch() {
+        return keptTooMuch;
+    }
+
+    /// Fails the snapshot, because what it keeps in memory exceeds `maxmemory` by more than `excessBytesMax`.
+    public void failForKept(long excessBytesMax) {
+        if (writing) {
+            keptTooMuch = true;
+            warnAndFail(
+                    "old values exceed maxmemory by more than "
+                            + excessBytesMax
+                            + " bytes; raise maxmemory, or give dir a faster disk with more free space");
+        }
+    }
+
     @Override
     public void onMore(Runnable callback) {
-        // The callback is never needed, because more bytes are always available until the end.
+        onMore = callback;
     }
 
     @Override
     public void close() {
         abandoned = true;
         stopWriting();
-    }
-
-    /// At half of the limit writes should slow down, because they are what makes the old data grow.
-    public boolean isCrowded() {
-        return file.heldBytes() > file.heldBytesMax() / 2;
     }
 
     /// {@return whether it was abandoned and still has entries to mark; call [#sweep] then}
@@ -210,7 +271,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
 
     /// Marks some more entries of an abandoned snapshot.
     public void sweep() {
-        advance(SnapshotFile.SLICE_BYTES);
+        advance(SnapshotFile.SLICE_BYTES, this::step);
     }
 
     /// {@return entries, elements, tables and chains visited so far, as a measure of the work done}
@@ -228,53 +289,86 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         return keysProcessed;
     }
 
-    /// {@return bytes of old data that are held until they can be written}
+    /// {@return bytes of old values that wait in memory}
     long heldBytes() {
-        return file.heldBytes();
+        return spill.memoryBytes();
     }
 
     // The walk through the data
 
     /// Writes until about `maxBytes` are buffered, or a slice's work is done.
-    private void advance(int maxBytes) {
+    ///
+    /// @return false if a step could do nothing
+    private boolean advance(int maxBytes, BooleanSupplier step) {
         sliceEnd = visits + VISITS_PER_SLICE;
         while (!finished && visits < sliceEnd && (!writing || file.bufferedBytes() < maxBytes)) {
-            if (current == null && file.hasHeldEntries()) {
-                if (!file.placeHeldEntries()) {
-                    return;
-                }
-            } else if (current != null || !waiting.isEmpty()) {
-                LargeValue value = current != null ? current : waiting.remove();
-                current = value;
-                if (!advance(value)) {
-                    return;
-                }
-            } else if (!walk.isDone()) {
-                visits++;
-                walk.step();
-            } else {
-                finished = true;
-                keyspace.endSnapshot();
-                released.run();
+            if (!file.placeMore() && !step.getAsBoolean()) {
+                return false;
             }
         }
+        return true;
+    }
+
+    /// {@return false while the next bytes are read from disk}
+    private boolean step() {
+        if (current == null && file.hasHeldEntries()) {
+            return file.placeHeldEntries();
+        }
+        if (hasLargeValue() || !walk.isDone()) {
+            return stepOfData();
+        }
+        finished = true;
+        keyspace.endSnapshot();
+        released.run();
+        return true;
+    }
+
+    private boolean stepOfKept() {
+        return (hasLargeValue() || walk.hasDropped()) && stepOfData();
+    }
+
+    private boolean hasLargeValue() {
+        return current != null || !waiting.isEmpty();
+    }
+
+    private boolean stepOfData() {
+        if (hasLargeValue()) {
+            current = current != null ? current : waiting.remove();
+            return advance(current);
+        }
+        visits++;
+        walk.step();
+        return true;
     }
 
     /// Does one step of a large value.
     ///
-    /// @return false when the buffer must be taken first
+    /// @return false while the next bytes are read from disk
     private boolean advance(LargeValue value) {
-        if (!value.begun) {
-            value.begun = true;
-            if (writing) {
-                file.head(value);
-            }
-            return true;
+        if (!value.head.isEmpty()) {
+            file.begin(value);
+            return file.place(value.head);
         }
         return switch (value) {
             case LargeTable table -> advance(table);
             case LargeChain chain -> advance(chain);
+            case LargeBlob blob -> advance(blob);
         };
+    }
+
+    private boolean advance(LargeBlob blob) {
+        visits++;
+        if (!blob.hasPieces()) {
+            byEntry.remove(blob.ref());
+            complete(blob);
+            return true;
+        }
+        HeldBytes held = blob.held();
+        if (held != null) {
+            return file.place(held);
+        }
+        file.piece(blob);
+        return true;
     }
 
     private boolean advance(LargeTable table) {
@@ -354,6 +448,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
             if (mayWait || isLarge(table)) {
                 var value =
                         new LargeTable(
+                                spill,
                                 atCut,
                                 Entry.kind(entry),
                                 file.elementForm(entry),
@@ -372,7 +467,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
                             || tailItems > StreamWriter.SHORT_TAIL_ITEMS_MAX
                             || isLargeChain(header))) {
                 visits += NodeChain.nodes(header);
-                enqueue(new LargeChain(atCut, Entry.kind(entry), chains, header), entry);
+                enqueue(new LargeChain(spill, atCut, Entry.kind(entry), chains, header), entry);
                 return;
             }
             visits += tailItems;
@@ -385,7 +480,11 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         if (!writing) {
             return;
         }
-        if (early) {
+        if (LargeBlob.suits(entry)) {
+            var value = new LargeBlob(spill, atCut, Entry.kind(entry), keyspace, ref);
+            byEntry.put(ref, value);
+            enqueue(value, entry);
+        } else if (early) {
             file.holdEntry(atCut, ref);
         } else {
             file.entry(atCut, ref);
@@ -456,27 +555,33 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
 
     /// Fails the snapshot, and lets the write continue: only the snapshot needed the old value.
     private void failForMemory(OutOfMemoryError e) {
-        LOG.warn("snapshot failed held_bytes={} reason=\"{}\"", file.heldBytes(), e.getMessage());
+        LOG.warn("snapshot failed held_bytes={} reason=\"{}\"", heldBytes(), e.getMessage());
         lackedMemory = true;
         fail("no memory for data that waits to be sent");
     }
 
     private void checkHeld() {
-        if (file.holdsTooMuch()) {
-            LOG.warn(
-                    "snapshot failed held_bytes={} held_bytes_max={}",
-                    file.heldBytes(),
-                    file.heldBytesMax());
-            fail("more than " + file.heldBytesMax() + " bytes of old data wait to be sent");
+        String reason = writing ? spill.failure() : null;
+        if (reason != null) {
+            warnAndFail(reason);
         }
+    }
+
+    private void warnAndFail(String reason) {
+        LOG.warn("snapshot failed held_bytes={} reason=\"{}\"", heldBytes(), reason);
+        fail(reason);
     }
 
     // Calls from the keyspace
 
     @Override
-    public void beforeChange(int database, int ref) {
+    public void beforeChange(int database, int ref, int offset, int bytes) {
         try {
             visit(walk.numberAtCut(database), ref, true);
+            LargeBlob blob = bytes == 0 ? null : blob(ref);
+            if (blob != null) {
+                file.holdPieces(blob, offset, bytes);
+            }
         } catch (OutOfMemoryError e) {
             failForMemory(e);
         }
@@ -504,6 +609,29 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
             failForMemory(e);
         }
         checkHeld();
+    }
+
+    private @Nullable LargeBlob blob(int ref) {
+        return byEntry.isEmpty() ? null : byEntry.get(ref);
+    }
+
+    @Override
+    public void moved(int ref, int newRef) {
+        LargeBlob blob = blob(ref);
+        if (blob != null) {
+            byEntry.remove(ref);
+            byEntry.put(newRef, blob);
+            blob.moved(newRef);
+        }
+    }
+
+    @Override
+    public boolean keepsEntry(int ref) {
+        LargeBlob blob = blob(ref);
+        if (blob != null) {
+            blob.own();
+        }
+        return blob != null;
     }
 
     @Override
@@ -545,6 +673,8 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
 
     @Override
     public void keyspaceCloses() {
+        // The loop takes no more tasks.
+        onMore = () -> {};
         fail("the keyspace was closed");
         // There will be no more slices in which the nodes could be unpinned.
         waiting.forEach(KeyspaceSnapshot::letGo);
@@ -563,6 +693,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         if (writing) {
             failure = reason;
             stopWriting();
+            onMore.run();
         }
     }
 
@@ -573,6 +704,9 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         }
         writing = false;
         file.close();
+        ahead.release();
+        spill.close();
+        byEntry.clear();
         walk.disposeOfDropped();
         waiting.forEach(this::giveBack);
         if (current != null) {

@@ -28,8 +28,8 @@ final class LargeChain extends LargeValue {
     private int next;
 
     /// @param header header of the chain
-    LargeChain(int database, int kind, NodeChain chains, long header) {
-        super(database, kind, NodeChain.nodes(header));
+    LargeChain(Spill spill, int database, int kind, NodeChain chains, long header) {
+        super(spill, database, kind, NodeChain.nodes(header));
         this.chains = chains;
         this.nodes = new int[count];
         int node = NodeChain.first(header);

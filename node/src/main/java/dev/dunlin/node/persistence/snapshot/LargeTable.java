@@ -15,7 +15,7 @@ import dev.dunlin.store.offheap.Allocator;
 /// Thread: owned by the node's loop.
 final class LargeTable extends LargeValue {
     /// Old states of elements that have changed since.
-    final HeldBytes early = new HeldBytes();
+    final HeldBytes early;
 
     final long elementForm;
 
@@ -26,8 +26,9 @@ final class LargeTable extends LargeValue {
     private boolean owned;
 
     /// @param elementForm see [EntryWriter#elementForm]
-    LargeTable(int database, int kind, long elementForm, int root, int count) {
-        super(database, kind, count);
+    LargeTable(Spill spill, int database, int kind, long elementForm, int root, int count) {
+        super(spill, database, kind, count);
+        this.early = new HeldBytes(spill);
         this.elementForm = elementForm;
         this.root = root;
     }

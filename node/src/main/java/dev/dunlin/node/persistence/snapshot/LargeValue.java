@@ -7,7 +7,7 @@ package dev.dunlin.node.persistence.snapshot;
 /// on the entry is marked, and this object knows the parts, even if the key is renamed.
 ///
 /// Thread: owned by the node's loop.
-abstract sealed class LargeValue permits LargeTable, LargeChain {
+abstract sealed class LargeValue permits LargeTable, LargeChain, LargeBlob {
     final int database;
     final int kind;
 
@@ -15,12 +15,12 @@ abstract sealed class LargeValue permits LargeTable, LargeChain {
     final int count;
 
     /// The encoded head: key, expiry, type and count.
-    final HeldBytes head = new HeldBytes();
+    final HeldBytes head;
 
     int written;
-    boolean begun;
 
-    LargeValue(int database, int kind, int count) {
+    LargeValue(Spill spill, int database, int kind, int count) {
+        this.head = new HeldBytes(spill);
         this.database = database;
         this.kind = kind;
         this.count = count;

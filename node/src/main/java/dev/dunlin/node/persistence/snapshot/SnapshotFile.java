@@ -2,7 +2,6 @@
 package dev.dunlin.node.persistence.snapshot;
 
 import dev.dunlin.base.feed.FeedMarks;
-import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.node.config.Version;
@@ -13,6 +12,7 @@ import dev.dunlin.store.keyspace.MigratingSlots;
 import dev.dunlin.store.keyspace.OpenSlots;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import org.jspecify.annotations.Nullable;
 
 /// The file that a snapshot writes, together with the encoded data that still has to wait.
 ///
@@ -26,20 +26,21 @@ final class SnapshotFile implements AutoCloseable {
     private final EntryWriter entries;
     private final RdbWriter writer;
     private final RdbEncoder values;
-    private final long heldBytesMax;
+    private final Spill spill;
 
     /// Entries that were about to change.
-    private final HeldBytes held = new HeldBytes();
+    private final HeldBytes held;
+
+    /// The rest of the chunk that is being placed. Nothing else may be written before it.
+    private @Nullable ByteBuf placing;
 
     private int heldDatabase;
-    private long heldBytes;
     private int writtenDatabase = -1;
 
-    /// @param heldBytesMax how many bytes may wait
-    SnapshotFile(
-            EntryWriter entries, boolean compress, RdbWriter.Trailer trailer, long heldBytesMax) {
+    SnapshotFile(EntryWriter entries, boolean compress, RdbWriter.Trailer trailer, Spill spill) {
         this.entries = entries;
-        this.heldBytesMax = heldBytesMax;
+        this.spill = spill;
+        this.held = new HeldBytes(spill);
         this.writer = new RdbWriter(PooledByteBufAllocator.DEFAULT, SLICE_BYTES, compress, trailer);
         this.values = writer.values();
     }
@@ -106,13 +107,13 @@ final class SnapshotFile implements AutoCloseable {
         entries.write(values, out(entries.isLongEntry(ref)), ref);
     }
 
-    /// Writes the head of a large value.
-    void head(LargeValue value) {
+    /// Prepares for the head of a large value.
+    void begin(LargeValue value) {
         select(value.database);
-        ByteBuf chunk = value.head.take();
-        heldBytes -= counted(chunk.readableBytes());
-        writer.out().writeBytes(chunk);
-        chunk.release();
+    }
+
+    void piece(LargeBlob value) {
+        value.pass(values, writer.out());
     }
 
     void element(LargeTable value, int element) {
@@ -168,86 +169,91 @@ final class SnapshotFile implements AutoCloseable {
     // Data that has to wait
 
     void holdEntry(int atCut, int ref) {
-        ByteBuf out = entries.isLongEntry(ref) ? held.outForLongValue() : held.out();
-        int before = out.readableBytes();
-        if (before == 0 || heldDatabase != atCut) {
+        boolean isLong = entries.isLongEntry(ref);
+        ByteBuf out = held.out(isLong);
+        if (!out.isReadable() || heldDatabase != atCut) {
             RdbWriter.selectDb(values, out, atCut);
             heldDatabase = atCut;
         }
         entries.write(values, out, ref);
-        heldBytes += counted(out.readableBytes()) - counted(before);
+        spill.expectValue(isLong ? out.readableBytes() : 0);
+        held.written();
     }
 
     void holdHead(LargeValue value, long entry) {
-        ByteBuf head = value.head.out();
+        ByteBuf head = value.head.out(EntryWriter.hasLongKey(entry));
+        if (value instanceof LargeBlob blob) {
+            entries.key(values, head, entry);
+            value.head.written();
+            blob.split(values);
+            return;
+        }
         entries.head(values, head, entry);
-        heldBytes += counted(head.readableBytes());
+        value.head.written();
         if (value instanceof LargeChain chain && EntryWriter.hasTail(entry)) {
             chain.tail = entries.openTail(entry, entries.typeOf(entry));
         }
     }
 
     void holdElement(LargeTable value, int element) {
-        ByteBuf out =
-                entries.isLongElement(element) ? value.early.outForLongValue() : value.early.out();
-        int before = out.readableBytes();
+        boolean isLong = entries.isLongElement(element);
+        ByteBuf out = value.early.out(isLong);
         entries.element(values, out, value.kind, value.elementForm, element);
         value.written++;
-        heldBytes += counted(out.readableBytes()) - counted(before);
+        spill.expectValue(isLong ? out.readableBytes() : 0);
+        value.early.written();
     }
 
-    /// {@return how much of a chunk counts against the limit} A chunk with one very long value does not count. Otherwise no snapshot
-    /// could ever finish while clients write to that value.
-    private int counted(int chunkBytes) {
-        return chunkBytes > Math.max(heldBytesMax / 4, Blob.LONG_BYTES) ? 0 : chunkBytes;
+    void holdPieces(LargeBlob value, int offset, int bytes) {
+        value.hold(values, offset, bytes);
     }
 
     boolean hasHeldEntries() {
         return !held.isEmpty();
     }
 
-    long heldBytes() {
-        return heldBytes;
-    }
-
-    /// {@return whether more bytes wait than are allowed}
-    boolean holdsTooMuch() {
-        return heldBytes > heldBytesMax;
-    }
-
-    long heldBytesMax() {
-        return heldBytesMax;
-    }
-
-    /// Makes a chunk of waiting entries part of the file.
-    ///
-    /// @return false when the buffer must be taken first
+    /// Same as [#place], for the waiting entries.
     boolean placeHeldEntries() {
-        boolean placed = place(held);
-        if (placed) {
-            // It may have selected any database.
-            writtenDatabase = -1;
-        }
-        return placed;
+        // The chunk may select any database.
+        writtenDatabase = -1;
+        return place(held);
     }
 
-    /// Makes a chunk part of the file.
+    /// Begins to make a chunk part of the file.
     ///
-    /// @return false when the buffer must be taken first
+    /// @return false while the chunk is read from disk
     boolean place(HeldBytes from) {
-        if (writer.bufferedBytes() > 0) {
+        placing = from.take();
+        return placing != null;
+    }
+
+    /// Writes more of the chunk that is being placed, until the buffer has a slice.
+    ///
+    /// @return false if there is no such chunk
+    boolean placeMore() {
+        ByteBuf chunk = placing;
+        if (chunk == null) {
             return false;
         }
-        ByteBuf chunk = from.take();
-        heldBytes -= counted(chunk.readableBytes());
-        writer.adopt(chunk);
+        writer.out()
+                .writeBytes(chunk, Math.min(chunk.readableBytes(), SLICE_BYTES - bufferedBytes()));
+        if (!chunk.isReadable()) {
+            endPlacing();
+        }
         return true;
+    }
+
+    private void endPlacing() {
+        if (placing != null) {
+            placing.release();
+            placing = null;
+        }
     }
 
     @Override
     public void close() {
         writer.close();
         held.release();
-        heldBytes = 0;
+        endPlacing();
     }
 }

@@ -56,6 +56,10 @@ final class SnapshotWalk {
         numberAtCut[right] = moved;
     }
 
+    boolean hasDropped() {
+        return !dropped.isEmpty();
+    }
+
     boolean isDone() {
         return dropped.isEmpty() && database == numberAtCut.length;
     }

@@ -500,7 +500,7 @@ final class SnapshotBox implements AutoCloseable {
                         SnapshotFiles.form(fieldTtls ? DataFormat.REDIS : DataFormat.COMMON),
                         0,
                         () -> released = true,
-                        heldBytesMax);
+                        new Spill(heldBytesMax, null, () -> {}));
         return snapshot;
     }
 

@@ -217,7 +217,7 @@ public final class BloomFilter extends SketchValue {
                 return TOO_LARGE;
             }
         } else {
-            beforeChange();
+            beforeChange(last, 0);
         }
         setBits(last, hash, step);
         Memory.putLong(itemsOf(last), Memory.getLong(itemsOf(last)) + 1);
@@ -262,13 +262,13 @@ public final class BloomFilter extends SketchValue {
         return true;
     }
 
-    private static void setBits(long filter, long hash, long step) {
+    private void setBits(long filter, long hash, long step) {
         long range = range(filter);
         long position = hash;
         for (long i = Memory.getLong(filter + HASHES); i > 0; i--, position += step) {
             long bit = Long.remainderUnsigned(position, range);
             long at = filter + DATA + (bit >>> 3);
-            Memory.putByte(at, (byte) (Memory.getByte(at) | 1 << (bit & 7)));
+            putByte(at, (byte) (Memory.getByte(at) | 1 << (bit & 7)));
         }
     }
 
@@ -357,7 +357,7 @@ public final class BloomFilter extends SketchValue {
 
     /// Replaces bits that [#chunk] has passed on.
     public void load(long address, long from, int bytes) {
-        beforeChange();
+        beforeChange(address, bytes);
         Memory.copy(from, address, bytes);
     }
 }

@@ -52,12 +52,12 @@ public final class CountMinSketch extends SketchValue {
     ///
     /// @param increment not negative
     public long add(long item, int itemBytes, long increment) {
-        beforeChange();
         long lowest = COUNT_MAX;
         for (int row = 0; row < depth(); row++) {
             long at = counter(item, itemBytes, row);
             long before = Memory.getInt(at) & COUNT_MAX;
             long after = increment > COUNT_MAX - before ? COUNT_MAX : before + increment;
+            beforeChange(at, Integer.BYTES);
             Memory.putInt(at, (int) after);
             lowest = Math.min(lowest, after);
         }

@@ -207,14 +207,13 @@ public final class CuckooFilter extends SketchValue {
     ///
     /// @return [#ADDED]; [#FULL] if the chain may not grow, or [#TOO_LARGE] if it cannot
     public int add(long item, int itemBytes) {
-        beforeChange();
         long hash = hash(item, itemBytes);
         byte fingerprint = fingerprint(hash);
         while (true) {
             for (int i = filters() - 1; i >= 0; i--) {
                 long free = find(filter(i), hash, fingerprint, (byte) 0);
                 if (free != 0) {
-                    Memory.putByte(free, fingerprint);
+                    putByte(free, fingerprint);
                     field(ITEMS, items() + 1);
                     return ADDED;
                 }
@@ -245,7 +244,7 @@ public final class CuckooFilter extends SketchValue {
             place = other(moving, place) & mask;
             long free = find(bucket(filter, place), (byte) 0);
             if (free != 0) {
-                Memory.putByte(free, moving);
+                putByte(free, moving);
                 return true;
             }
             victim = (victim + 1) % size;
@@ -258,9 +257,9 @@ public final class CuckooFilter extends SketchValue {
         return false;
     }
 
-    private static byte exchange(long at, byte fingerprint) {
+    private byte exchange(long at, byte fingerprint) {
         byte before = Memory.getByte(at);
-        Memory.putByte(at, fingerprint);
+        putByte(at, fingerprint);
         return before;
     }
 
@@ -284,8 +283,7 @@ public final class CuckooFilter extends SketchValue {
         for (int i = filters() - 1; i >= 0; i--) {
             long found = find(filter(i), hash, fingerprint, fingerprint);
             if (found != 0) {
-                beforeChange();
-                Memory.putByte(found, (byte) 0);
+                putByte(found, (byte) 0);
                 field(ITEMS, items() - 1);
                 field(DELETED, deleted() + 1);
                 if (filters() > 1 && deleted() > items() * COMPACT_SHARE) {
@@ -301,7 +299,7 @@ public final class CuckooFilter extends SketchValue {
     ///
     /// @param all whether to go on with older filters when one stays
     public void compact(boolean all) {
-        beforeChange();
+        beforeChange(value(), 0);
         for (int i = filters() - 1; i > 0; i--) {
             boolean empty = moveToOlder(i);
             if (empty && i == filters() - 1) {
@@ -328,8 +326,8 @@ public final class CuckooFilter extends SketchValue {
                 if (free == 0) {
                     empty = false;
                 } else {
-                    Memory.putByte(free, fingerprint);
-                    Memory.putByte(filter + DATA + at, (byte) 0);
+                    putByte(free, fingerprint);
+                    putByte(filter + DATA + at, (byte) 0);
                 }
             }
         }
@@ -426,7 +424,7 @@ public final class CuckooFilter extends SketchValue {
                 if (offset + bytes > before + data) {
                     return false;
                 }
-                beforeChange();
+                beforeChange(filter + DATA + offset - before, bytes);
                 Memory.copy(from, filter + DATA + offset - before, bytes);
                 return true;
             }

@@ -82,10 +82,21 @@ public abstract class SketchValue {
         database.beforeChange(ref);
     }
 
+    /// Same as [#beforeChange()] if, of all strings in the value, only these bytes change. Numeric fields may change too.
+    final void beforeChange(long address, int bytes) {
+        database.beforeChange(ref, (int) (address - value()), bytes);
+    }
+
+    /// Changes one byte of a string in the value.
+    final void putByte(long address, byte newValue) {
+        beforeChange(address, 1);
+        Memory.putByte(address, newValue);
+    }
+
     /// Changes the length; new bytes are zero.
     final void resize(int bytes) {
         int before = bytes();
-        ref = database.resizeValue(slot, ref, keyHash, bytes);
+        ref = database.resizeForPatch(slot, ref, keyHash, bytes);
         if (bytes > before) {
             Memory.fill(value() + before, bytes - before, (byte) 0);
         }

@@ -106,7 +106,7 @@ public final class TopK extends SketchValue {
     ///
     /// @return the leader whose place it has taken, or null if it has taken none
     public byte @Nullable [] add(long item, int itemBytes, int increment) {
-        beforeChange();
+        beforeChange(leader(0), Integer.MAX_VALUE);
         int fingerprint = MurmurHash.short32(item, itemBytes, FINGERPRINT_SEED);
         long highest = 0;
         for (int row = 0; row < depth(); row++) {
@@ -139,6 +139,7 @@ public final class TopK extends SketchValue {
 
     /// {@return the item's count in this cell, 0 if the cell is another one's}
     private long addTo(long cell, int fingerprint, int increment) {
+        beforeChange(cell, CELL_BYTES);
         long count = Memory.getInt(cell + CELL_COUNT) & U32;
         if (count == 0 || Memory.getInt(cell) == fingerprint) {
             Memory.putInt(cell, fingerprint);
