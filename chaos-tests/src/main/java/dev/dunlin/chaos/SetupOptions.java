@@ -18,7 +18,7 @@ final class SetupOptions {
             Pattern.compile(
                     "(?i)tls-.*|acl(file|-pubsub).*|user|requirepass.*|master(user|auth).*|(.*-)?port");
 
-    private static final int PRELOAD_MIB = 100;
+    private static final int PRELOAD_MIB = 64;
 
     /// Migrations can gather the data of all shards in one, where it must fit in the chart's `maxmemory`.
     private static final int PRELOAD_MIB_MAX = 250;

@@ -47,7 +47,7 @@ class SetupsTest {
         assertThat(drawn).extracting(Setup::tls).containsOnly(true, false);
         assertThat(drawn).extracting(Setup::transport).containsOnly("auto", "epoll");
         assertThat(drawn).extracting(Setup::memory).containsOnly(NodeMemory.values());
-        assertThat(drawn).extracting(Setup::preloadMib).containsOnly(0, 100);
+        assertThat(drawn).extracting(Setup::preloadMib).containsOnly(0, 64);
     }
 
     @Test

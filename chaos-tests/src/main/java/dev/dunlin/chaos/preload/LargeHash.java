@@ -8,7 +8,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// A step replaces or deletes one field, and adds another by HINCRBY, which shows a write that is applied twice.
+/// A step replaces or deletes one field, adds a counter, and increments an older counter.
 record LargeHash(Elements elements) implements Shape {
     @Override
     public List<List<String>> load(Page page) {
@@ -27,7 +27,8 @@ record LargeHash(Elements elements) implements Shape {
                 Elements.removes(step)
                         ? command("HDEL", key, field)
                         : command("HSET", key, field, "step" + step),
-                command("HINCRBY", key, "f" + (elements.count() + step - 1), 1));
+                command("HINCRBY", key, "f" + (elements.count() + step - 1), 1),
+                command("HINCRBY", key, "f" + (elements.count() + (step - 1) / 2), 1));
     }
 
     @Override
@@ -39,7 +40,12 @@ record LargeHash(Elements elements) implements Shape {
                 IntStream.range(0, fields)
                         .filter(index -> !Elements.isRemovedBy(changes.apply(index)))
                         .count();
-        IntFunction<List<String>> value = index -> List.of(value(index, changes.apply(index)));
+        IntFunction<List<String>> value =
+                index ->
+                        List.of(
+                                index < elements.count()
+                                        ? value(index, changes.apply(index))
+                                        : counter(index - elements.count(), steps));
         return Stream.concat(
                 Stream.of(new Check(command("HLEN", key), command(left))),
                 Page.upTo(fields)
@@ -49,9 +55,14 @@ record LargeHash(Elements elements) implements Shape {
                                         page.words(value))));
     }
 
+    /// Counter n begins at 1. The steps 2n + 1 and 2n + 2 increment it.
+    private static String counter(int number, int steps) {
+        return Integer.toString(1 + Math.clamp(steps - 2L * number, 0, 2));
+    }
+
     private String value(int index, List<Integer> steps) {
         if (steps.isEmpty()) {
-            return index < elements.count() ? elements.text(index) : "1";
+            return elements.text(index);
         }
         return Elements.isRemovedBy(steps) ? Check.NIL : "step" + steps.getLast();
     }

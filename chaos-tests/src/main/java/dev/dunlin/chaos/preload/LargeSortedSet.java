@@ -8,7 +8,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// A member's score is its index. A step removes a member, or moves it to the end.
+/// A member's score is its index. A step removes a member, or moves it to the end by an increment.
 record LargeSortedSet(Elements elements) implements Shape {
     @Override
     public List<List<String>> load(Page page) {
@@ -23,7 +23,19 @@ record LargeSortedSet(Elements elements) implements Shape {
         return List.of(
                 Elements.removes(step)
                         ? command("ZREM", key, member)
-                        : command("ZADD", key, elements.count() + step - 1, member));
+                        : command("ZINCRBY", key, scoreAfter(step) - scoreBefore(step), member));
+    }
+
+    /// A missing member counts as 0.
+    private int scoreAfter(int step) {
+        return Elements.removes(step) ? 0 : elements.count() + step - 1;
+    }
+
+    /// The steps return to a member after they have visited all others.
+    private int scoreBefore(int step) {
+        return step > elements.count()
+                ? scoreAfter(step - elements.count())
+                : elements.indexOf(step);
     }
 
     @Override

@@ -32,7 +32,8 @@ interface Shape {
     /// {@return the commands that store a page} Pages are stored in order.
     List<List<String>> load(Page page);
 
-    /// {@return the commands of a step} None of them fails.
+    /// {@return the commands of a step} None of them fails. Applying them twice gives other data, which shows a snapshot that has a write
+    /// from after its cut.
     List<List<String>> write(int step);
 
     /// {@return reads of all elements after this many steps}
