@@ -18,9 +18,10 @@ public final class BlockingTakes {
     /// {@return the operation; one that timed out begins at the end of its wait}
     ///
     /// A timeout says that there was no element when the wait ended. A checker that could place it at the start would miss a client that
-    /// was never woken.
+    /// was never woken. That holds if the node has acknowledged the journal entry afterwards. Otherwise the slot may have left the
+    /// node during the wait, and its new primary cannot wake the client.
     public static Operation narrowed(Operation operation) {
-        if (!isAnswered(operation) || operation.result() != null) {
+        if (!isAnswered(operation) || operation.result() != null || operation.position() <= 0) {
             return operation;
         }
         long dueNs =
