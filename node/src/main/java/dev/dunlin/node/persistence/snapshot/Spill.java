@@ -3,6 +3,7 @@ package dev.dunlin.node.persistence.snapshot;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.dunlin.base.HeapBudget;
 import dev.dunlin.formats.memory.MappedBuffer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -33,8 +34,8 @@ public final class Spill {
     /// A longer chunk is not read back into buffer memory.
     private static final int POOLED_BYTES_MAX = 256 << 10;
 
-    /// Chunks in the file then take less than a tenth of the Java heap.
-    private static final long FILE_CHUNKS_MAX = Runtime.getRuntime().maxMemory() / 512;
+    /// Each chunk in the file takes up to 64 bytes of the Java heap.
+    private static final long FILE_CHUNKS_MAX = HeapBudget.queueBytesMax() / 64;
 
     /// Some encoded bytes.
     static final class Chunk {
