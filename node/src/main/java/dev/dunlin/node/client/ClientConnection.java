@@ -77,6 +77,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
     private final OutgoingReplies replies;
 
+    /// False while no output is pending. INFO and each tick ask all clients for theirs, and the channel's buffer is several cache misses away.
+    private boolean mayHaveOutput;
+
     /// Whether [TurnReplies] will ask the connection to send at the end of the turn.
     private boolean awaitsSending;
 
@@ -426,6 +429,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
             long bytes = reply.writtenBytes();
             processor.countSent(bytes);
             turn.queued(this, bytes);
+            mayHaveOutput = true;
             replies.add(reply, dependence, turn.hasManyClients());
             needsLease |= underLease;
         } else if (!client.closeAfterReply()) {
@@ -546,6 +550,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     void sendAtOnce(ReplyWriter reply) {
         if (!reply.isEmpty()) {
             processor.countSent(reply.writtenBytes());
+            mayHaveOutput = true;
             reply.finish(channel::write);
             channel.flush();
         }
@@ -603,6 +608,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     @Override
     public void stream(ByteBuf bytes, Runnable onSent) {
         processor.countSent(bytes.readableBytes());
+        mayHaveOutput = true;
         channel.writeAndFlush(bytes)
                 .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
                 .addListener(written -> {
@@ -650,6 +656,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     public ReplicaSession replicaSession() {
         ReplicaSession session = replicaSession;
         if (session == null) {
+            mayHaveOutput = true;
             session = new ReplicaSession(channel);
             replicaSession = session;
         }
@@ -698,12 +705,18 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
     @Override
     public long outputBufferBytes() {
-        return replies.bytes();
+        if (!mayHaveOutput) {
+            return 0;
+        }
+        long bytes = replies.bytes();
+        // A replica's feed writes to the channel itself.
+        mayHaveOutput = bytes > 0 || replicaSession != null;
+        return bytes;
     }
 
     @Override
     public long outputMemoryBytes() {
-        return replies.memoryBytes();
+        return mayHaveOutput ? replies.memoryBytes() : 0;
     }
 
     @Override
