@@ -18,6 +18,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -48,6 +49,12 @@ public final class RespServer implements AutoCloseable {
 
     /// Reads of one connection in one turn, so that it cannot starve the others.
     private static final int READS_MAX = 4;
+
+    /// Connections that a port without TLS accepts in one turn. With Netty's 16, clients that reconnect would wait for hundreds of turns of a
+    /// busy node. That number stays for TLS, where it limits the handshakes of a turn.
+    private static final int ACCEPTS_MAX = 256;
+
+    private static final int TLS_ACCEPTS_MAX = 16;
 
     private static final long CLOSE_MS_MAX = 1000;
 
@@ -231,6 +238,9 @@ public final class RespServer implements AutoCloseable {
             channel.close();
             return;
         }
+        MaxMessagesRecvByteBufAllocator accepts =
+                channel.parent().config().getRecvByteBufAllocator();
+        accepts.maxMessagesPerRead(use.encrypted() ? TLS_ACCEPTS_MAX : ACCEPTS_MAX);
         transport.keepAlive(channel, settings.get(NetworkDirectives.TCP_KEEPALIVE));
         if (use.kind() == PortKind.PRIMARY) {
             onPrimaryPort.accept(channel, use.encrypted());
