@@ -8,6 +8,7 @@ import dev.dunlin.node.command.KeyPayload;
 import dev.dunlin.node.command.SliceStep;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.command.args.NativeCopy;
 import dev.dunlin.node.config.BufferShares;
@@ -37,6 +38,9 @@ final class IncomingSlices {
 
     private static final long REPLICAS_MS_MAX = 200;
 
+    private static final RespError HEAP_FULL =
+            RespError.of(
+                    "ERR An element needs more of the Java heap than the target has free; raise DUNLIN_HEAP");
     private static final RespError NOT_IMPORTED =
             RespError.of("ERR This connection does not import the slot of the key");
     private static final RespError NO_PARTIAL_VALUE =
@@ -90,6 +94,9 @@ final class IncomingSlices {
                 case END -> end(args, reply);
                 case ABORT -> abort(reply);
             }
+        } catch (CommandException e) {
+            // The runner takes that error for a write that has stopped halfway, and ends the node.
+            throw e.error().equals(HeapRoom.FULL) ? new CommandException(HEAP_FULL) : e;
         } finally {
             // The commands that it has run are in the log.
             context.effects().none();

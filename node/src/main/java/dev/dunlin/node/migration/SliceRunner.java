@@ -158,6 +158,12 @@ final class SliceRunner {
                 call();
             }
             case SETRANGE -> setRange();
+            case XADD -> {
+                // With a complete id and no options it is logged as it is, so a long entry needs no
+                // heap.
+                require(args.count() > 2 && hasCompleteId());
+                callAsPrimary();
+            }
             case XIDMPRECORD -> {
                 // A client cannot record the id of an entry that is gone.
                 require(
@@ -178,6 +184,16 @@ final class SliceRunner {
             }
             default -> call();
         }
+    }
+
+    private boolean hasCompleteId() {
+        for (int i = 0; i < args.bytes(2); i++) {
+            byte letter = Memory.getByte(args.address(2) + i);
+            if (letter != '-' && (letter < '0' || letter > '9')) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// A string may be as long as in a DUMP payload, although `proto-max-bulk-len` is lower.
