@@ -171,6 +171,9 @@ class LosslessTest {
         assertThat(cluster.ask(0, "CLUSTER", "FORGET", cluster.id(3)))
                 .contains("CLUSTER DURABILITY RELEASE");
 
+        String longKey = TAG + "long";
+        cluster.run(all, "SETRANGE", longKey, "600000", "x");
+
         // A migration or a hand-over gives up if a busy disk is slow, so both are asked for until
         // they have happened.
         Await.until(
@@ -185,6 +188,7 @@ class LosslessTest {
                     return cluster.ask(0, "CLUSTER", "GETSLOTMIGRATIONS").contains("success");
                 });
         Await.until("the source deletes its copy", () -> cluster.ask(0, "DBSIZE").equals(":0"));
+        assertThat(cluster.run(all, "STRLEN", longKey)).isEqualTo(":600001");
         cluster.awaitComplete();
         long[] askedNs = {System.nanoTime() - HAND_OVER_NS};
         Await.until(

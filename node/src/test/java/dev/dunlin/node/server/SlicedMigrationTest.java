@@ -9,6 +9,8 @@ import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Opened;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -206,12 +208,102 @@ class SlicedMigrationTest {
         assertThat(line(source(), "DBSIZE")).isEqualTo(":0");
     }
 
-    private static String slice(RawConnection client, String step, String... words) {
-        var payload = new StringBuilder(words.length == 0 ? "" : (char) words.length + "\0\0\0");
-        for (String word : words) {
-            payload.append((char) word.length()).append("\0\0\0").append(word);
+    @Test
+    void givenARedisReplicaOfTheTarget_whenValuesArriveInSlices_thenItHasThem() throws Exception {
+        startCluster();
+        try (var redis = ServerProcess.standalone(ServerProcess.Kind.REDIS, dir)) {
+            redis.ask("REPLICAOF", "127.0.0.1", Integer.toString(target().port()));
+            Await.until("it is in sync", () -> redis.info("master_link_status").equals("up"));
+            LongValueLoad.fill(source(), 2000);
+            // Redis 7.0 has neither arrays nor field TTLs.
+            line(source(), "DEL {b}array {b}timed");
+            String[] read = {
+                "EVAL_RO",
+                """
+                local all = {redis.call('LRANGE', '{b}list', 0, -1), redis.call('GET', '{b}string'), redis.call('XRANGE', '{b}stream', '-', '+'),
+                  redis.call('XPENDING', '{b}stream', 'g1'), redis.call('HLEN', '{b}hash'), redis.call('SCARD', '{b}set')}
+                for i, word in ipairs(redis.call('ZRANGE', '{b}zset', 0, -2, 'WITHSCORES')) do
+                  all[#all + 1] = i % 2 == 0 and struct.pack('d', tonumber(word)) or word
+                end
+                return redis.sha1hex(cmsgpack.pack(all))
+                """,
+                "1",
+                "{b}"
+            };
+            String digest = ask(source(), read);
+
+            migrateUntil("off");
+            finish();
+
+            assertThat(ask(target(), read)).startsWith("$").isEqualTo(digest);
+            Await.until("Redis has them", () -> redis.ask(read).equals(digest));
+            assertThat(redis.log()).doesNotContain("CRITICAL");
         }
-        return client.call("RESTORE", "k", "0", payload.toString(), "REPLACE", "SLICE", step);
+    }
+
+    @Test
+    void givenAChangeFeed_whenExpiredValuesArriveInSlices_thenTheTargetKeepsThemAsAFollowerDoes()
+            throws Exception {
+        startCluster();
+        LongValueLoad.fill(source(), 2000);
+        line(source(), "DEBUG SET-ACTIVE-EXPIRE 0");
+        line(target(), "DEBUG SET-ACTIVE-EXPIRE 0");
+        assertThat(line(source(), "CHANGEFEED ON")).doesNotStartWith("-");
+        line(source(), "PEXPIRE {b}list 1");
+        line(source(), "HPEXPIRE {b}timed 1 FIELDS 1 7");
+
+        migrateUntil("off");
+        finish();
+
+        assertThat(isIn("success")).isTrue();
+        assertThat(line(target(), "DBSIZE")).isEqualTo(":" + LongValueLoad.KEYS.size());
+        assertThat(line(target(), "LLEN {b}list")).isEqualTo(":0");
+        assertThat(line(target(), "HEXISTS {b}timed 7")).isEqualTo(":0");
+        assertThat(TestNodes.info(target(), "expired_subkeys")).isEqualTo("1");
+    }
+
+    @Test
+    void givenAValueThatIsReplacedAgainAndAgain_whenItsSlotMigrates_thenTheLastOneArrives()
+            throws Exception {
+        startCluster();
+        String replace = "return redis.call('SET', KEYS[1], ARGV[1] .. string.rep(' ', 2000000))";
+        int version = 0;
+        try (var writer = new RawConnection(source().port())) {
+            while (writer.call("EVAL", replace, "1", "{b}", "v" + version).equals("+OK")) {
+                if (++version == 1) {
+                    migrateUntil("off");
+                }
+                assertThat(line(source(), "CLUSTER GETSLOTMIGRATIONS")).doesNotContain("failed");
+            }
+        }
+
+        assertThat(line(target(), "GETRANGE {b} 0 9").strip()).isEqualTo("$v" + (version - 1));
+    }
+
+    /// {@return a part of the payload of a slice}
+    static String operation(String... words) {
+        var payload = new StringBuilder(length(words.length));
+        for (String word : words) {
+            payload.append(length(word.length())).append(word);
+        }
+        return payload.toString();
+    }
+
+    private static String length(int value) {
+        return new String(
+                ByteBuffer.allocate(Integer.BYTES).putInt(Integer.reverseBytes(value)).array(),
+                StandardCharsets.ISO_8859_1);
+    }
+
+    private static String slice(RawConnection client, String step, String... words) {
+        return client.call(
+                "RESTORE",
+                "k",
+                "0",
+                words.length == 0 ? "" : operation(words),
+                "REPLACE",
+                "SLICE",
+                step);
     }
 
     @Test
