@@ -26,6 +26,7 @@ final class NodeRestart {
 
     private final StepContext context;
     private final Step.RestartNode step;
+    private final SyncProgress progress = new SyncProgress();
     private final HostPort address;
 
     NodeRestart(StepContext context, Step.RestartNode step) {
@@ -40,7 +41,8 @@ final class NodeRestart {
         } finally {
             context.meter().toRestart(null);
         }
-        context.await(step.text(), context.retry().dataDeadline(), this::inSync);
+        context.await(
+                step.text(), context.retry().dataDeadline(), progress::takeAdvance, this::inSync);
         context.await(step.text(), this::unchanged);
     }
 
@@ -56,7 +58,8 @@ final class NodeRestart {
         ClusterNode self = StepRunner.self(context, step.node());
         ClusterSnapshot snapshot = context.snapshot();
         ClusterNode member = snapshot.topology().node(self.id()).orElse(self);
-        return RollingRestart.problem(snapshot, member);
+        String lag = progress.observe(snapshot, self.id());
+        return lag != null ? lag : RollingRestart.problem(snapshot, member);
     }
 
     private @Nullable String unchanged() throws NodeException, Failure.StepFailed {

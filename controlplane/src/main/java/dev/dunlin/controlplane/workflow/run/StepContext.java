@@ -148,6 +148,12 @@ public record StepContext(
     /// Same, for something that may take this long.
     void await(String what, Duration deadline, Condition condition)
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
+        await(what, deadline, () -> false, condition);
+    }
+
+    /// Same, but the time starts again whenever `advanced` reports progress.
+    void await(String what, Duration deadline, BooleanSupplier advanced, Condition condition)
+            throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         long deadlineNs = pacer.nowNs() + deadline.toNanos();
         long safeNs = pacer.nowNs();
         while (true) {
@@ -171,6 +177,9 @@ public record StepContext(
                 return;
             }
             long nowNs = pacer.nowNs();
+            if (advanced.getAsBoolean()) {
+                deadlineNs = nowNs + deadline.toNanos();
+            }
             boolean late = nowNs - deadlineNs >= 0;
             if (obstacle == null) {
                 safeNs = nowNs;

@@ -209,19 +209,25 @@ final class StepRunner {
 
     private static void awaitReplicas(StepContext context, Step.AwaitReplicas step)
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
+        var progress = new SyncProgress();
         context.await(
                 step.text(),
                 context.retry().dataDeadline(),
+                progress::takeAdvance,
                 () -> {
+                    String missing = null;
+                    // All are asked, because one may wait for another's snapshot.
                     for (Step.Member replica : step.replicas()) {
                         var info = context.client().info(replica.address());
+                        progress.observeTransfer(replica.id(), info);
                         // A node that was promoted in the meantime has no primary to catch up with.
-                        if ("slave".equals(info.get("role"))
+                        if (missing == null
+                                && "slave".equals(info.get("role"))
                                 && !"up".equals(info.get("master_link_status"))) {
-                            return replica.address() + " is not connected to its primary yet";
+                            missing = replica.address() + " is not connected to its primary yet";
                         }
                     }
-                    return null;
+                    return missing;
                 });
     }
 
@@ -393,8 +399,11 @@ final class StepRunner {
     private static void promote(StepContext context, Step.Promote step)
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         var askedNs = new long[] {Long.MIN_VALUE};
+        var progress = new SyncProgress();
         context.await(
                 step.text(),
+                context.retry().deadline(),
+                progress::takeAdvance,
                 () -> {
                     ClusterNode self = self(context, step.replica());
                     if (self.isPrimary()) {
@@ -413,10 +422,16 @@ final class StepRunner {
                     // A node gives up a failover after five seconds; then the command has to be
                     // repeated.
                     if (askedNs[0] == Long.MIN_VALUE || nowNs - askedNs[0] >= 3 * REPEAT_NS) {
+                        ClusterSnapshot snapshot = context.snapshot();
+                        boolean forced = Preconditions.isForced(step, snapshot);
+                        String lag = forced ? null : progress.observe(snapshot, self.id());
+                        if (lag != null) {
+                            return lag;
+                        }
                         context.client()
                                 .failover(
                                         step.replica().address(),
-                                        Preconditions.isForced(step, context.snapshot())
+                                        forced
                                                 ? NodeClient.FailoverMode.FORCE
                                                 : NodeClient.FailoverMode.COORDINATED);
                         askedNs[0] = nowNs;
