@@ -10,7 +10,6 @@ import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -46,7 +45,7 @@ public enum Transport {
             "epoll",
             EpollSocketChannel.class,
             EpollServerSocketChannel.class,
-            EpollIoHandler::newFactory),
+            EpollHandler::newFactory),
     NIO("nio", NioSocketChannel.class, NioServerSocketChannel.class, NioIoHandler::newFactory);
 
     /// With one request for many connections, Netty renews the request at once when it has failed.
@@ -160,7 +159,7 @@ public enum Transport {
         return this == NIO || !Epoll.isAvailable()
                 ? BusTransport.nio()
                 : new BusTransport(
-                        EpollIoHandler.newFactory(),
+                        EpollHandler.newFactory(),
                         EpollServerSocketChannel::new,
                         EpollSocketChannel::new,
                         EPOLL.keepAliveOptions());
