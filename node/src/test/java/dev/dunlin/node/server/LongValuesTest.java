@@ -215,6 +215,26 @@ class LongValuesTest {
         }
     }
 
+    @SystemTest
+    @Test
+    void givenASmallHeap_whenASliceNeedsMoreAfterItsFirstWrite_thenItIsRefusedAndTheNodeStays()
+            throws Exception {
+        String slice =
+                SlicedMigrationTest.operation("HSET", "f", "v")
+                        + SlicedMigrationTest.operation(
+                                "HPEXPIREAT", "4000000000000", "FIELDS", "1", "x".repeat(24 << 20));
+        try (var node =
+                        ServerProcess.standalone(
+                                ServerProcess.memory("32m", "1g"), dir, "--appendonly yes");
+                var c = new RawConnection(node.port())) {
+            Await.until(
+                    "it has loaded",
+                    () -> c.call("RESTORE", "k", "0", "", "SLICE", "BEGIN").equals("+OK"));
+            assertThat(c.call("RESTORE", "k", "0", slice, "SLICE", "ADD")).contains("DUNLIN_HEAP");
+            assertThat(c.call("DBSIZE")).isEqualTo(":0");
+        }
+    }
+
     private ServerProcess withSmallHeap(String directMemory) throws Exception {
         return ServerProcess.standalone(ServerProcess.memory("48m", directMemory), dir);
     }
