@@ -131,6 +131,30 @@ jobs:
         with:
           name: planted-bugs
 
+  scale:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 130
+    strategy:
+      fail-fast: false
+      matrix:
+        scenarios:
+          - full
+          - keys list hash zset stream pending
+          - cache ttl clients nodes
+          - soak --minutes 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/toolchain
+      - run: sudo bin/dev setup
+      - run: sudo env TMPDIR=/mnt bin/dev scale ${{ matrix.scenarios }} --out target/scale
+        timeout-minutes: 115
+      - if: always()
+        uses: ./.github/actions/upload-reports
+        with:
+          name: scale-${{ strategy.job-index }}
+
   compose:
     runs-on: ubuntu-24.04
     timeout-minutes: 30

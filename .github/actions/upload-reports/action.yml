@@ -20,5 +20,6 @@ runs:
           target/chaos*
           target/logs
           target/planted-bugs
+          target/scale
           **/target/surefire-reports
         retention-days: 14

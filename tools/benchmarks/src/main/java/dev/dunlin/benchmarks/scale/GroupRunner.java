@@ -112,7 +112,7 @@ final class GroupRunner {
     /// Runs a task until it ends, a node dies, or the time is over.
     ///
     /// @return why it failed; empty if it did not
-    String watch(Sandbox sandbox, FutureTask<?> task, Supplier<String> phase)
+    private String watch(Sandbox sandbox, FutureTask<?> task, Supplier<String> phase)
             throws InterruptedException {
         Thread thread = Thread.ofPlatform().daemon().name("scenario").start(task);
         long deadline = System.nanoTime() + timeout.toNanos();

@@ -42,7 +42,8 @@ public final class MemoryGroup {
         return own;
     }
 
-    static MemoryGroup find(Path mount, List<String> memberships) throws IOException {
+    /// {@return the group that these lines of `/proc/PID/cgroup` name}
+    public static MemoryGroup find(Path mount, List<String> memberships) throws IOException {
         for (String controller : List.of("memory", "")) {
             for (String line : memberships) {
                 String[] fields = line.split(":", 3);
