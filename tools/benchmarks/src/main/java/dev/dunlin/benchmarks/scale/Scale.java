@@ -55,7 +55,7 @@ import picocli.CommandLine.Option;
                 """
 
                 It needs Linux, and root or a systemd session. At full size it needs an idle machine with 16 GB of memory
-                (24 GB for --pod 8Gi), ten times the pod's size free in $TMPDIR, and `ulimit -Hn` of 12,000.
+                (24 GB for --pod 8Gi), 20 GB (50 GB) free in $TMPDIR, and `ulimit -Hn` of 12,000.
 
                 Columns: seconds is the work alone. read ms and write ms are the longest waits. writes/s is what the writer
                 achieved, of about 3,000. peak MB is the resident memory of the largest node.
@@ -96,7 +96,8 @@ public final class Scale implements Callable<Integer> {
             paramLabel = "SHARE,...",
             split = ",",
             hideParamSyntax = true,
-            description = "Shares of the full size, from 0.001 to 1. Default: 0.1,1.")
+            description =
+                    "Shares of the full size, from 0.001 to 1. Default: 0.1,1. Below 0.1, the steady writes are slower too.")
     List<Double> sizes = List.of(0.1, 1.0);
 
     @Option(
@@ -285,6 +286,7 @@ public final class Scale implements Callable<Integer> {
                 Files.isExecutable(Path.of(launcher("dunlin-node"))),
                 "--checkout: " + checkout + " has no dunlin-node");
         MemoryGroup parent = MemoryGroup.own();
+        progress("rendering the chart, and preparing the launchers");
         Map<String, Deployment> deployments = new LinkedHashMap<>();
         for (Run run : runs) {
             if (!deployments.containsKey(run.variant().deployment())) {

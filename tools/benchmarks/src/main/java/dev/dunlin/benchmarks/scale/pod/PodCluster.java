@@ -94,6 +94,14 @@ public final class PodCluster {
     public void removeLastReplica() throws IOException, InterruptedException {
         Pod replica = replicas.removeLast();
         String id = replica.ask("CLUSTER", "MYID");
+        if (sandbox.deployment().lossless()) {
+            // No node forgets a member of an in-sync set, or a keeper.
+            for (Pod primary : primaries) {
+                Waits.until(
+                        primary + " has released " + replica,
+                        () -> primary.ask("CLUSTER", "DURABILITY", "RELEASE", id).equals("OK"));
+            }
+        }
         sandbox.remove(replica);
         for (Pod pod : pods()) {
             Waits.until(

@@ -66,7 +66,7 @@ public final class Program implements Closeable {
         return name + " ended with status " + process.exitValue() + ": " + tail();
     }
 
-    public String output() throws IOException {
+    private String output() throws IOException {
         return new String(Files.readAllBytes(output), UTF_8);
     }
 

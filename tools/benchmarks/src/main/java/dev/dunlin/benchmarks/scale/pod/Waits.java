@@ -33,6 +33,7 @@ public final class Waits {
     /// @throws InterruptedException with what was awaited, and the last error
     public static void until(String what, Condition condition) throws InterruptedException {
         String lastError = "";
+        long startNanos = System.nanoTime();
         try {
             while (true) {
                 try {
@@ -43,7 +44,10 @@ public final class Waits {
                 } catch (IOException notYet) {
                     lastError = " (" + notYet.getMessage() + ")";
                 }
-                pause();
+                // Polls cost the node CPU time. This pause adds at most 2% to a long wait.
+                Thread.sleep(
+                        Duration.ofNanos(
+                                Math.max(POLL.toNanos(), (System.nanoTime() - startNanos) / 50)));
             }
         } catch (InterruptedException _) {
             throw new InterruptedException("waiting until " + what + lastError);

@@ -28,7 +28,7 @@ final class ClusterWork {
         };
     }
 
-    static void migrate(Testbed bed, Measurement measurement)
+    static void migrate(Testbed bed, Measurement measurement, int lastSlot)
             throws IOException, InterruptedException {
         bed.prepare(0);
         Pod target = bed.cluster.primaries().get(1);
@@ -44,11 +44,11 @@ final class ClusterWork {
                                         "--to",
                                         target.address(),
                                         "--slots",
-                                        Keys.FIRST_SLOT + "-" + Keys.LAST_SLOT,
+                                        Keys.FIRST_SLOT + "-" + lastSlot,
                                         "--yes")
                                 .awaitSuccess();
                     } else {
-                        importAtomically(bed.cluster, target, Keys.LAST_SLOT);
+                        importAtomically(bed.cluster, target, lastSlot);
                     }
                 });
     }

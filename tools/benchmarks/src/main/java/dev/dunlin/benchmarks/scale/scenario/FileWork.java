@@ -2,6 +2,7 @@
 package dev.dunlin.benchmarks.scale.scenario;
 
 import dev.dunlin.benchmarks.scale.data.Model;
+import dev.dunlin.benchmarks.scale.data.Shape;
 import dev.dunlin.benchmarks.scale.pod.Pod;
 import dev.dunlin.benchmarks.scale.pod.Waits;
 import dev.dunlin.benchmarks.server.Directories;
@@ -71,7 +72,8 @@ final class FileWork {
         bed.prepare(0);
         Path backups = bed.sandbox.directory().resolve("backups");
         bed.cluster.clusterctl("backup", backups.toString()).awaitSuccess();
-        var target = new Testbed(bed.sandbox, Testbed.SHARDS, 0, "target-");
+        var target =
+                new Testbed(bed.sandbox, Testbed.SHARDS, bed.size, Shape.BLOCK_ITEMS, "target-");
         target.cluster.applyDurability();
         measurement.time(
                 target,

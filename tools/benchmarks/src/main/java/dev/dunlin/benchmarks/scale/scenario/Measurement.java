@@ -43,8 +43,11 @@ public final class Measurement {
         int[] owners = bed.cluster.owners();
         List<Integer> ports = bed.cluster.pods().stream().map(Pod::port).toList();
         List<Request> read = List.of(Request.of(Keys.FIRST_SLOT, "GET", Keys.of("steady", 0)));
-        var reader = new SteadyClient(owners, ports, disruption, () -> read);
-        var writer = new SteadyClient(owners, ports, disruption, bed::nextWrites);
+        var reader =
+                new SteadyClient(owners, ports, disruption, bed.batchesPerSecond(), () -> read);
+        var writer =
+                new SteadyClient(
+                        owners, ports, disruption, bed.batchesPerSecond(), bed::nextWrites);
         restartClock();
         clients = new Clients(reader, writer, startNanos);
         reader.start();

@@ -5,6 +5,7 @@ import static dev.dunlin.benchmarks.scale.scenario.Scenario.Rule.DURATION;
 import static dev.dunlin.benchmarks.scale.scenario.Scenario.Rule.DURATION_AND_WAIT;
 import static dev.dunlin.benchmarks.scale.scenario.Scenario.Rule.NONE;
 
+import dev.dunlin.benchmarks.scale.data.Keys;
 import dev.dunlin.benchmarks.scale.data.LargeKey;
 import dev.dunlin.benchmarks.scale.data.MixedKeys;
 import dev.dunlin.benchmarks.scale.data.Shape;
@@ -39,12 +40,6 @@ public final class Scenarios {
                     DURATION,
                     FileWork::start,
                     "a primary without a replica starts from its AOF");
-    private static final Scenario MIGRATION =
-            new Scenario(
-                    "migration",
-                    DURATION_AND_WAIT,
-                    ClusterWork::migrate,
-                    "all keys migrate to another shard");
 
     private Scenarios() {}
 
@@ -125,11 +120,20 @@ public final class Scenarios {
     }
 
     private static Group data(String name, String description, Shape shape, int items) {
+        int lastSlot = shape instanceof LargeKey ? Keys.FIRST_SLOT : Keys.LAST_SLOT;
         return new Group(
                 name,
                 description,
                 Testbed.filledWith(shape, items),
-                List.of(SYNC, SAVE, START, MIGRATION));
+                List.of(SYNC, SAVE, START, migration(lastSlot)));
+    }
+
+    private static Scenario migration(int lastSlot) {
+        return new Scenario(
+                "migration",
+                DURATION_AND_WAIT,
+                (bed, measurement) -> ClusterWork.migrate(bed, measurement, lastSlot),
+                "the data set's slots migrate to another shard");
     }
 
     private static Group full() {
@@ -174,7 +178,7 @@ public final class Scenarios {
                                 DURATION_AND_WAIT,
                                 ClusterWork::addNode,
                                 "clusterctl add-node --rebalance"),
-                        MIGRATION));
+                        migration(Keys.LAST_SLOT)));
     }
 
     private static Group clients() {

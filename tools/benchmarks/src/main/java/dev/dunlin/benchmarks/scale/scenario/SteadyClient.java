@@ -15,13 +15,13 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/// A cluster client that sends 100 batches a second, and repeats each request until it succeeds.
+/// A cluster client that sends batches at a steady rate, and repeats each request until it succeeds.
 ///
 /// A wait lasts from a batch's first attempt to its last reply. The client gives up after [#ERRORS_MAX] unexpected errors.
 ///
 /// Thread: its own. Others read its figures.
 final class SteadyClient {
-    private static final int BATCHES_PER_SECOND = 100;
+
     private static final int ERRORS_MAX = 10_000;
     private static final long IDLE = Long.MIN_VALUE;
 
@@ -29,6 +29,7 @@ final class SteadyClient {
     private final int[] owners;
     private final List<Integer> ports;
     private final Disruption disruption;
+    private final int batchesPerSecond;
     private final Supplier<List<Request>> batches;
     private final FutureTask<Boolean> task = new FutureTask<>(this::run);
     private final AtomicLong longestNanos = new AtomicLong();
@@ -45,10 +46,12 @@ final class SteadyClient {
             int[] owners,
             List<Integer> ports,
             Disruption disruption,
+            int batchesPerSecond,
             Supplier<List<Request>> batches) {
         this.owners = owners.clone();
         this.ports = ports;
         this.disruption = disruption;
+        this.batchesPerSecond = batchesPerSecond;
         this.batches = batches;
     }
 
@@ -89,7 +92,7 @@ final class SteadyClient {
     }
 
     private boolean run() throws IOException, InterruptedException {
-        var pace = new Pace(BATCHES_PER_SECOND);
+        var pace = new Pace(batchesPerSecond);
         try (connections) {
             do {
                 complete(batches.get());

@@ -89,13 +89,16 @@ final class SyncWork {
                     bed,
                     () -> {
                         Waits.until(
-                                "the standby has its first copy",
+                                "the copy begins",
                                 () ->
                                         !follower.isAlive()
-                                                || follower.output().contains("following: lag"));
+                                                || !standby.primary().ask("DBSIZE").equals("0"));
                         if (!follower.isAlive()) {
                             throw new IOException(follower.describeExit());
                         }
+                        // The first wait ends with the copy, and the second with the writes during
+                        // it.
+                        bed.awaitCaughtUp(standby.primary());
                         bed.awaitCaughtUp(standby.primary());
                     });
             bed.compareCopy(standby.primary());

@@ -27,6 +27,7 @@ public final class Testbed {
     private static final int NODES = 60;
     private static final int STEADY_KEYS = 50_000;
     private static final int STEADY_VALUE_BYTES = 1000;
+    private static final int BATCHES_PER_SECOND = 100;
     private static final int STEADY_WRITES_PER_BATCH = 30;
 
     /// The rest of `maxmemory` is for the backlog and the clients, which count towards it.
@@ -43,8 +44,9 @@ public final class Testbed {
     private final List<Model> dataSets = new ArrayList<>();
     private long usedBytes;
 
+    /// @param steadyKeys how many keys the steady writes use at full size
     /// @param prefix sets this cluster's keys apart from those that are restored into it
-    Testbed(Sandbox sandbox, int shards, double size, String prefix)
+    Testbed(Sandbox sandbox, int shards, double size, int steadyKeys, String prefix)
             throws IOException, InterruptedException {
         this.sandbox = sandbox;
         this.size = size;
@@ -53,13 +55,13 @@ public final class Testbed {
         steady =
                 fill(
                         new Strings(prefix + "steady", STEADY_VALUE_BYTES),
-                        scaled(STEADY_KEYS),
+                        scaled(steadyKeys),
                         Long.MAX_VALUE);
     }
 
     /// {@return a cluster with only the keys of the steady writes}
     static Testbed small(Sandbox sandbox, double size) throws IOException, InterruptedException {
-        var bed = new Testbed(sandbox, SHARDS, size, "");
+        var bed = new Testbed(sandbox, SHARDS, size, STEADY_KEYS, "");
         bed.cluster.applyDurability();
         return bed;
     }
@@ -67,7 +69,7 @@ public final class Testbed {
     static Testbed manyNodes(Sandbox sandbox, double size)
             throws IOException, InterruptedException {
         int shards = Math.max(SHARDS, (int) Math.round(NODES * size / 2));
-        var bed = new Testbed(sandbox, shards, size, "");
+        var bed = new Testbed(sandbox, shards, size, STEADY_KEYS, "");
         List<Pod> replicas = bed.cluster.join(shards);
         for (int i = 0; i < shards; i++) {
             Pod replica = replicas.get(i);
@@ -82,7 +84,7 @@ public final class Testbed {
     /// {@return a set-up with so many items at full size, or as many as fit}
     static Group.SetUp filledWith(Shape shape, int items) {
         return (sandbox, size) -> {
-            var bed = new Testbed(sandbox, SHARDS, size, "");
+            var bed = new Testbed(sandbox, SHARDS, size, STEADY_KEYS, "");
             bed.withoutFiles(
                     () -> bed.dataSets.add(bed.fill(shape, bed.scaled(items), bed.fullBytes())));
             bed.usedBytes = bed.primary().number("memory", "used_memory");
@@ -135,6 +137,11 @@ public final class Testbed {
         return Stream.concat(Stream.of(marker, steady), dataSets.stream())
                 .map(Model::copy)
                 .toList();
+    }
+
+    /// {@return the rate of the steady clients} It is the same at full size and at a tenth, and falls with smaller sizes.
+    int batchesPerSecond() {
+        return Math.min(BATCHES_PER_SECOND, scaled(10 * BATCHES_PER_SECOND));
     }
 
     /// {@return 30 KB of SETs, and one change of the data set}

@@ -76,7 +76,7 @@ class SteadyClientTest {
 
     private static SteadyClient start(
             int port, Disruption disruption, Supplier<List<Request>> batches) {
-        var client = new SteadyClient(new int[] {port}, List.of(port), disruption, batches);
+        var client = new SteadyClient(new int[] {port}, List.of(port), disruption, 100, batches);
         client.start();
         return client;
     }
