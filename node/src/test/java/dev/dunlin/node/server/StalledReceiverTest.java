@@ -9,6 +9,7 @@ import dev.dunlin.formats.rdb.RdbReader;
 import dev.dunlin.formats.rdb.RdbRecord;
 import dev.dunlin.formats.rdb.RdbSource;
 import dev.dunlin.formats.rdb.RdbValue;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,9 +28,8 @@ class StalledReceiverTest {
     @TempDir private Path dir;
 
     @Test
-    void
-            givenAReplicaThatReadsNothing_whenTheOtherKeysChange_thenWritesGoOnAndTheOldDataArrivesLater()
-                    throws Exception {
+    void givenAReplicaThatReadsNothing_whenAllDataChanges_thenWritesGoOnAndTheOldDataArrivesLater()
+            throws Exception {
         try (var node =
                         ServerProcess.standalone(
                                 ServerProcess.memory("64m", "64m"),
@@ -55,9 +55,19 @@ class StalledReceiverTest {
             for (int i = 0; i < KEYS; i++) {
                 assertThat(client.call("SET", "key" + i, "new")).isEqualTo("+OK");
             }
+            node.ask("DEL", "queue");
+            Await.until("the queue is dropped", () -> !node.info("lazyfreed_objects").equals("0"));
+            long keptBytes = keptBytes(node);
+            node.ask("CONFIG", "SET", "maxmemory", Long.toString(keptBytes));
+            Await.until(
+                    "a part of the queue on disk", () -> keptBytes(node) < keptBytes - 2_000_000);
 
             assertThat(oldValues(in)).isEqualTo(2 * KEYS);
         }
+    }
+
+    private static long keptBytes(ServerProcess node) {
+        return Long.parseLong(node.info("mem_not_counted_for_evict"));
     }
 
     private static int oldValues(InputStream in) throws IOException {
