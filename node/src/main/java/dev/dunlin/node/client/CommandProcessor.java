@@ -9,6 +9,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.command.CommandTable;
 import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.BufferLimits;
 import dev.dunlin.node.config.BufferShares;
@@ -406,7 +407,7 @@ public final class CommandProcessor {
                 return i == first ? start : requests.end(i - 1);
             }
             if (reply.takenBytes() > repliesBytesMax || !run(client, rows[i])) {
-                held.hold(client);
+                hold(client, called(rows[i]));
                 return i == first ? start : requests.end(i - 1);
             }
             if (limited && connection.limitOutput(reply.writtenBytes())) {
@@ -417,6 +418,15 @@ public final class CommandProcessor {
             }
         }
         return parsed;
+    }
+
+    private void hold(Client client, @Nullable Command command) {
+        ReplyRoomRules room = clientMemory.replies();
+        if (!room.mayQueueMore() && command != null && command.has(Flag.READONLY)) {
+            held.holdForRoom(client, room);
+        } else {
+            held.hold(client);
+        }
     }
 
     /// {@return whether the command may have to serve sockets while it runs, but cannot do so now}
