@@ -12,12 +12,31 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The file system of the operating system.
 ///
 /// Thread: any; each open file belongs to one thread, which must not be interrupted, because that would close the file.
 public final class SystemDisk implements Disk {
+    private static final Logger LOG = LoggerFactory.getLogger(SystemDisk.class);
+
+    /// Freeing a file takes up to a second for each GB.
+    static final long FREED_LATER_BYTES_MIN = 16 << 20;
+
+    private final Executor freeing;
+
+    public SystemDisk() {
+        this(task -> Thread.ofPlatform().name("file-delete").daemon().start(task));
+    }
+
+    /// @param freeing frees the space of large files that were deleted
+    SystemDisk(Executor freeing) {
+        this.freeing = freeing;
+    }
+
     @Override
     public OpenFile open(Path file, boolean empty) throws IOException {
         FileChannel channel =
@@ -75,9 +94,27 @@ public final class SystemDisk implements Disk {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
+    /// Replies wait for the thread that deletes. So a large file only loses its name here, and the last close frees its space.
     @Override
     public void delete(Path file) throws IOException {
-        Files.deleteIfExists(file);
+        if (file.toFile().length() < FREED_LATER_BYTES_MIN || !Files.isReadable(file)) {
+            Files.deleteIfExists(file);
+            return;
+        }
+        FileChannel last = FileChannel.open(file);
+        try {
+            Files.deleteIfExists(file);
+        } finally {
+            freeing.execute(() -> close(last, file));
+        }
+    }
+
+    private static void close(FileChannel last, Path file) {
+        try {
+            last.close();
+        } catch (IOException e) {
+            LOG.warn("deleted file not closed file={}", file, e);
+        }
     }
 
     @Override
