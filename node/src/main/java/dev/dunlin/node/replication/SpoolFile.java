@@ -34,6 +34,9 @@ final class SpoolFile implements AutoCloseable {
     /// Above this the caller should stop writing until it is called back.
     static final long PENDING_BYTES_HIGH = 4L << 20;
 
+    /// As in Redis. One sync of gigabytes at the end would delay every other user of the disk, such as an append-only file.
+    private static final long SYNC_BYTES = 8L << 20;
+
     private static final long PENDING_BYTES_LOW = 1L << 20;
     private static final Logger LOG = LoggerFactory.getLogger(SpoolFile.class);
 
@@ -54,6 +57,7 @@ final class SpoolFile implements AutoCloseable {
 
     // Used by the background task only.
     private @Nullable FileChannel file;
+    private long unsyncedBytes;
 
     /// @param onRoom called when the pending bytes have dropped again after they exceeded [#PENDING_BYTES_HIGH]
     SpoolFile(Path path, Executor background, EventLoop loop, Runnable onRoom) {
@@ -237,7 +241,11 @@ final class SpoolFile implements AutoCloseable {
         try {
             FileChannel out = open();
             while (bytes.isReadable()) {
-                bytes.readBytes(out, bytes.readableBytes());
+                unsyncedBytes += bytes.readBytes(out, bytes.readableBytes());
+            }
+            if (unsyncedBytes >= SYNC_BYTES) {
+                out.force(false);
+                unsyncedBytes = 0;
             }
             return null;
         } catch (IOException error) {
