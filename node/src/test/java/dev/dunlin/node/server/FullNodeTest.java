@@ -51,19 +51,29 @@ class FullNodeTest {
     private static final class Writer {
         final CompletableFuture<String> end = new CompletableFuture<>();
 
+        private final Runnable beforeBatch;
+
         Writer(int port) {
+            this(port, () -> {});
+        }
+
+        Writer(int port, Runnable beforeBatch) {
+            this.beforeBatch = beforeBatch;
             Thread.ofVirtual()
                     .start(() -> {
                         try (var c = new RawConnection(port)) {
                             end.complete(write(c));
                         } catch (UncheckedIOException e) {
                             end.complete("cut off: " + e.getMessage());
+                        } catch (AssertionError e) {
+                            end.completeExceptionally(e);
                         }
                     });
         }
 
         private String write(RawConnection c) {
             for (int round = 0; ; round++) {
+                beforeBatch.run();
                 var batch = new StringBuilder();
                 for (int i = 0; i < PIPELINE; i++) {
                     batch.append(RespClient.request("SET", "key:" + round + ":" + i, VALUE));
@@ -152,7 +162,7 @@ class FullNodeTest {
             replica.awaitLink();
             try (var _ = new Pinger(primary.port())) {
                 replica.freeze(true);
-                var writer = new Writer(primary.port());
+                var writer = new Writer(primary.port(), () -> awaitSpill(primary));
 
                 assertThat(writer.end.join()).startsWith("-OOM");
                 replica.freeze(false);
@@ -160,6 +170,13 @@ class FullNodeTest {
             assertSynced(primary, replica);
             assertThat(primary.info("sync_full")).isEqualTo("1");
         }
+    }
+
+    /// A replica is dropped if writes outrun the disk, which other tests may keep busy.
+    private static void awaitSpill(ServerProcess primary) {
+        Await.until(
+                "the log has left memory",
+                () -> Long.parseLong(primary.info("mem_total_replication_buffers")) < 9 << 20);
     }
 
     @Test
