@@ -32,7 +32,7 @@ public final class Observation {
     private final Flushes flushes = new Flushes();
     private @Nullable HotKeySession hotKeys;
     private long peakBytes;
-    private long startupBytes = -1;
+    private long startupBytes;
 
     /// @param transport how sockets are watched
     /// @param startMs time of the loop's clock
@@ -57,9 +57,6 @@ public final class Observation {
         commands.sample(commandsSoFar, steadyMs);
         received.sample(bytesReceived, steadyMs);
         sent.sample(bytesSent, steadyMs);
-        if (startupBytes < 0) {
-            startupBytes = usedBytes;
-        }
         notePeak(usedBytes);
     }
 
@@ -135,9 +132,13 @@ public final class Observation {
         return peakBytes;
     }
 
-    /// {@return the memory that was used when the node had started, in bytes}
+    public void startupBytes(long bytes) {
+        startupBytes = bytes;
+    }
+
+    /// {@return the memory that the node used before it had any data, in bytes}
     public long startupBytes() {
-        return Math.max(0, startupBytes);
+        return startupBytes;
     }
 
     public double commandsPerSecond() {

@@ -204,6 +204,7 @@ final class NodeParts {
         undo.add(auditLog::close);
         keyspace = newKeyspace();
         undo.add(keyspace::close);
+        observation.startupBytes(keyspace.usedBytes());
         keyspace.access().time(loop.steadyMs());
         pubSub = newPubSub();
         tracking = newTracking();

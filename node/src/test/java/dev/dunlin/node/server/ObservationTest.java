@@ -42,6 +42,21 @@ class ObservationTest {
     }
 
     @Test
+    void givenDataBeforeTheFirstTick_whenInfoIsRead_thenItIsNoStartupMemory() throws Exception {
+        c.call("SETRANGE", "large", "2000000", "x");
+        c.call("SAVE");
+        c.close();
+        node.close();
+        node = TestNodes.ready(dir, "hz", "1");
+        c = new RawConnection(node.port());
+        c.call("SET", "brief", "1", "PX", "1");
+        Await.until("a tick has deleted it", () -> c.call("DBSIZE").equals(":1"));
+
+        assertThat(Long.parseLong(TestNodes.info(node, "used_memory_dataset")))
+                .isGreaterThan(2_000_000);
+    }
+
+    @Test
     void givenThresholdZero_whenCommandsArePipelined_thenEachIsLoggedWithItsArguments() {
         c.call("CONFIG", "SET", "slowlog-log-slower-than", "0");
         c.call("SLOWLOG", "RESET");
