@@ -136,7 +136,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} sends its whole data set again and again"
-          description: "Run clusterctl check for the reason. If it names none, raise repl-backlog-size."
+          description: "Raise repl-backlog-size and the client-output-buffer-limit of replicas."
       - alert: DunlinMemoryNearlyFull
         expr: |-
           redis_memory_used_bytes{job=~".*dunlin.*"} / (redis_memory_max_bytes{job=~".*dunlin.*"} > 0) > 0.9
