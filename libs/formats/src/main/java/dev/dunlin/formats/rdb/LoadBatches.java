@@ -24,9 +24,6 @@ public final class LoadBatches {
     /// A longer string is a step of its own, which avoids copying it.
     private static final int RUN_STRING_BYTES_MAX = 4096;
 
-    /// Initial size of a run.
-    private static final int RUN_BYTES = 64 * 1024;
-
     private final RdbReader reader;
     private final int bytesMax;
     private final int stepsMax;
@@ -36,6 +33,9 @@ public final class LoadBatches {
 
     /// The last step, as long as more strings can be added to it.
     private @Nullable StringRun run;
+
+    /// A run begins as large as the previous one has become. Between collections, it has only a few strings.
+    private int lastRunBytes;
 
     private int db;
     private boolean ended;
@@ -144,13 +144,14 @@ public final class LoadBatches {
         }
         StringRun into = run;
         if (into == null || into.db() != entry.db()) {
-            into = new StringRun(entry.db(), Math.min(RUN_BYTES, bytesMax));
+            into = new StringRun(entry.db(), lastRunBytes);
             add(new LoadStep.PutStrings(into), 0);
             run = into;
         }
         int before = into.bytes();
         into.add(entry.key(), value, entry.expireAtMs());
         bytes += into.bytes() - before;
+        lastRunBytes = into.bytes();
         return true;
     }
 

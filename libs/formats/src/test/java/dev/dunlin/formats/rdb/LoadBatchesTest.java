@@ -181,4 +181,25 @@ class LoadBatchesTest {
         all(batches);
         assertThatThrownBy(batches::next).isInstanceOf(IllegalStateException.class);
     }
+
+    @Test
+    void givenStringsBetweenCollections_whenCutIntoBatches_thenTheirRunsTakeLittleHeap()
+            throws Exception {
+        String stringAndSet = "00 0161 0162 02 0163 01 0164 ";
+        byte[] file =
+                RdbText.unhex(
+                        "524544495330303130 " + stringAndSet.repeat(500) + "ff 0000000000000000");
+
+        LoadBatch only = batches(file, 256 << 10, 1024).next();
+
+        long runBytes =
+                only.steps().stream()
+                        .mapToLong(step ->
+                                step instanceof LoadStep.PutStrings(StringRun run)
+                                        ? run.packed().length
+                                        : 0)
+                        .sum();
+        assertThat(only.steps()).hasSize(1000);
+        assertThat(runBytes).isBetween(1L, 2 * only.bytes());
+    }
 }
