@@ -232,7 +232,7 @@ public final class Directives {
     public static final Setting<Integer> MIN_REPLICAS_MAX_LAG = REPLICATION.mutable("min-replicas-max-lag", integer(0, MAX), 10,
             "a replica counts as connected for this many seconds after its last acknowledgement", "min-slaves-max-lag");
     public static final Setting<Long> REPL_BACKLOG_BYTES = REPLICATION.mutable("repl-backlog-size", memory(1), 64L << 20,
-            "bytes of the replication stream kept for replicas that reconnect; at least 16kb are kept. Unless the configuration file or the command line names it, 64mb is reduced to fit the node: to a sixteenth of `maxmemory` beyond 128mb, a third of buffer memory, or 256mb for all nodes of a process, but not below 1mb. INFO shows the result");
+            "bytes of the replication stream kept for replicas that reconnect; at least 16kb are kept. Unless the configuration file or the command line names it, 64mb is reduced to fit the node: to a sixteenth of `maxmemory` beyond 128mb, a third of buffer memory, or 256mb for all nodes of a process, but not below 1mb. With `maxmemory` and no `allkeys` policy, only 1mb of that default is reserved, and the rest uses free memory. INFO shows the reserved size");
     public static final Setting<Long> REPL_BACKLOG_TTL = REPLICATION.mutable("repl-backlog-ttl", longInteger(0, Long.MAX_VALUE), 3600L,
             "seconds after the last replica has gone until the backlog is freed; 0 for never. In a cluster it is kept while the shard has other nodes");
     public static final Setting<Long> REPL_SPILL_LIMIT = REPLICATION.mutable("repl-spill-limit", memory(0), 4L << 30,

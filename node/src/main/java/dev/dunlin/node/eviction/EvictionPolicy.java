@@ -54,4 +54,9 @@ public enum EvictionPolicy {
     public Order order() {
         return order;
     }
+
+    /// {@return whether a node can always make room}
+    public boolean evictsAnyKey() {
+        return !onlyExpiring && order != Order.NONE;
+    }
 }

@@ -171,7 +171,9 @@ final class LogSpill implements AutoCloseable {
         freeFiles();
         LogReader from = oldestInMemory();
         long bytes =
-                from == null ? 0 : LagRules.batchBytes(limit, from.available(), log.backlogBytes());
+                from == null
+                        ? 0
+                        : LagRules.batchBytes(limit, from.available(), log.extendedBacklogBytes());
         if (from == null || bytes == 0) {
             writeError = null;
             return;
@@ -257,13 +259,14 @@ final class LogSpill implements AutoCloseable {
 
     private void limitPeak() {
         LogReader oldest = oldestInMemory();
-        if (oldest == null || !LagRules.isPeak(limit, oldest.available(), log.backlogBytes())) {
+        if (oldest == null
+                || !LagRules.isPeak(limit, oldest.available(), log.extendedBacklogBytes())) {
             peakSinceMs = OptionalLong.empty();
         } else if (peakSinceMs.isEmpty()) {
             peakSinceMs = OptionalLong.of(host.steadyMs());
         } else if (host.steadyMs() - peakSinceMs.getAsLong() > LagRules.PEAK_MS_MAX) {
             for (FeedReader reader : List.copyOf(readers)) {
-                if (LagRules.isPeak(limit, reader.available(), log.backlogBytes())) {
+                if (LagRules.isPeak(limit, reader.available(), log.extendedBacklogBytes())) {
                     reader.fail(outOfMemory());
                 }
             }
@@ -273,7 +276,8 @@ final class LogSpill implements AutoCloseable {
     private void dropReadersOverLimit() {
         boolean diskWorks = writeError == null;
         for (FeedReader reader : List.copyOf(readers)) {
-            if (LagRules.isOverLimit(limit, reader.available(), log.backlogBytes(), diskWorks)) {
+            if (LagRules.isOverLimit(
+                    limit, reader.available(), log.extendedBacklogBytes(), diskWorks)) {
                 reader.fail(diskWorks ? overSpillLimit() : outOfMemory());
             }
         }

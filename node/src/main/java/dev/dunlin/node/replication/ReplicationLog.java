@@ -94,6 +94,7 @@ public final class ReplicationLog implements AutoCloseable {
 
     private long published;
     private long backlogBytes;
+    private long extendedBacklogBytes;
     private boolean backlogActive;
 
     /// Offset at which the backlog was enabled or the log was reset. Older bytes do not belong to the backlog.
@@ -479,6 +480,17 @@ public final class ReplicationLog implements AutoCloseable {
         trim();
     }
 
+    /// Lets the backlog grow beyond [#backlogBytes] up to this size, while that memory is free.
+    public void extendBacklog(long bytes) {
+        extendedBacklogBytes = bytes;
+        trim();
+    }
+
+    /// {@return the size of the backlog, with its extension}
+    long extendedBacklogBytes() {
+        return Math.max(backlogBytes, extendedBacklogBytes);
+    }
+
     // ---- Readers ----
 
     /// Opens a reader at `offset`, which must still be in the log: `backlogFirstByte() - 1 <= offset <= offset()`.
@@ -587,7 +599,7 @@ public final class ReplicationLog implements AutoCloseable {
     }
 
     private long keptBytesWanted() {
-        return backlogActive ? backlogBytes : 0;
+        return backlogActive ? extendedBacklogBytes() : 0;
     }
 
     private void updateActive() {

@@ -9,7 +9,7 @@ import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.replication.LogReaderLimit;
 import dev.dunlin.node.replication.ReplicationConfig;
-import dev.dunlin.node.replication.ReplicationLog;
+import dev.dunlin.node.upkeep.BacklogSize;
 import java.util.Optional;
 
 /// Reads the configuration of replication from the directives.
@@ -20,6 +20,7 @@ public final class ReplicationSettings {
         Directives.REPL_PING_REPLICA_PERIOD,
         Directives.REPL_BACKLOG_BYTES,
         Directives.MAX_MEMORY,
+        Directives.MAX_MEMORY_POLICY,
         Directives.REPL_SPILL_LIMIT,
         Directives.REPL_BACKLOG_TTL,
         Directives.REPL_DISKLESS_SYNC,
@@ -37,12 +38,6 @@ public final class ReplicationSettings {
         NetworkDirectives.TLS_REPLICATION
     };
 
-    // Limits of the default backlog, which takes its memory from the keys.
-    private static final long SMALL_NODE_BYTES = 128L << 20;
-    private static final int MAX_MEMORY_PART = 16;
-    private static final int BUFFER_MEMORY_PART = 3;
-    private static final long PROCESS_BACKLOG_BYTES_MAX = 256L << 20;
-
     private ReplicationSettings() {}
 
     static ReplicationConfig read(Settings settings) {
@@ -55,7 +50,7 @@ public final class ReplicationSettings {
         return new ReplicationConfig(
                 ms(settings.get(Directives.REPL_TIMEOUT)),
                 ms(settings.get(Directives.REPL_PING_REPLICA_PERIOD)),
-                backlogBytes(settings, BufferShares.ofProcess()),
+                BacklogSize.of(settings, BufferShares.ofProcess()).reservedBytes(),
                 ms(settings.get(Directives.REPL_BACKLOG_TTL)),
                 settings.get(Directives.REPL_DISKLESS_SYNC),
                 snapshotDelayMs(settings),
@@ -69,23 +64,6 @@ public final class ReplicationSettings {
                 announcedPort == 0 ? listeningPort(settings) : announcedPort,
                 some(settings.get(Directives.REPLICA_ANNOUNCE_IP)),
                 settings.get(Directives.REPLICA_REFUSE_OLDER_PRIMARY));
-    }
-
-    /// {@return `repl-backlog-size`} The default is reduced on a small node, but not below that of Redis.
-    static long backlogBytes(Settings settings, BufferShares shares) {
-        Setting<Long> directive = Directives.REPL_BACKLOG_BYTES;
-        long wanted = settings.get(directive);
-        if (wanted != directive.defaultValue() || settings.isGiven(directive)) {
-            return Math.max(wanted, ReplicationLog.BACKLOG_BYTES_MIN);
-        }
-        long room =
-                Math.min(PROCESS_BACKLOG_BYTES_MAX, shares.directBytes() / BUFFER_MEMORY_PART)
-                        / settings.nodesInProcess();
-        long maxMemory = settings.get(Directives.MAX_MEMORY);
-        if (maxMemory > 0) {
-            room = Math.min(room, (maxMemory - SMALL_NODE_BYTES) / MAX_MEMORY_PART);
-        }
-        return Math.clamp(room, ReplicationLog.BACKLOG_BYTES, wanted);
     }
 
     /// {@return the port at which the primary could replicate from this node}

@@ -4,6 +4,7 @@ package dev.dunlin.node.upkeep;
 import dev.dunlin.node.client.ClientMemory;
 import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.command.stats.KeyspaceStats;
+import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
 /// ```
 /// counted        keys, their tables | clients' buffers | the log, up to the size of its backlog
 /// not counted    what the log keeps beyond that for slow replicas: evicting keys would only make it longer
+///                the part of the backlog that only uses free memory (BacklogSize)
 ///                deleted data that a running snapshot still has to write
 /// ```
 ///
@@ -58,6 +60,7 @@ public final class MemoryLimit {
     private static final Setting<?>[] SETTINGS = {
         Directives.MAX_MEMORY,
         Directives.MAX_MEMORY_POLICY,
+        Directives.REPL_BACKLOG_BYTES,
         Directives.IMPORT_MODE,
         Directives.MAX_MEMORY_SAMPLES,
         Directives.EVICTION_TENACITY,
@@ -83,6 +86,7 @@ public final class MemoryLimit {
     private final long dataBytesMax;
 
     private long limitBytes;
+    private long backlogBytesWanted;
     private long timeLimitNs;
     private ResidentRules rules = new ResidentRules(0);
 
@@ -141,6 +145,7 @@ public final class MemoryLimit {
                         settings.get(Directives.LFU_LOG_FACTOR),
                         settings.get(Directives.LFU_DECAY_TIME));
         limitBytes = settings.get(Directives.MAX_MEMORY);
+        backlogBytesWanted = BacklogSize.of(settings, BufferShares.ofProcess()).wantedBytes();
         rules = new ResidentRules(limitBytes);
         dataBytesBefore = dataBytes();
         timeLimitNs = EvictionTime.limitNanos(settings.get(Directives.EVICTION_TENACITY));
@@ -176,6 +181,8 @@ public final class MemoryLimit {
             logBytes = Math.min(log.memoryBytes(), log.backlogBytes());
             clients.measure();
         }
+        long freeBytes = limitBytes - keyspace.usedBytes() - clients.measuredBytes();
+        log.extendBacklog(Math.clamp(freeBytes, 0, backlogBytesWanted));
     }
 
     /// {@return whether the node can keep a migrated key that it has just built, without evicting}

@@ -71,9 +71,7 @@ class LaggingReplicaTest {
     private void write(int megabytes) {
         for (int i = 0; i < megabytes; i++) {
             assertThat(ask(primary, "RPUSH", "new", i + VALUE)).startsWith(":");
-            Await.until(
-                    "the log has left memory",
-                    () -> Long.parseLong(info(primary, "repl_backlog_histlen")) < 6 * MB);
+            Await.until("the log has left memory", () -> backlogBytes() < 6 * MB);
         }
     }
 
@@ -223,5 +221,30 @@ class LaggingReplicaTest {
                 socket.close();
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"noeviction", "volatile-lru"})
+    void givenTheDefaultBacklog_whenKeysNeedItsMemory_thenItShrinksAndNoWriteIsRefused(
+            String policy) {
+        set("maxmemory", "256mb");
+        set("maxmemory-policy", policy);
+        ask(replica, "REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
+        TestNodes.awaitLink(replica);
+        ask(replica, "REPLICAOF", "NO", "ONE");
+        TestNodes.awaitInfo(primary, "connected_slaves", "0");
+        for (int i = 0; i < 10; i++) {
+            ask(primary, "SET", "small", VALUE);
+        }
+        assertThat(backlogBytes()).isBetween(8L * MB, 9L * MB);
+
+        ask(primary, "SETRANGE", "large", Integer.toString(250 * MB), "x");
+
+        Await.until("the backlog has shrunk", () -> backlogBytes() < 6 * MB);
+        assertThat(ask(primary, "SET", "other", "value")).isEqualTo("+OK");
+    }
+
+    private long backlogBytes() {
+        return Long.parseLong(info(primary, "repl_backlog_histlen"));
     }
 }

@@ -32,7 +32,11 @@ public record NodeMemory(
 
     public static NodeMemory of(Map<String, String> info) {
         long used = number(info, "used_memory") - number(info, "mem_not_counted_for_evict");
-        long backlog = number(info, "mem_replication_backlog");
+        // What the log has beyond the backlog's size is not in `used`.
+        long backlog =
+                Math.min(
+                        number(info, "mem_replication_backlog"),
+                        Info.number(info, "repl_backlog_size", UNLIMITED));
         long other =
                 number(info, "used_memory_startup") + number(info, "mem_clients_normal") + backlog;
         long maxMemory = number(info, "maxmemory");

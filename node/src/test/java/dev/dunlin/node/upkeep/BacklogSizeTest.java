@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.node.server;
+package dev.dunlin.node.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ReplicationSettingsTest {
+class BacklogSizeTest {
     @ParameterizedTest
     @CsvSource({
         "0, 4096, 1, , 64",
@@ -31,7 +31,7 @@ class ReplicationSettingsTest {
             settings.parse("repl-backlog-size", List.of(given));
         }
 
-        assertThat(ReplicationSettings.backlogBytes(settings, new BufferShares(directMb << 20)))
+        assertThat(BacklogSize.of(settings, new BufferShares(directMb << 20)).wantedBytes())
                 .isEqualTo(expectedMb << 20);
     }
 }
