@@ -4,8 +4,6 @@ package dev.dunlin.formats.resp;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,7 +19,6 @@ import java.util.List;
 ///
 /// Thread: one reader and one writer.
 public final class RespClient implements Closeable {
-    private static final int BUFFER_BYTES = 64 << 10;
     private static final byte[] LINE_END = {'\r', '\n'};
 
     private final ReplyReader replies;
@@ -49,8 +46,8 @@ public final class RespClient implements Closeable {
             socket.setSoTimeout(timeoutMs);
             socket.setTcpNoDelay(true);
             return new RespClient(
-                    new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES),
-                    new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES),
+                    UnlockedStreams.buffered(socket.getInputStream()),
+                    UnlockedStreams.buffered(socket.getOutputStream()),
                     socket,
                     lengthMax);
         } catch (IOException e) {
