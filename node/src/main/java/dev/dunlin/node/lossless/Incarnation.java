@@ -7,6 +7,7 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.persistence.AppendOnlyFile;
 import dev.dunlin.node.persistence.FileHealth;
+import dev.dunlin.node.persistence.aof.AofDirectory;
 import dev.dunlin.node.persistence.aof.Disk;
 import dev.dunlin.node.persistence.aof.IncarnationFile;
 import dev.dunlin.node.replication.Replication;
@@ -35,6 +36,7 @@ public final class Incarnation {
     private final Replication replication;
     private final AppendOnlyFile appendOnly;
     private final FileHealth health;
+    private final AofDirectory directory;
     private final IncarnationFile file;
     private final Executor background;
     private final RandomGenerator random;
@@ -67,12 +69,14 @@ public final class Incarnation {
         this.replication = replication;
         this.appendOnly = appendOnly;
         this.health = health;
-        this.file =
-                new IncarnationFile(
+        this.directory =
+                new AofDirectory(
                         disk,
                         Path.of(
                                 settings.get(Directives.DIR),
-                                settings.get(Directives.APPEND_DIR_NAME)));
+                                settings.get(Directives.APPEND_DIR_NAME)),
+                        settings.get(Directives.APPEND_FILE_NAME));
+        this.file = new IncarnationFile(directory);
         this.background = background;
         this.random = random;
         this.onChange = onChange;
@@ -83,6 +87,7 @@ public final class Incarnation {
 
     /// Refuses to start a member of an in-sync set without its append-only file, which would end its membership. Any thread but the loop.
     public void requireAppendOnly() throws IOException {
+        directory.adoptMarks();
         if (settings.get(Directives.CLUSTER_ENABLED)
                 && !settings.get(Directives.APPEND_ONLY)
                 && file.exists()) {

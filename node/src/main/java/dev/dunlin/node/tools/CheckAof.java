@@ -14,6 +14,7 @@ import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbReader;
 import dev.dunlin.formats.rdb.RdbRecord;
 import dev.dunlin.formats.rdb.RdbSource;
+import dev.dunlin.node.persistence.aof.AofDirectory;
 import dev.dunlin.node.persistence.aof.IncarnationFile;
 import dev.dunlin.node.persistence.aof.SystemDisk;
 import java.io.BufferedReader;
@@ -27,7 +28,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// `dunlin-node check-aof`: checks whether an append-only file can be loaded, and can repair it. Its
@@ -398,9 +398,9 @@ public final class CheckAof {
 
     private static void truncate(Path path, long bytes) throws IOException {
         // The files may lose acknowledged writes, so the node must leave its in-sync set.
-        new IncarnationFile(
-                        new SystemDisk(), Objects.requireNonNull(path.toAbsolutePath().getParent()))
-                .delete();
+        AofDirectory directory = AofDirectory.ofFile(new SystemDisk(), path);
+        directory.adoptMarks();
+        new IncarnationFile(directory).delete();
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
             channel.truncate(bytes);
             channel.force(true);

@@ -264,4 +264,22 @@ class DamagedFilesTest {
         String line = Files.readAllLines(files.resolve("appendonly.aof.manifest")).getLast();
         return files.resolve(line.split(" ", -1)[1]);
     }
+
+    @Test
+    void
+            givenAFlushallThatWasEditedOut_whenTheBackgroundCheckRewritesTheFile_thenTheEditedOneIsKept()
+                    throws Exception {
+        Node node = start("appendfsync", "always");
+        fill(node);
+        ask(node, "FLUSHALL");
+        replace(dir.resolve(INCREMENT), "*1\r\n$8\r\nFLUSHALL\r\n", "");
+
+        ask(node, "CONFIG", "SET", "file-check-interval", "1");
+
+        Await.until("the file is replaced", () -> Files.notExists(dir.resolve(INCREMENT)));
+        assertThat(dir.resolve("appendonlydir.damaged/appendonly.aof.1.incr.aof"))
+                .content(ISO_8859_1)
+                .contains(PAGE)
+                .doesNotContain("FLUSHALL");
+    }
 }

@@ -32,6 +32,7 @@ public final class AofFiles {
     private final Path home;
     private final Path directory;
     private final String prefix;
+    private final AofDirectory own;
     private AofManifest manifest = AofManifest.EMPTY;
 
     /// Whether the manifest on disk may differ from ours, because a change has failed or it was missing.
@@ -48,6 +49,7 @@ public final class AofFiles {
         this.home = home;
         this.directory = home.resolve(directoryName);
         this.prefix = prefix;
+        this.own = new AofDirectory(disk, directory, prefix);
     }
 
     public AofManifest manifest() {
@@ -67,7 +69,7 @@ public final class AofFiles {
     }
 
     SyncedMark syncedMark() {
-        return new SyncedMark(disk, directory);
+        return new SyncedMark(own);
     }
 
     /// Records how many bytes of the last increment are on disk.
@@ -88,6 +90,7 @@ public final class AofFiles {
     ///
     /// @throws DamagedFileException when it is invalid, names a file that is missing, or is missing while it is needed
     public void find() throws IOException {
+        own.adoptMarks();
         if (disk.exists(manifestPath())) {
             readManifest();
         } else {
@@ -123,7 +126,7 @@ public final class AofFiles {
     /// @param validBytes how much of `file` is complete
     /// @throws DamagedFileException when bytes are missing
     public void requireSynced(AofFile file, long validBytes) throws IOException {
-        IncarnationFile incarnation = new IncarnationFile(disk, directory);
+        IncarnationFile incarnation = new IncarnationFile(own);
         SyncedMark.Place synced = incarnation.exists() ? syncedMark().read() : null;
         AofFile last = manifest.lastIncrement();
         if (synced == null) {
@@ -202,7 +205,7 @@ public final class AofFiles {
         LOG.info("append-only file moved into its directory file={}", prefix);
     }
 
-    /// Moves the directory aside if it has files to load, because others are about to take their place. One that was moved aside
+    /// Moves the files aside if there are any to load, because others are about to take their place. What was moved aside
     /// before is deleted.
     void moveAside() throws IOException {
         if (manifest.toLoad().isEmpty()) {
@@ -210,27 +213,25 @@ public final class AofFiles {
         }
         // A directory that was assembled from other locations must be complete before it is moved.
         settle();
-        LOG.warn("kept an append-only file that was not loaded directory={}", moveTo(".old"));
+        LOG.warn(
+                "kept an append-only file that was not loaded directory={}", own.moveAside(".old"));
+        manifest = AofManifest.EMPTY;
     }
 
     /// Same as [#moveAside], for files that are damaged.
     void moveDamagedAside() throws IOException {
-        if (!disk.names(directory).isEmpty()) {
-            LOG.warn("kept a damaged append-only file directory={}", moveTo(".damaged"));
+        if (!own.isEmpty()) {
+            LOG.warn("kept a damaged append-only file directory={}", own.moveAside(".damaged"));
         }
         manifest = AofManifest.EMPTY;
         unsettled = false;
     }
 
-    private Path moveTo(String suffix) throws IOException {
-        Path kept = directory.resolveSibling(directory.getFileName() + suffix);
-        for (String name : disk.names(kept)) {
-            disk.delete(kept.resolve(name));
+    /// Keeps damaged files that are still in use. Somebody may have edited them, so that they have keys which are no longer in memory.
+    void keepDamaged() throws IOException {
+        if (!own.ownNames().isEmpty()) {
+            LOG.warn("kept a damaged append-only file directory={}", own.linkAside(".damaged"));
         }
-        disk.rename(directory, kept);
-        disk.syncDirectory(home);
-        manifest = AofManifest.EMPTY;
-        return kept;
     }
 
     private void createDirectory() throws IOException {

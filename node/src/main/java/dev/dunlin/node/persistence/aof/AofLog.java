@@ -249,9 +249,14 @@ public final class AofLog {
                 _ -> loop.execute(() -> onDone.accept(requireNonNull(found.get()))));
     }
 
-    /// The files were found damaged, so they need a new base.
+    /// The files were found damaged, so they are kept, and replaced by a new base.
     public void distrust() {
-        writer.perform((_, appender) -> appender.distrust(), _ -> {});
+        writer.perform(
+                (files, appender) -> {
+                    appender.distrust();
+                    files.keepDamaged();
+                },
+                _ -> {});
     }
 
     /// Makes everything logged so far durable.

@@ -53,6 +53,11 @@ public interface Disk {
     /// Copies a file, and makes the content of the copy durable. It replaces any file that has the new name.
     void copy(Path from, Path to) throws IOException;
 
+    /// Gives a file a second name, which must be free. A file system without hard links makes a copy.
+    default void link(Path from, Path to) throws IOException {
+        copy(from, to);
+    }
+
     void createDirectory(Path directory) throws IOException;
 
     /// Renames a file. It replaces any file that has the new name.

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: any, one at a time. Every method may wait for the disk.
 public final class IncarnationFile {
-    public static final String NAME = "incarnation";
+    static final String NAME = "incarnation";
 
     private static final int BYTES_MAX = 64;
     private static final Pattern CONTENT = Pattern.compile("([1-9][0-9]{0,17}) ([0-9]{1,18})\n");
@@ -28,11 +28,10 @@ public final class IncarnationFile {
     private final Path directory;
     private final Path file;
 
-    /// @param directory that of the append-only files
-    public IncarnationFile(Disk disk, Path directory) {
-        this.disk = disk;
-        this.directory = directory;
-        this.file = directory.resolve(NAME);
+    public IncarnationFile(AofDirectory directory) {
+        this.disk = directory.disk();
+        this.directory = directory.path();
+        this.file = directory.mark(NAME);
     }
 
     /// {@return a new incarnation}
@@ -63,7 +62,7 @@ public final class IncarnationFile {
 
     /// Replaces the file atomically, and returns when that is durable.
     public void write(Content content) throws IOException {
-        Path temporary = directory.resolve(NAME + ".tmp");
+        Path temporary = directory.resolve(file.getFileName() + ".tmp");
         ByteBuffer[] bytes = {
             ByteBuffer.wrap(
                     (content.incarnation() + " " + content.offset() + "\n")

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: the one that owns the files.
 final class SyncedMark implements AutoCloseable {
-    private static final String NAME = "synced";
+    static final String NAME = "synced";
     private static final int BYTES_MAX = 64;
     private static final Pattern CONTENT = Pattern.compile("([0-9a-f]{16}) ([0-9a-f]{16}) ");
 
@@ -32,9 +32,9 @@ final class SyncedMark implements AutoCloseable {
     private Disk.@Nullable OpenFile open;
     private @Nullable Place written;
 
-    SyncedMark(Disk disk, Path directory) {
-        this.disk = disk;
-        this.file = directory.resolve(NAME);
+    SyncedMark(AofDirectory directory) {
+        this.disk = directory.disk();
+        this.file = directory.mark(NAME);
     }
 
     /// {@return the mark, or null when the file is missing or damaged}

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -81,6 +82,15 @@ public final class SystemDisk implements Disk {
         Files.copy(from, to, StandardCopyOption.REPLACE_EXISTING);
         try (OpenFile copy = open(to, false)) {
             copy.sync();
+        }
+    }
+
+    @Override
+    public void link(Path from, Path to) throws IOException {
+        try {
+            Files.createLink(to, from);
+        } catch (UnsupportedOperationException | FileSystemException _) {
+            copy(from, to);
         }
     }
 
