@@ -23,8 +23,14 @@ public final class PodCluster {
 
     /// Starts primaries with equal shares of the slots, and waits until they serve.
     public PodCluster(Sandbox sandbox, int shards) throws IOException, InterruptedException {
+        this(sandbox, shards, 0);
+    }
+
+    /// Same, with further members that have no slots. All start before any meets another, because the bus takes CPU time from the starts.
+    public PodCluster(Sandbox sandbox, int shards, int spares)
+            throws IOException, InterruptedException {
         this.sandbox = sandbox;
-        List<Pod> started = start(shards);
+        List<Pod> started = start(shards + spares);
         for (int i = 0; i < shards; i++) {
             int first = Math.ceilDiv(i * Slot.COUNT, shards);
             int last = Math.ceilDiv((i + 1) * Slot.COUNT, shards) - 1;

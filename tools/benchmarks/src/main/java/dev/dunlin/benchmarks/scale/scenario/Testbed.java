@@ -48,9 +48,14 @@ public final class Testbed {
     /// @param prefix sets this cluster's keys apart from those that are restored into it
     Testbed(Sandbox sandbox, int shards, double size, int steadyKeys, String prefix)
             throws IOException, InterruptedException {
+        this(sandbox, new PodCluster(sandbox, shards), size, steadyKeys, prefix);
+    }
+
+    private Testbed(Sandbox sandbox, PodCluster cluster, double size, int steadyKeys, String prefix)
+            throws IOException {
         this.sandbox = sandbox;
         this.size = size;
-        cluster = new PodCluster(sandbox, shards);
+        this.cluster = cluster;
         marker = fill(new Strings(prefix + "marker", 8), Shape.BLOCK_ITEMS, Long.MAX_VALUE);
         steady =
                 fill(
@@ -69,8 +74,10 @@ public final class Testbed {
     static Testbed manyNodes(Sandbox sandbox, double size)
             throws IOException, InterruptedException {
         int shards = Math.max(SHARDS, (int) Math.round(NODES * size / 2));
-        var bed = new Testbed(sandbox, shards, size, STEADY_KEYS, "");
-        List<Pod> replicas = bed.cluster.join(shards);
+        var bed =
+                new Testbed(
+                        sandbox, new PodCluster(sandbox, shards, shards), size, STEADY_KEYS, "");
+        List<Pod> replicas = bed.cluster.primaries().subList(shards, 2 * shards);
         for (int i = 0; i < shards; i++) {
             Pod replica = replicas.get(i);
             bed.cluster.replicate(replica, bed.cluster.primaries().get(i));
