@@ -135,12 +135,7 @@ public final class Connection implements AutoCloseable {
         }
     }
 
-    /// Runs a control plane in this process over the cluster that `seed` belongs to.
-    public static Connection inProcess(String seed, Path dataDirectory, NodeLogin login) {
-        return inProcess(List.of(seed), dataDirectory, login);
-    }
-
-    /// Same, and one of the seeds must answer.
+    /// Runs a control plane in this process over the cluster of the seeds. One of them must answer.
     public static Connection inProcess(List<String> seeds, Path dataDirectory, NodeLogin login) {
         try {
             var controlPlane = InProcessControlPlane.start(dataDirectory, seeds, login);

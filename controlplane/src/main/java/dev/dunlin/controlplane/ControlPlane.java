@@ -66,7 +66,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Puts the control plane together. Read it from top to bottom to see how it starts.
 ///
-/// Unfinished workflows are resumed before the first call is answered. The process may die at any
+/// A service resumes unfinished workflows before it answers the first call. The process may die at any
 /// moment: every accepted workflow is in the journal, and all other state is read from the nodes.
 public final class ControlPlane implements AutoCloseable {
     private static final long STOP_SECONDS = 2;
@@ -102,7 +102,7 @@ public final class ControlPlane implements AutoCloseable {
             @Nullable InetSocketAddress httpAddress,
             @Nullable ConsoleOptions consoleOptions,
             Optional<DesiredState> desiredState,
-            boolean polls)
+            boolean isService)
             throws IOException {
         this.renewals = renewals;
         pendingConnections = listener.pendingConnections();
@@ -195,7 +195,12 @@ public final class ControlPlane implements AutoCloseable {
             builder.addStreamTracerFactory(callMetrics);
         }
         server = builder.executor(calls).maxInboundMessageSize(MESSAGE_BYTES_MAX).build();
-        runner.resume();
+        if (isService) {
+            runner.resume();
+        } else {
+            known.preferSeeds();
+            runner.leaveInterrupted();
+        }
         if (consoleOptions != null) {
             console =
                     new ConsoleServer(
@@ -205,7 +210,7 @@ public final class ControlPlane implements AutoCloseable {
                             new JsonGateway(guarded, calls, callMetrics));
         }
         server.start();
-        if (polls) {
+        if (isService) {
             poller.start();
         }
         reconciler.ifPresent(Reconciler::start);

@@ -17,8 +17,8 @@ import java.util.UUID;
 /// modules may use this class, the generated stubs and the readers of passwords and tokens, and
 /// nothing else of this module.
 ///
-/// It has the same services, reached through [#channel]. Its journal is in the given directory, so
-/// an interrupted workflow is resumed the next time that directory is used.
+/// It has the same services, reached through [#channel]. Its journal is in the given directory. An
+/// interrupted workflow continues only when a caller watches it, so other calls run no step.
 public final class InProcessControlPlane implements AutoCloseable {
     private final ControlPlane controlPlane;
     private final ManagedChannel channel;

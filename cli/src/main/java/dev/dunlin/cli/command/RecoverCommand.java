@@ -11,7 +11,9 @@ import dev.dunlin.cli.command.options.StoreOptions;
 import dev.dunlin.cli.command.session.BackupRecovery;
 import dev.dunlin.cli.command.session.ChangeFlow;
 import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.command.session.WorkflowWatcher;
 import dev.dunlin.cli.data.DataRun;
+import dev.dunlin.controlplane.v1.CancelWorkflowRequest;
 import dev.dunlin.controlplane.v1.GetStatusRequest;
 import dev.dunlin.controlplane.v1.Plan;
 import dev.dunlin.controlplane.v1.RecoverRequest;
@@ -152,8 +154,7 @@ final class RecoverCommand implements Callable<Integer> {
                     && !running.getPaused()
                     && !change.dryRun
                     && !change.detach) {
-                session.note("continuing " + running.getId() + ", which is not finished");
-                flow.await(running);
+                finish(running, connection, flow);
             }
         }
         var request =
@@ -164,6 +165,20 @@ final class RecoverCommand implements Callable<Integer> {
                         .setOptions(ChangeOptions.planOnly())
                         .build();
         return connection.call(c -> c.durability().recover(request)).getPlan();
+    }
+
+    /// One that has stopped before it did anything may be from another outage. So it is planned and confirmed again.
+    private void finish(Workflow earlier, Connection connection, ChangeFlow flow) {
+        if (connection.isInProcess() && earlier.getProgress().getStepsDone() == 0) {
+            session.note("cancelling " + earlier.getId() + ", which was interrupted");
+            var request = CancelWorkflowRequest.newBuilder().setId(earlier.getId()).build();
+            var _ =
+                    new WorkflowWatcher(session.terminal(), connection)
+                            .watch(connection.call(c -> c.workflows().cancel(request)), 0);
+        } else {
+            session.note("continuing " + earlier.getId() + ", which is not finished");
+            flow.await(earlier);
+        }
     }
 
     private String commandWithYes() {

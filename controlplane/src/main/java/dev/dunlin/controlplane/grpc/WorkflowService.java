@@ -138,6 +138,8 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
         var stream = new LatestStream<>(observer);
         stream.run(() -> {
             var workflow = find(request.getId());
+            // Inside clusterctl, a workflow runs only while a command follows it.
+            runner.resume(request.getId());
             long cursor = request.getCursor();
             long sentNs = System.nanoTime();
             while (stream.awaitReady()) {

@@ -2,9 +2,14 @@
 package dev.dunlin.controlplane.workflow;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.controlplane.nodeclient.ClusterReader;
+import dev.dunlin.controlplane.workflow.journal.KnownNodes;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,5 +36,41 @@ class KnownNodesTest {
                     .startsWith(7001)
                     .endsWith(7002);
         }
+    }
+
+    private static List<Integer> portsFromSeed(Path temp, FakeCluster cluster) throws Exception {
+        var known =
+                new KnownNodes(
+                        temp.resolve("nodes"),
+                        List.of(WorkflowFaultTest.at(7006)),
+                        new ClusterReader(new FakeNodeClient(cluster), Harness.SameThread::new));
+        known.preferSeeds();
+        return known.snapshot().reports().keySet().stream().map(HostPort::port).toList();
+    }
+
+    @Test
+    void givenASeedThatIsInAnotherClusterNow_whenRead_thenTheRememberedNodesAreNotUsed(
+            @TempDir Path temp) throws Exception {
+        FakeCluster cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+        assertThat(portsFromSeed(temp, cluster)).hasSize(6);
+
+        cluster.loseVolume(cluster.at(7006)).slots = SlotSet.ALL;
+
+        assertThat(portsFromSeed(temp, cluster)).containsExactly(7006);
+    }
+
+    @Test
+    void givenASeedThatIsDown_whenRead_thenOnlyNodesThatHaveAnsweredBeforeAreUsed(
+            @TempDir Path temp) throws Exception {
+        FakeCluster cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+        assertThat(portsFromSeed(temp, cluster)).hasSize(6);
+        cluster.at(7006).up = false;
+        assertThat(portsFromSeed(temp, cluster)).hasSize(6);
+
+        for (int port = 7001; port <= 7005; port++) {
+            cluster.loseVolume(cluster.at(port));
+        }
+
+        assertThatThrownBy(() -> portsFromSeed(temp, cluster)).hasMessageContaining("7006");
     }
 }

@@ -20,7 +20,7 @@ public final class CommonOptions extends LocalOptions {
             paramLabel = "HOST:PORT",
             description =
                     "Work without a control plane: run one inside this command, over the cluster that"
-                            + " this node belongs to.")
+                            + " this node belongs to. Separate several with commas.")
     public @Nullable String seed;
 
     @Mixin public CredentialOptions credentials = new CredentialOptions();

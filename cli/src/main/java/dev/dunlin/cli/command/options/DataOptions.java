@@ -55,10 +55,7 @@ public final class DataOptions extends LocalOptions {
     /// {@return a control plane in this process, for the same cluster}
     public Connection controlPlane(Session session, DataRun run) {
         Access nodes = access(session, run);
-        return Connection.inProcess(
-                nodes.seeds(),
-                session.environment().seedDirectory(nodes.seeds().getFirst()),
-                nodes.login());
+        return session.inProcess(nodes.seeds(), nodes.login());
     }
 
     private Access access(Session session, DataRun run) {

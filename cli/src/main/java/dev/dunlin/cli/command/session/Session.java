@@ -15,7 +15,9 @@ import dev.dunlin.cli.local.ClusterState;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.OutputFormat;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// What all commands of one run share.
 ///
@@ -28,8 +30,7 @@ public record Session(Terminal terminal, Environment environment) {
 
     public Connection connect(CommonOptions options) {
         if (options.seed != null) {
-            String seed = seed(options, options.seed);
-            return Connection.inProcess(seed, environment.seedDirectory(seed), nodeLogin(options));
+            return inProcess(seeds(options, options.seed), nodeLogin(options));
         }
         if (options.password.isGiven()) {
             throw new CliException(
@@ -51,8 +52,12 @@ public record Session(Terminal terminal, Environment environment) {
         if (options.seed == null) {
             return toServer(options);
         }
-        String seed = seed(options, options.seed);
-        return Connection.inProcess(seed, environment.seedDirectory(seed), login);
+        return inProcess(seeds(options, options.seed), login);
+    }
+
+    /// {@return a control plane in this process} Its journal belongs to the first seed.
+    public Connection inProcess(List<String> seeds, NodeLogin login) {
+        return Connection.inProcess(seeds, environment.seedDirectory(seeds.getFirst()), login);
     }
 
     /// {@return how to log in to the nodes} It may ask for the password.
@@ -63,14 +68,15 @@ public record Session(Terminal terminal, Environment environment) {
                 : options.password.login(this, options.nodeTls.files(environment));
     }
 
-    private static String seed(CommonOptions options, String text) {
-        String seed = requireAddress("--seed", text);
+    private static List<String> seeds(CommonOptions options, String text) {
+        List<String> seeds =
+                Stream.of(text.split(",", -1)).map(seed -> requireAddress("--seed", seed)).toList();
         if (options.credentials.isGiven()) {
             throw CliException.usage(
                     "--token-file and the --tls options are for a control plane, and --seed uses none",
                     "for TLS to the nodes: --node-tls-ca FILE");
         }
-        return seed;
+        return seeds;
     }
 
     private Connection toServer(CommonOptions options) {

@@ -132,8 +132,9 @@ public final class WorkflowWatcher {
                                 + id
                                 + ")"
                         : connection.isInProcess()
-                                ? "interrupted; the workflow has stopped, and resumes with the next"
-                                        + " clusterctl --seed for this cluster"
+                                ? "interrupted; the workflow has stopped. To continue it, use the same --seed with: clusterctl workflow resume "
+                                        + id
+                                        + " (or cancel)"
                                 : "interrupted; the workflow continues: clusterctl workflow watch "
                                         + id
                                         + " (to stop it: clusterctl workflow cancel "
@@ -150,11 +151,13 @@ public final class WorkflowWatcher {
         }
     }
 
-    private static CliException timedOut(Workflow workflow) {
+    private CliException timedOut(Workflow workflow) {
         return new CliException(
                 ExitCode.TIMED_OUT,
                 "workflow " + workflow.getId() + " has not ended in time",
-                "it is " + Words.state(workflow.getState()) + " and continues",
+                connection.isInProcess()
+                        ? "it has stopped with this command"
+                        : "it is " + Words.state(workflow.getState()) + " and continues",
                 "clusterctl workflow watch " + workflow.getId());
     }
 

@@ -21,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// a whole.
 ///
 /// Addresses learned from the cluster itself come before the seeds given at start, because seeds
-/// may have left the cluster since.
+/// may have left the cluster since. But see [#preferSeeds].
 ///
 /// Thread: any.
 public final class KnownNodes {
@@ -43,6 +44,9 @@ public final class KnownNodes {
 
     /// The nodes that gave no answer for the last snapshot. If their machines are gone, asking them takes seconds each.
     private Set<HostPort> silent = Set.of();
+
+    /// Whether the next snapshot must be that of the seeds' cluster.
+    private volatile boolean seedsDecide;
 
     /// Reads `file` when it exists; null keeps everything in memory only.
     public KnownNodes(@Nullable Path file, Collection<HostPort> seeds, ClusterReader reader)
@@ -64,6 +68,42 @@ public final class KnownNodes {
         }
     }
 
+    /// Lets the seeds decide which cluster is meant. The file may be from an earlier cluster at their addresses, and its other addresses may
+    /// belong to a third one by now.
+    public void preferSeeds() {
+        seedsDecide = true;
+    }
+
+    private synchronized List<HostPort> seeds() {
+        return List.copyOf(seeds);
+    }
+
+    /// The file counts only if the seeds are down or blank, and only if it leads to nodes that have answered before.
+    private ClusterSnapshot readFromSeeds() throws NodeException {
+        ClusterSnapshot ofSeeds;
+        try {
+            ofSeeds = reader.read(seeds());
+        } catch (NodeException e) {
+            return readRemembered().orElseThrow(() -> e);
+        }
+        boolean blank =
+                ofSeeds.topology().nodes().size() == 1 && ofSeeds.topology().assigned().isEmpty();
+        return blank ? readRemembered().orElse(ofSeeds) : ofSeeds;
+    }
+
+    private Optional<ClusterSnapshot> readRemembered() {
+        var others = new ArrayList<>(addresses());
+        others.removeAll(seeds());
+        try {
+            return others.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(reader.read(others)).filter(places::knowsAnyOf);
+        } catch (NodeException _) {
+            // The caller reports what the seeds have answered.
+            return Optional.empty();
+        }
+    }
+
     /// {@return every address worth asking, the best first}
     public synchronized List<HostPort> addresses() {
         var all = new LinkedHashSet<>(learned);
@@ -73,6 +113,10 @@ public final class KnownNodes {
 
     /// Adds nodes that are about to join the cluster.
     public synchronized void addSeeds(Collection<HostPort> addresses) {
+        if (seedsDecide && addresses.containsAll(seeds)) {
+            // The seeds form a new cluster.
+            learned = List.of();
+        }
         seeds.addAll(addresses);
         var all = new LinkedHashSet<>(learned);
         all.addAll(addresses);
@@ -83,7 +127,7 @@ public final class KnownNodes {
     ///
     /// Throws [NodeException] when no known node answers.
     public ClusterSnapshot snapshot() throws NodeException {
-        var snapshot = reader.read(addresses());
+        var snapshot = seedsDecide ? readFromSeeds() : reader.read(addresses());
         learn(snapshot);
         return places.learn(snapshot);
     }
@@ -113,6 +157,7 @@ public final class KnownNodes {
                         .collect(Collectors.toSet());
         if (addresses.size() > 1) {
             remember(addresses.stream().sorted().toList());
+            seedsDecide = false;
         }
     }
 

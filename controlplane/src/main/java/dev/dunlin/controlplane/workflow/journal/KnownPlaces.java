@@ -49,6 +49,13 @@ final class KnownPlaces {
         }
     }
 
+    /// {@return whether one of these members has answered before}
+    synchronized boolean knowsAnyOf(ClusterSnapshot snapshot) {
+        return snapshot.topology().nodes().stream()
+                .map(ClusterNode::id)
+                .anyMatch(places::containsKey);
+    }
+
     /// {@return the snapshot with the last place of each member} Nodes that have left are forgotten.
     synchronized ClusterSnapshot learn(ClusterSnapshot snapshot) {
         var next = new TreeMap<NodeId, LastPlace>();

@@ -59,6 +59,10 @@ public final class ProgressMeter {
         publish();
     }
 
+    boolean isAtFirstStep() {
+        return stepsDone == 0;
+    }
+
     void stepDone() {
         stepsDone++;
         currentStep = "";

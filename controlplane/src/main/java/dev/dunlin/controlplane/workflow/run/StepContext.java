@@ -183,6 +183,13 @@ public record StepContext(
             boolean late = nowNs - deadlineNs >= 0;
             if (obstacle == null) {
                 safeNs = nowNs;
+            } else if (step instanceof Step.DeclareLost && meter.isAtFirstStep()) {
+                // If it waited, the node's next restart would count as its loss.
+                throw new Failure.StepFailed(
+                        "NOT_SAFE",
+                        "the recovery has ended, because " + obstacle,
+                        "no slot has changed its owner",
+                        "clusterctl check");
             } else if (late || nowNs - safeNs >= retry.deadline().toNanos()) {
                 throw new Failure.StepFailed(
                         "NOT_SAFE",

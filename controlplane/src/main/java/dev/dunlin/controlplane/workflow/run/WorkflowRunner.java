@@ -17,8 +17,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,10 @@ public final class WorkflowRunner implements AutoCloseable {
     private final ThreadFactory threadFactory;
     private final TreeMap<String, Workflow> workflows = new TreeMap<>();
     private final Map<String, Thread> threads = new HashMap<>();
+
+    /// The unfinished workflows of the journal that were not resumed yet.
+    private final Set<String> interrupted = new TreeSet<>();
+
     private long lastNumber;
     private boolean closed;
     private Consumer<Workflow.Status> listener = _ -> {};
@@ -69,6 +76,7 @@ public final class WorkflowRunner implements AutoCloseable {
             lastNumber = Math.max(lastNumber, WorkflowStore.number(journal.getKey()));
             workflows.put(journal.getKey(), replay(journal.getKey(), journal.getValue()));
         }
+        running().forEach(status -> interrupted.add(status.id()));
     }
 
     private static Workflow replay(String id, List<WorkflowStore.Entry> entries)
@@ -122,16 +130,32 @@ public final class WorkflowRunner implements AutoCloseable {
 
     /// Resumes every workflow that had not ended.
     public synchronized void resume() {
-        for (Workflow workflow : workflows.values()) {
-            if (!workflow.status().state().ended()) {
-                LOG.info(
-                        "workflow resumed id={} kind={} steps_done={}",
-                        workflow.status().id(),
-                        workflow.status().plan().kind(),
-                        workflow.status().stepsDone());
-                run(workflow);
-            }
+        List.copyOf(interrupted).forEach(this::resume);
+    }
+
+    /// Resumes one workflow, unless it runs or has ended.
+    public synchronized void resume(String id) {
+        Workflow workflow = workflows.get(id);
+        if (workflow != null && !closed && interrupted.remove(id)) {
+            LOG.info(
+                    "workflow resumed id={} kind={} steps_done={}",
+                    id,
+                    workflow.status().plan().kind(),
+                    workflow.status().stepsDone());
+            run(workflow);
         }
+    }
+
+    /// Resumes nothing. Each unfinished workflow shows how to continue it.
+    public synchronized void leaveInterrupted() {
+        for (String id : interrupted) {
+            meterOf(Objects.requireNonNull(workflows.get(id)))
+                    .stalled("it was interrupted; " + howToContinue(id));
+        }
+    }
+
+    private static String howToContinue(String id) {
+        return "clusterctl workflow resume " + id + " (or cancel)";
     }
 
     /// {@return the workflow that runs this plan, already under way}
@@ -304,17 +328,18 @@ public final class WorkflowRunner implements AutoCloseable {
         if (!running.isEmpty()) {
             String id = running.getFirst().id();
             boolean paused = running.getFirst().paused();
+            boolean stopped = interrupted.contains(id);
             throw new Refused(
                     Refused.Code.BUSY,
                     "workflow "
                             + id
                             + " ("
                             + running.getFirst().plan().kind()
-                            + (paused ? ") is paused" : ") is running")
+                            + (paused
+                                    ? ") is paused"
+                                    : stopped ? ") was interrupted" : ") is running")
                             + "; only one change runs at a time",
-                    paused
-                            ? "clusterctl workflow resume " + id + " (or cancel)"
-                            : "clusterctl workflow watch " + id);
+                    paused || stopped ? howToContinue(id) : "clusterctl workflow watch " + id);
         }
     }
 
@@ -368,7 +393,7 @@ public final class WorkflowRunner implements AutoCloseable {
         threads.remove(id);
     }
 
-    private void runSteps(Workflow workflow) {
+    private static ProgressMeter meterOf(Workflow workflow) {
         var status = workflow.status();
         var plan = status.plan();
         var meter =
@@ -378,6 +403,13 @@ public final class WorkflowRunner implements AutoCloseable {
                         plan.slotsToMove(),
                         workflow::progress);
         meter.slotsSkipped(slotsIn(plan, status.stepsDone()));
+        return meter;
+    }
+
+    private void runSteps(Workflow workflow) {
+        var status = workflow.status();
+        var plan = status.plan();
+        ProgressMeter meter = meterOf(workflow);
         var context =
                 new StepContext(
                         client,
