@@ -154,13 +154,18 @@ public record ClusterSnapshot(
                 .toList();
     }
 
+    /// {@return whether a node answers and says that the cluster is ok}
+    public boolean serves(ClusterNode node) {
+        return answerOf(node)
+                .filter(answer -> "ok".equals(answer.clusterInfo().get("cluster_state")))
+                .isPresent();
+    }
+
     /// {@return the slots whose owner answers and says that it serves them}
     public SlotSet served() {
         var served = SlotSet.builder();
         for (ClusterNode node : topology.primaries()) {
-            if (answerOf(node)
-                    .filter(answer -> "ok".equals(answer.clusterInfo().get("cluster_state")))
-                    .isPresent()) {
+            if (serves(node)) {
                 served.addAll(node.slots());
             }
         }

@@ -170,6 +170,9 @@ public final class FakeCluster {
         /// Whether it has heard that a recovery declared it lost.
         public boolean declaredLost;
 
+        /// Whether it answers CLUSTERDOWN, as a Redis does for some seconds after it has joined.
+        boolean rejoining;
+
         /// By how many bytes it lags behind its primary.
         long lagBytes;
 

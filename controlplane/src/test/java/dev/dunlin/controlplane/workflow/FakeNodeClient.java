@@ -169,7 +169,9 @@ public final class FakeNodeClient implements NodeClient {
                     for (ClusterNode other : cluster.view(node)) {
                         seen = seen.union(other.slots());
                     }
-                    return Map.of("cluster_state", seen.equals(SlotSet.ALL) ? "ok" : "fail");
+                    return Map.of(
+                            "cluster_state",
+                            seen.equals(SlotSet.ALL) && !node.rejoining ? "ok" : "fail");
                 });
     }
 

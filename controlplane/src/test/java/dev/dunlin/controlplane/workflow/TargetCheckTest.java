@@ -248,4 +248,16 @@ class TargetCheckTest {
         assertThat(failure.toString()).contains("{b}777", "closed again");
         assertThat(cluster.verify()).isEmpty();
     }
+
+    @Test
+    void givenATargetThatDoesNotServeYet_whenSlotsAreToMoveThere_thenTheyStayUntilItDoes()
+            throws Exception {
+        target.rejoining = true;
+
+        assertThat(failureOf(reshard()).text()).contains("does not serve yet");
+        assertThat(source.slots.contains(SLOT)).isTrue();
+
+        target.rejoining = false;
+        assertRetrySucceeds();
+    }
 }

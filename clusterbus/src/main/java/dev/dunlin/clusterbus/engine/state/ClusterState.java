@@ -14,7 +14,7 @@ import dev.dunlin.clusterbus.model.ClusterHealth.Reason;
 ///   may have a newer configuration.
 /// - It also stays in fail during its [dev.dunlin.clusterbus.engine.failover.Recovery].
 /// - One that comes back from a minority stays in fail for a node timeout (0.5 to 5 s), for the
-///   same reason.
+///   same reason. A new node without slots does not, because it has never served and may get slots at once.
 ///
 /// The write lease is separate: it stops a primary long before the state does, and does not show in
 /// `CLUSTER INFO`.
@@ -25,6 +25,9 @@ public final class ClusterState {
     private final Core core;
     private ClusterHealth health = ClusterHealth.STARTING;
     private long minorityAtMs = Long.MIN_VALUE / 2;
+
+    /// Whether the last minority was only that of a node which knew no owner of a slot.
+    private boolean wasBlank;
 
     public ClusterState(Core core) {
         this.core = core;
@@ -66,6 +69,7 @@ public final class ClusterState {
         if (reachable < core.voters.quorum()) {
             reason = Reason.MINORITY;
             minorityAtMs = core.nowMs;
+            wasBlank = counted.size() == 0;
         }
         boolean primary = core.myself().isPrimary();
         if (primary && (!health.ok() || core.recovering)) {
@@ -73,7 +77,7 @@ public final class ClusterState {
                 reason = Reason.STARTING;
             } else if (core.recovering && reason != Reason.MINORITY) {
                 reason = Reason.RECOVERING;
-            } else if (reason == Reason.OK && core.nowMs - minorityAtMs < rejoinDelayMs()) {
+            } else if (reason == Reason.OK && isRejoining()) {
                 reason = Reason.REJOINING;
             }
         }
@@ -94,6 +98,11 @@ public final class ClusterState {
         return !node.isMyself()
                 && node.pings.pingSentMs() != 0
                 && core.nowMs - node.pings.pingSentMs() > 2 * core.config.nodeTimeoutMs();
+    }
+
+    private boolean isRejoining() {
+        boolean joins = wasBlank && core.myself().slotCount() == 0;
+        return !joins && core.nowMs - minorityAtMs < rejoinDelayMs();
     }
 
     private long rejoinDelayMs() {

@@ -637,6 +637,14 @@ public final class SlotMigration {
         ClusterNode newSource = sourceOf(topology, slots, newTarget);
         requireAnswer(snapshot, newTarget);
         requireAnswer(snapshot, newSource);
+        // Clients of the migrated slots would get CLUSTERDOWN. An open slot is finished anyway.
+        if (snapshot.serves(newSource)
+                && !snapshot.serves(newTarget)
+                && newTarget.openSlots().isEmpty()
+                && newSource.openSlots().isEmpty()) {
+            throw new NodeException(
+                    address(newTarget), Reason.CLUSTER_DOWN, "it does not serve yet");
+        }
         if (!newSource.id().equals(source.id())) {
             sourceIsNewer = false;
             sourceRun = "";
