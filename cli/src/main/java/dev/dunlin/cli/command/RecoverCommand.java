@@ -7,6 +7,7 @@ import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;
 import dev.dunlin.cli.command.options.CommonOptions;
+import dev.dunlin.cli.command.options.DataOptions;
 import dev.dunlin.cli.command.options.StoreOptions;
 import dev.dunlin.cli.command.session.BackupRecovery;
 import dev.dunlin.cli.command.session.ChangeFlow;
@@ -55,7 +56,7 @@ final class RecoverCommand implements Callable<Integer> {
             names = "--from",
             paramLabel = "PLACE",
             description =
-                    "Load the shards of which no node answers from the newest backup in this directory or s3://BUCKET/PREFIX, or from PLACE/NAME. Their slots refuse clients until then.")
+                    "Load the shards of which no node answers from the newest backup in this directory or s3://BUCKET/PREFIX, or from PLACE/NAME. An archive's log is replayed too. Their slots refuse clients until then.")
     @Nullable String from;
 
     @Mixin StoreOptions store = new StoreOptions();
@@ -140,7 +141,8 @@ final class RecoverCommand implements Callable<Integer> {
                                                             null,
                                                             null),
                                                     login,
-                                                    skipMemoryCheck));
+                                                    skipMemoryCheck,
+                                                    DataOptions.scratch(session.environment())));
         }
     }
 

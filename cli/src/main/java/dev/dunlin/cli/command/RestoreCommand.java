@@ -10,6 +10,7 @@ import dev.dunlin.backup.load.LiveImport;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.backup.load.LoadOptions;
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.cli.Connection;
@@ -26,6 +27,7 @@ import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.Plan;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -60,7 +62,7 @@ final class RestoreCommand implements Callable<Integer> {
             names = "--to-time",
             paramLabel = "TIME",
             description =
-                    "Restore the data as it was at this time, from the archive in PLACE. RFC 3339, with a zone.")
+                    "Restore the data as it was at this time, from the archive in PLACE. RFC 3339 with a zone, Unix seconds, or latest.")
     @Nullable String time;
 
     @Option(
@@ -89,16 +91,16 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private Results.Result work(DataRun run) throws IOException {
-        Instant instant = time == null ? null : RestoreTime.parse(time);
+        Instant instant = time == null || time.equals("latest") ? null : RestoreTime.parse(time);
         Load load =
                 target.load(session, cluster, match == null ? null : new KeyPattern(match), run);
         Store store = place.store(session.environment(), run);
-        if (instant != null && !configuration.only) {
+        if (time != null && !configuration.only) {
             // Before the log is fetched, which may take long.
             load.requireTarget();
         }
         PointInTime point =
-                instant == null
+                time == null
                         ? null
                         : PointInTime.open(
                                 store,
@@ -109,6 +111,9 @@ final class RestoreCommand implements Callable<Integer> {
         StoredBackup backup = point == null ? new Catalog(store).chosenWhole() : point.backup();
         run.progress()
                 .note("reading " + backup.address() + " (" + Words.bytes(backup.bytes()) + ")");
+        if (point == null && !configuration.only) {
+            noteNewerLog(store, backup, run);
+        }
         if (!configuration.only && !backup.missingSlots().isEmpty()) {
             run.progress()
                     .note(
@@ -136,6 +141,32 @@ final class RestoreCommand implements Callable<Integer> {
             target.stateBefore = "settings and users are restored, and no data was changed";
         }
         return Results.withConfiguration(data(load, backup, point, run), plan);
+    }
+
+    private static void noteNewerLog(Store store, StoredBackup backup, DataRun run)
+            throws IOException {
+        Instant latest;
+        try {
+            latest = PointInTime.latest(store, run.progress()).orElse(Instant.EPOCH);
+        } catch (BackupException e) {
+            run.progress()
+                    .note(
+                            "warning: the backup is restored without the log, which cannot be read: "
+                                    + e.getMessage());
+            return;
+        }
+        backup.time()
+                .filter(latest::isAfter)
+                .ifPresent(made ->
+                        run.progress()
+                                .note(
+                                        "warning: this restores only a base backup. The archive's log goes "
+                                                + Words.duration(
+                                                        Duration.between(made, latest).toMillis()
+                                                                / 1000.0)
+                                                + " further, to "
+                                                + latest
+                                                + "; --to-time latest restores that too"));
     }
 
     /// @param point null to restore the backup alone

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -236,6 +237,35 @@ class ArchiveTest {
         third.stop();
         assertThat(restore.apply(whileDown).err()).contains("does not have the time");
         assertThat(restore.apply(late)).matches(result -> result.status() == 0);
+        assertThat(target.contents()).isEqualTo(source.contents());
+    }
+
+    @Test
+    void givenWritesAfterTheBase_whenHeldSlotsAreRecovered_thenOnlyTheyGetTheLogAndOnlyOnce()
+            throws Exception {
+        Path place = temp.resolve("archive");
+        source.run("SET {a}balance 100");
+        Background archive = open.add(source.start("archive", place)).awaitOutput(BASE_MADE);
+        source.run(
+                "INCRBY {a}balance 50",
+                "INCR {a}count",
+                "SET {a}session 1 EX 100000",
+                "INCR {b}count");
+        archive.stop();
+        assertThat(target.clusterctl(0, "restore", place, "--dry-run"))
+                .contains("--to-time latest");
+        target.clusterctl(0, "restore", place, "--to-time", "latest");
+        assertThat(target.contents()).isEqualTo(source.contents());
+        // As after an interrupted recovery of the slot of {a}. {d} is on the same node.
+        for (TestServers each : List.of(source, target)) {
+            each.run("SET {d}newer 1");
+        }
+        target.run("DEL {a}balance");
+        target.each("CLUSTER", "DURABILITY", "HOLD-SLOTS", 1, target.run("CLUSTER KEYSLOT a"));
+
+        assertThat(target.clusterctl(0, "recover", "--from", place, "--yes"))
+                .contains("and the log up to");
+
         assertThat(target.contents()).isEqualTo(source.contents());
     }
 }

@@ -224,6 +224,8 @@ final class TestServers implements Closeable {
                 "VADD vectors VALUES 2 1 2 element",
                 "BF.ADD bloom a",
                 "XADD once IDMPAUTO producer * a b",
+                "XADD XADD700 MAXLEN ~ 300 LIMIT 100 * LIMIT 1",
+                "XTRIM XADD700 MINID ~ 500 LIMIT 200",
                 "BITOP NOT {text}not text",
                 "LMPOP 1 RPUSH3 LEFT",
                 "ZMPOP 1 ZADD3 MIN",

@@ -3,6 +3,7 @@ package dev.dunlin.cli.command.session;
 
 import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.StoredBackup;
+import dev.dunlin.backup.archive.PointInTime;
 import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.backup.load.SlotLoad;
 import dev.dunlin.backup.server.Servers;
@@ -17,12 +18,14 @@ import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.Plan;
 import dev.dunlin.controlplane.v1.Workflow;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// The course of `recover --from`: check the backup, carry out the plan, load the held slots, release them (ADR 58).
@@ -35,7 +38,9 @@ public record BackupRecovery(
     private static final Duration WAIT = Duration.ofSeconds(30);
 
     /// @param plan has a hold
-    public Results.Result run(Plan plan, Store store, NodeLogin login, boolean skipMemoryCheck)
+    /// @param scratch the directory for an archive's log
+    public Results.Result run(
+            Plan plan, Store store, NodeLogin login, boolean skipMemoryCheck, Path scratch)
             throws IOException {
         Map<String, String> slotsByNode = new TreeMap<>(plan.getHold().getSlotsMap());
         var servers = run.open().add(new Servers(List.copyOf(slotsByNode.keySet()), login, WAIT));
@@ -46,9 +51,16 @@ public record BackupRecovery(
                         slotsByNode,
                         skipMemoryCheck,
                         run.progress());
-        StoredBackup backup = new Catalog(store).chosenFor(load);
-        run.progress().note("reading " + backup.address());
-        LoadCounts found = load.check(backup.inputs());
+        List<PointInTime> log =
+                PointInTime.newestFor(load, store, scratch, run.open(), run.progress()).stream()
+                        .toList();
+        StoredBackup backup =
+                log.isEmpty() ? new Catalog(store).chosenFor(load) : log.getFirst().backup();
+        Optional<Instant> logEnd = log.stream().findFirst().map(PointInTime::time);
+        String source =
+                backup.address() + logEnd.map(time -> " and the log up to " + time).orElse("");
+        run.progress().note("reading " + source);
+        LoadCounts found = load.check(backup.inputs(), log);
         Plan shown =
                 plan.toBuilder()
                         .addSteps(
@@ -57,13 +69,22 @@ public record BackupRecovery(
                                         + " of the slots "
                                         + load.slotsText()
                                         + " from "
-                                        + backup.address()
+                                        + source
                                         + ", and release the slots")
-                        .addWarnings("slots " + load.slotsText() + ": " + loss(backup))
+                        .addWarnings(
+                                "slots "
+                                        + load.slotsText()
+                                        + ": "
+                                        + logEnd.map(time ->
+                                                        "all writes after "
+                                                                + time
+                                                                + ", where the archive's log ends, are lost")
+                                                .orElseGet(() -> loss(backup)))
                         .build();
         if (change.dryRun) {
             return new Results.Result(
-                    PlanView.render(shown, 0), document(Document.of(shown), backup, load, found));
+                    PlanView.render(shown, 0),
+                    document(Document.of(shown), backup, logEnd, load, found));
         }
         Workflow ended =
                 run.ask(() -> {
@@ -74,14 +95,13 @@ public record BackupRecovery(
                 "the slots "
                         + load.slotsText()
                         + " wait for the backup; the same command finishes the load");
-        LoadCounts written = load.write(backup.inputs());
+        LoadCounts written = load.write(backup.inputs(), log);
         load.release();
         String loaded =
-                Results.loaded("Restore", List.of(backup.address()), false, written, run.seconds())
-                        .text();
+                Results.loaded("Restore", List.of(source), false, written, run.seconds()).text();
         return new Results.Result(
                 loaded + "The slots " + load.slotsText() + " are served again\n",
-                document(Document.of(ended), backup, load, written));
+                document(Document.of(ended), backup, logEnd, load, written));
     }
 
     private static String loss(StoredBackup backup) {
@@ -101,10 +121,15 @@ public record BackupRecovery(
     }
 
     private static Map<String, Object> document(
-            Map<String, Object> main, StoredBackup backup, SlotLoad load, LoadCounts counts) {
+            Map<String, Object> main,
+            StoredBackup backup,
+            Optional<Instant> logEnd,
+            SlotLoad load,
+            LoadCounts counts) {
         var part = new TreeMap<String, Object>();
         part.put("address", backup.address());
         backup.time().ifPresent(time -> part.put("time", time.toString()));
+        logEnd.ifPresent(time -> part.put("logUntil", time.toString()));
         part.put("slots", load.slotsText());
         part.put("keys", counts.keys().sum());
         part.put("expired", counts.expired().sum());

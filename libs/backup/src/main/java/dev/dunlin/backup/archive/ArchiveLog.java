@@ -4,7 +4,9 @@ package dev.dunlin.backup.archive;
 import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,12 +17,14 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 
 /// The segments of an archive in its store. They are numbered, so only the newest must be searched for.
 ///
 /// Thread: any.
 public final class ArchiveLog {
     private static final String ROOT = "log/";
+    private static final int DOWNLOADS_AT_ONCE = 16;
     private static final int SEGMENTS_IN_FOLDER = 4096;
     private static final Pattern FOLDER = Pattern.compile("\\d{8}/");
     private static final Pattern FILE = Pattern.compile("\\d{12}\\.gz");
@@ -87,6 +91,61 @@ public final class ArchiveLog {
             }
         }
         return Optional.empty();
+    }
+
+    /// {@return the same as [#index]} Throws if the store has no archive.
+    ArchiveIndex requireIndex(Progress progress) throws IOException {
+        return index(progress)
+                .orElseThrow(() ->
+                        new BackupException(
+                                BackupException.Kind.NOT_FOUND,
+                                "there is no archive in " + store.address(""),
+                                "name the place of clusterctl archive; a backup is restored without --to-time"));
+    }
+
+    /// Gets segments in their order.
+    @FunctionalInterface
+    interface Visitor {
+        /// {@return whether to go on}
+        boolean visit(Stored segment) throws IOException;
+    }
+
+    /// Reads the segments from `first` to `last`, and checks that each continues the one before.
+    ///
+    /// @return false if the visitor has stopped
+    boolean forEach(long first, long last, Visitor visitor) throws IOException {
+        long previousSum = -1;
+        for (long next = first; next <= last; next += DOWNLOADS_AT_ONCE) {
+            List<Long> numbers =
+                    LongStream.rangeClosed(next, Math.min(last, next + DOWNLOADS_AT_ONCE - 1))
+                            .boxed()
+                            .toList();
+            // Damage counts only if the visitor gets that far.
+            for (Servers.Attempt<Stored> fetched :
+                    Parallel.map(numbers, DOWNLOADS_AT_ONCE, this::fetch)) {
+                Stored segment = fetched.run();
+                if (previousSum >= 0 && segment.index().previousSum() != previousSum) {
+                    throw damaged(
+                            segment.index().sequence(), "does not continue the segment before it");
+                }
+                previousSum = Segment.sum(segment.object());
+                if (!visitor.visit(segment)) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private Servers.Attempt<Stored> fetch(long sequence) throws IOException {
+        try {
+            Stored segment = read(sequence);
+            return () -> segment;
+        } catch (BackupException e) {
+            return () -> {
+                throw e;
+            };
+        }
     }
 
     Stored read(long sequence) throws IOException {

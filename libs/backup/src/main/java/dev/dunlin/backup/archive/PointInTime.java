@@ -9,12 +9,12 @@ import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.backup.load.LogReplay;
 import dev.dunlin.backup.load.Replay;
+import dev.dunlin.backup.load.SlotLoad;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.run.ScratchFile;
-import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.Closeable;
@@ -24,8 +24,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /// The data of a cluster at one time: a base backup, and the log from there to that time.
 ///
@@ -33,49 +36,87 @@ import java.util.stream.LongStream;
 ///
 /// Thread: one at a time.
 public final class PointInTime implements Input, Closeable {
-    private static final int DOWNLOADS_AT_ONCE = 16;
     private static final int INTERVALS_SHOWN_MAX = 3;
 
     private final ArchiveLog log;
     private final ArchiveIndex.Base base;
     private final StoredBackup backup;
-    private final long timeMs;
+    private final RestorePoint point;
     private final ScratchFile file;
 
     /// Where each segment ends in the file.
     private final List<Long> ends = new ArrayList<>();
 
-    private PointInTime(Store store, ArchiveIndex.Base base, long timeMs, Path scratch)
-            throws IOException {
+    private PointInTime(Store store, RestorePoint point, Path scratch) throws IOException {
         this.log = new ArchiveLog(store);
-        this.base = base;
+        this.base = point.base();
         this.backup = new Catalog(store).named(base.name());
-        this.timeMs = timeMs;
+        this.point = point;
         this.file = new ScratchFile(scratch);
     }
 
     /// Throws if the archive does not have the time, or if its log is damaged before it.
     ///
+    /// @param time null for the newest
     /// @param open closes the temporary file
     public static PointInTime open(
-            Store store, Instant time, Path scratch, Resources open, Progress progress)
+            Store store, @Nullable Instant time, Path scratch, Resources open, Progress progress)
             throws IOException {
-        ArchiveIndex index =
-                new ArchiveLog(store)
-                        .index(progress)
+        ArchiveIndex index = new ArchiveLog(store).requireIndex(progress);
+        RestorePoint point =
+                (time == null
+                                ? RestorePoint.latest(index)
+                                : RestorePoint.at(index, time.toEpochMilli()))
                         .orElseThrow(() ->
-                                new BackupException(
-                                        BackupException.Kind.NOT_FOUND,
-                                        "there is no archive in " + store.address(""),
-                                        "name the place of clusterctl archive; a backup is restored without --to-time"));
-        long timeMs = time.toEpochMilli();
-        if (index.restorable().stream().noneMatch(interval -> interval.contains(timeMs))) {
-            throw notCovered(time, index.restorable());
+                                notCovered(
+                                        Objects.requireNonNullElseGet(time, Instant::now),
+                                        index.restorable()));
+        return open.add(new PointInTime(store, point, scratch))
+                .download(index.sequence(), progress);
+    }
+
+    /// {@return all that an archive has of the slots of a recovery; empty if there is no archive, or if a backup beside it is newer}
+    public static Optional<PointInTime> newestFor(
+            SlotLoad load, Store store, Path scratch, Resources open, Progress progress)
+            throws IOException {
+        try {
+            ArchiveIndex index = new ArchiveLog(store).index(progress).orElse(ArchiveIndex.EMPTY);
+            RestorePoint point = RestorePoint.endOf(index, load.slots()).orElse(null);
+            if (point == null || hasNewerBackup(store, point)) {
+                return Optional.empty();
+            }
+            return Optional.of(
+                    open.add(new PointInTime(store, point, scratch))
+                            .download(index.sequence(), progress));
+        } catch (BackupException e) {
+            if (e.kind() != BackupException.Kind.DAMAGED) {
+                throw e;
+            }
+            throw new BackupException(
+                    e.kind(),
+                    String.valueOf(e.getMessage()),
+                    "to load a base backup without the log, name it as PLACE/NAME; clusterctl backup PLACE --list shows the names");
         }
-        PointInTime point =
-                open.add(new PointInTime(store, index.baseFor(timeMs), timeMs, scratch));
-        point.download(index.sequence(), progress);
-        return point;
+    }
+
+    private static boolean hasNewerBackup(Store store, RestorePoint point) throws IOException {
+        return new Catalog(store)
+                .states().entrySet().stream()
+                        .filter(other -> other.getValue() == StoredBackup.State.COMPLETE)
+                        .map(Map.Entry::getKey)
+                        .filter(other ->
+                                !other.isNamedPartial()
+                                        && !other.name().equals(point.base().name()))
+                        .flatMap(other -> other.time().stream())
+                        .anyMatch(time -> time.toEpochMilli() > point.timeMs());
+    }
+
+    /// {@return the newest time that can be restored; empty if the store has no archive, or that has no time yet}
+    public static Optional<Instant> latest(Store store, Progress progress) throws IOException {
+        return new ArchiveLog(store)
+                .index(progress)
+                .flatMap(RestorePoint::latest)
+                .map(point -> Instant.ofEpochMilli(point.timeMs()));
     }
 
     private static BackupException notCovered(
@@ -105,56 +146,30 @@ public final class PointInTime implements Input, Closeable {
                 "name one of the times that clusterctl backup PLACE --list shows");
     }
 
-    private void download(long newest, Progress progress) throws IOException {
+    private PointInTime download(long newest, Progress progress) throws IOException {
         Progress.Phase phase =
-                progress.begin("fetching the log", Math.max(1, timeMs - base.fromMs()));
-        long previousSum = -1;
-        for (long first = base.firstSegment(); first <= newest; first += DOWNLOADS_AT_ONCE) {
-            List<Long> numbers =
-                    LongStream.rangeClosed(first, Math.min(newest, first + DOWNLOADS_AT_ONCE - 1))
-                            .boxed()
-                            .toList();
-            // Damage after the wanted time does not matter, so a failure counts only when its turn
-            // comes.
-            for (Servers.Attempt<ArchiveLog.Stored> fetched :
-                    Parallel.map(numbers, DOWNLOADS_AT_ONCE, this::fetch)) {
-                ArchiveLog.Stored segment = fetched.run();
-                if (previousSum >= 0 && segment.index().previousSum() != previousSum) {
-                    throw log.damaged(
-                            segment.index().sequence(), "does not continue the segment before it");
-                }
-                previousSum = Segment.sum(segment.object());
-                file.write(bytes(), segment.object(), 0, segment.object().length);
-                ends.add(bytes() + segment.object().length);
-                phase.bytes().add(segment.object().length);
-                phase.done()
-                        .add(
-                                Math.max(
-                                        0,
-                                        segment.index().untilMs()
-                                                - base.fromMs()
-                                                - phase.done().sum()));
-                if (segment.index().untilMs() > timeMs) {
-                    return;
-                }
-            }
+                progress.begin("fetching the log", Math.max(1, point.timeMs() - base.fromMs()));
+        boolean wantsMore =
+                log.forEach(
+                        base.firstSegment(),
+                        newest,
+                        segment -> {
+                            long untilMs = segment.index().untilMs();
+                            file.write(bytes(), segment.object(), 0, segment.object().length);
+                            ends.add(bytes() + segment.object().length);
+                            phase.bytes().add(segment.object().length);
+                            phase.done()
+                                    .add(Math.max(0, untilMs - base.fromMs() - phase.done().sum()));
+                            return untilMs <= point.lastMarkMs();
+                        });
+        if (wantsMore && point.lastMarkMs() != RestorePoint.WHOLE_LOG) {
+            throw log.damaged(newest, "has changed while it was read");
         }
-        throw log.damaged(newest, "has changed while it was read");
-    }
-
-    private Servers.Attempt<ArchiveLog.Stored> fetch(long sequence) throws IOException {
-        try {
-            ArchiveLog.Stored segment = log.read(sequence);
-            return () -> segment;
-        } catch (BackupException e) {
-            return () -> {
-                throw e;
-            };
-        }
+        return this;
     }
 
     public Instant time() {
-        return Instant.ofEpochMilli(timeMs);
+        return Instant.ofEpochMilli(point.timeMs());
     }
 
     public StoredBackup backup() {
@@ -190,7 +205,8 @@ public final class PointInTime implements Input, Closeable {
                     Segment.read(
                             object,
                             change -> {
-                                if (change.timeMs() <= timeMs && !base.contains(sequence, change)) {
+                                if (change.timeMs() <= point.lastMarkMs()
+                                        && !base.contains(sequence, change)) {
                                     replay(change.writes(), replay.log());
                                 }
                             });

@@ -56,17 +56,20 @@ final class ExpiryRestorer {
                 progress,
                 () -> {
                     var target = new Target(servers);
-                    var phase =
-                            progress.begin("setting expiry times", target.sum(ServerInfo::keys));
-                    Parallel.map(
-                            target.shards(),
-                            target.shards().size(),
-                            shard -> {
-                                release(target, shard, fields, phase);
-                                return shard;
-                            });
+                    run(target, fields, progress);
                     servers.requireUnchanged(target.shards());
                     return target;
+                });
+    }
+
+    static void run(Target target, boolean fields, Progress progress) throws IOException {
+        var phase = progress.begin("setting expiry times", target.sum(ServerInfo::keys));
+        Parallel.map(
+                target.shards(),
+                target.shards().size(),
+                shard -> {
+                    release(target, shard, fields, phase);
+                    return shard;
                 });
     }
 

@@ -124,7 +124,7 @@ public final class Load {
         return check(target, inputs, List.of());
     }
 
-    private Pass check(Target target, List<? extends Input> inputs, List<? extends Input> log)
+    Pass check(Target target, List<? extends Input> inputs, List<? extends Input> log)
             throws IOException {
         List<Input> all = Stream.<Input>concat(inputs.stream(), log.stream()).toList();
         var trial =

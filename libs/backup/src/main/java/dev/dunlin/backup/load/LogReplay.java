@@ -144,11 +144,11 @@ public final class LogReplay {
                     send(key, List.of(command.getFirst(), key));
                 }
             }
-            case "XADD" -> {
+            case "XADD", "XTRIM" -> {
                 if (command.size() < 2) {
                     throw refused(command, "names no key");
                 }
-                for (List<byte[]> part : IdempotentAdds.forClient(command)) {
+                for (List<byte[]> part : LoggedStreamWrites.forClient(command)) {
                     send(part.get(1), part);
                 }
             }
@@ -191,7 +191,7 @@ public final class LogReplay {
 
     private void send(byte[] key, List<byte[]> command) throws IOException {
         int slot = Slot.ofKey(key);
-        if (input.slots().contains(slot)) {
+        if (input.slots().contains(slot) && pass.target().takesKeys(slot)) {
             transaction.add(new Output.Write(database, slot, pass.timed(command)));
         }
     }

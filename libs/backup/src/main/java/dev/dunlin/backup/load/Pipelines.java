@@ -65,7 +65,7 @@ final class Pipelines implements Output, Closeable {
     public void clear(SlotSet slots, int database) throws IOException {
         drain();
         for (Shard shard : target.shards()) {
-            if (shard.slots().intersects(slots)) {
+            if (shard.slots().intersects(target.taken(slots))) {
                 target.forEachKey(
                         shard,
                         (number, key) -> {

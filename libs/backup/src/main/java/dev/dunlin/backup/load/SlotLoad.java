@@ -15,11 +15,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Loads the slots that a recovery holds, and then releases them (ADR 58). All other slots stay as they are.
 ///
 /// Thread: the caller's, which waits for those of the inputs.
 public final class SlotLoad {
+    private static final Pattern IMPORTING = Pattern.compile("\\[(\\d+)-<-");
+
     private final Servers servers;
     private final LoadOptions options;
     private final Progress progress;
@@ -62,18 +66,55 @@ public final class SlotLoad {
 
     /// Reads the inputs to their end without writing. The nodes need not own the slots yet, and the cluster may be down.
     ///
+    /// @param log none, or one that all inputs precede
     /// @return what would be written
-    public LoadCounts check(List<Input> inputs) throws IOException {
-        return load.check(new Target(servers, planned, hold), needed(inputs)).tally();
+    public LoadCounts check(List<Input> inputs, List<? extends Input> log) throws IOException {
+        var target = new Target(servers, planned, hold);
+        if (!log.isEmpty()) {
+            requireNoImport();
+            ExpiryRestorer.check(target);
+        }
+        return load.check(target, needed(inputs), log).tally();
+    }
+
+    /// The keys that a migration has brought are newer than the log, and its replay would delete them.
+    private void requireNoImport() throws IOException {
+        for (Shard shard : planned) {
+            Matcher importing =
+                    IMPORTING.matcher(
+                            servers.ask(shard.address(), link -> link.call("CLUSTER", "NODES"))
+                                    .toString());
+            while (importing.find()) {
+                if (shard.slots().contains(Integer.parseInt(importing.group(1)))) {
+                    throw new BackupException(
+                            BackupException.Kind.PRECONDITION,
+                            shard.address()
+                                    + " was importing the slot "
+                                    + importing.group(1)
+                                    + ", and may have keys that are newer than the archive",
+                            "add --spare HOST:PORT, so that a blank node gets the slots");
+                }
+            }
+        }
     }
 
     /// Writes the keys once the nodes own the slots. {@return what was written}
-    public LoadCounts write(List<Input> inputs) throws IOException {
+    public LoadCounts write(List<Input> inputs, List<? extends Input> log) throws IOException {
         List<Shard> shards = servers.withRetries(progress, this::owners);
         var target = new Target(servers, shards, hold);
         long evictedBefore = Load.evicted(target);
-        var pass = new Pass(target, options, false, null, new LoadCounts(_ -> {}));
-        load.write(pass, needed(inputs));
+        DeferredExpiry expiry = log.isEmpty() ? null : new DeferredExpiry();
+        var pass = new Pass(target, options, false, expiry, new LoadCounts(_ -> {}));
+        if (expiry == null) {
+            load.write(pass, needed(inputs));
+        } else {
+            clear(target);
+            load.write(pass, needed(inputs));
+            load.write(pass, log);
+            if (expiry.holdsAny()) {
+                ExpiryRestorer.run(target, expiry.holdsFields(), progress);
+            }
+        }
         if (!servers.withRetries(progress, this::owners).equals(shards)) {
             throw new BackupException(
                     BackupException.Kind.FAILED,
@@ -86,6 +127,14 @@ public final class SlotLoad {
         }
         StoredLibraries.reload(servers, shards, progress);
         return pass.tally();
+    }
+
+    /// A log must not run twice on the keys of an interrupted load.
+    private void clear(Target target) throws IOException {
+        try (var out = new Pipelines(target)) {
+            out.clear(hold.slots(), Output.ALL_DATABASES);
+            out.drain();
+        }
     }
 
     /// Lets clients use the slots. The owners come first, so a node that fails after them only leaves a finding.

@@ -8,6 +8,7 @@ import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotHold;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.rdb.ValueCommands;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -67,6 +68,11 @@ final class Target {
     /// {@return whether only held slots are loaded, while the others keep their data}
     boolean isHeld() {
         return !hold.slots().isEmpty();
+    }
+
+    /// {@return those of the slots that are loaded}
+    SlotSet taken(SlotSet slots) {
+        return isHeld() ? slots.intersect(hold.slots()) : slots;
     }
 
     boolean takesKeys(int slot) {
@@ -147,7 +153,7 @@ final class Target {
         void visit(int database, byte[] key) throws IOException;
     }
 
-    /// Scans the keys of a shard's own slots, in all databases.
+    /// Scans the keys of a shard's own slots, in all databases. With a hold, only held slots count.
     void forEachKey(Shard shard, KeyVisitor visitor) throws IOException {
         try (Link link = servers.connect(shard.address())) {
             for (int database : link.info().databases().keySet()) {
@@ -157,7 +163,8 @@ final class Target {
                     var page = (List<?>) link.call("SCAN", cursor, "COUNT", SCAN_KEYS);
                     cursor = page.getFirst();
                     for (byte[] key : ValueCommands.words(page.getLast())) {
-                        if (shard.slots().contains(Slot.ofKey(key))) {
+                        int slot = Slot.ofKey(key);
+                        if (shard.slots().contains(slot) && takesKeys(slot)) {
                             visitor.visit(database, key);
                         }
                     }

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.backup.archive.ArchiveIndex.Interval;
 import dev.dunlin.backup.feed.Change;
+import dev.dunlin.backup.feed.Cursor;
+import dev.dunlin.backup.feed.StoppedSlots;
 import dev.dunlin.backup.feed.Write;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.cluster.SlotSet;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class ArchiveIndexTest {
@@ -97,5 +100,34 @@ class ArchiveIndexTest {
 
         assertThat(Segment.verify(object)).isEqualTo(INDEX);
         assertThat(accepted).as("bytes of gzip's header that mean nothing").isLessThan(10);
+    }
+
+    private static ArchiveIndex endingWith(boolean complete) {
+        var stopped = new StoppedSlots(SlotSet.ALL, 5000, "!", complete);
+        var cursor = new Cursor(SlotSet.ALL, new TreeMap<>(), new TreeMap<>(), List.of(stopped));
+        return ArchiveIndex.EMPTY
+                .next(0, 5000, cursor.toString())
+                .withBase(new ArchiveIndex.Base("first", 1000, 0, 0, Map.of()))
+                .withBase(new ArchiveIndex.Base("second", 3000, 0, 0, Map.of()));
+    }
+
+    @Test
+    void givenAStepThatEndsAfterTheTime_whenRestored_thenNeitherTheLogNorTheBaseHasIt() {
+        RestorePoint point = RestorePoint.at(endingWith(true), 3008).orElseThrow();
+
+        assertThat(point.lastMarkMs()).isEqualTo(2999);
+        assertThat(point.base().name()).isEqualTo("first");
+        assertThat(RestorePoint.at(endingWith(true), 1000)).isPresent();
+        assertThat(RestorePoint.at(endingWith(true), 5000)).isEmpty();
+    }
+
+    @Test
+    void givenALostShard_whenRecovered_thenItGetsTheWholeLogUnlessACopyIsIncomplete() {
+        assertThat(RestorePoint.endOf(endingWith(true), SlotSet.ALL))
+                .map(RestorePoint::lastMarkMs)
+                .contains(RestorePoint.WHOLE_LOG);
+        assertThat(RestorePoint.endOf(endingWith(false), SlotSet.ALL))
+                .map(RestorePoint::lastMarkMs)
+                .contains(4999L);
     }
 }

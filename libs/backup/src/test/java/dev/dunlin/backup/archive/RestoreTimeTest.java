@@ -22,6 +22,11 @@ class RestoreTimeTest {
                 "2026-03-01 11:15:00 +0100",
                 "2026-03-01 05:15:00.000-05",
                 "20260301T101500Z",
+                "1772360100",
+                "@1772360100.000",
+                "Sun Mar  1 10:15:00 UTC 2026",
+                "Sun Mar  1 10:15:00 AM UTC 2026",
+                "2026-03-01 10:15:00 +0000 UTC",
                 "2026-03-01T10:15:00,000000000-00:00"
             })
     void givenAUsualSpelling_whenParsed_thenItIsTheSameInstant(String text) throws BackupException {
@@ -35,7 +40,8 @@ class RestoreTimeTest {
         "2026-03-01T10:15:00+25:00, there is no time",
         "2026-03-01, needs a date",
         "yesterday, needs a date",
-        "1772360100, needs a date"
+        "20260301, needs a date",
+        "Sun Mar  1 10:15:00 CST 2026, needs a date"
     })
     void givenNoExactTime_whenParsed_thenTheReasonIsNamed(String text, String reason) {
         assertThatThrownBy(() -> RestoreTime.parse(text)).hasMessageContaining(reason);

@@ -4,16 +4,36 @@ package dev.dunlin.backup.load;
 import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.formats.rdb.AutomaticId;
 import dev.dunlin.formats.rdb.ValueCommands;
+import java.util.ArrayList;
 import java.util.List;
 
-/// Rewrites XADD IDMP and IDMPAUTO as Redis logs them, which no server accepts from a client.
+/// Rewrites the forms of XADD and XTRIM that a primary logs, and that no server accepts from a client.
 ///
-/// Redis logs a new entry with its id, and a duplicate with `*`.
-final class IdempotentAdds {
-    private IdempotentAdds() {}
+/// With IDMP or IDMPAUTO, Redis logs a new entry with its id, and a duplicate with `*`.
+final class LoggedStreamWrites {
+    private LoggedStreamWrites() {}
 
-    /// {@return the commands that have the effect of a logged XADD; none for a duplicate}
-    static List<List<byte[]>> forClient(List<byte[]> xadd) {
+    /// {@return the commands that have the effect of a logged XADD or XTRIM; none for a duplicate}
+    static List<List<byte[]>> forClient(List<byte[]> command) {
+        return splitIdempotent(withoutLimit(command));
+    }
+
+    /// An approximate trim is logged as an exact one, but keeps its LIMIT. A replica ignores that.
+    private static List<byte[]> withoutLimit(List<byte[]> command) {
+        List<byte[]> kept = new ArrayList<>(command.subList(0, 2));
+        int at = 2;
+        for (int words;
+                (words = optionWords(command, at)) > 0 && at + words <= command.size();
+                at += words) {
+            if (!CommandText.word(command, at).equals("LIMIT")) {
+                kept.addAll(command.subList(at, at + words));
+            }
+        }
+        kept.addAll(command.subList(at, command.size()));
+        return kept;
+    }
+
+    private static List<List<byte[]>> splitIdempotent(List<byte[]> xadd) {
         int option = 0;
         int optionEnd = 0;
         int id = 2;
