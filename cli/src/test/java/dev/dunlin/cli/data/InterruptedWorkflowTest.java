@@ -58,6 +58,8 @@ class InterruptedWorkflowTest {
 
             assertThat(servers.clusterctl(0, "workflow", "show", 1))
                     .contains("step 0/", "clusterctl workflow resume wf-000001");
+            assertThat(servers.clusterctl(4, "recover", "--dry-run"))
+                    .contains("workflow cancel wf-000001");
             assertThat(servers.at(2, "CLUSTER", "NODES")).containsPattern("myself.*-16383");
             assertThat(servers.clusterctl(0, "workflow", "resume", 1)).contains("SUCCEEDED");
         }

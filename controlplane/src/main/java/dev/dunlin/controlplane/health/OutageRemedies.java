@@ -66,7 +66,7 @@ final class OutageRemedies {
                 survivors.shards().stream()
                         .filter(shard -> shard.need() == Survivors.Need.DATA)
                         .toList();
-        if (gone.isEmpty()) {
+        if (gone.isEmpty() && survivors.shards().stream().noneMatch(survivors::hasOnlyEmptyNode)) {
             return Remedy.clusterctl("recover").noting(note);
         }
         // A lossless shard starts on a blank node. The plan finds one that has taken the address of

@@ -69,6 +69,30 @@ public record Survivors(ClusterSnapshot snapshot) {
                 .isPresent();
     }
 
+    /// {@return whether a silent member may still run, behind a broken network} Only a refused connection shows that it does not.
+    public boolean mayStillRun(ClusterNode node) {
+        return snapshot.silence(node.address()).isPresent()
+                && !isSilentBecause(node, "refused")
+                && !isDeclaredLost(node)
+                && !isReplaced(node);
+    }
+
+    /// {@return whether a shard's best copy is a replica that has restarted, and has not reached its primary since} Its data is as old as its files.
+    public boolean hasOnlyOldFiles(Shard shard) {
+        return shard.best() != null
+                && isDown(shard.primary())
+                && !shard.durability().inSync().contains(shard.best())
+                && Info.number(snapshot.infoOf(shard.best()), "master_link_down_since_seconds", 0)
+                        < 0;
+    }
+
+    /// {@return whether that replica has no keys} It can take the slots, but it is no copy.
+    public boolean hasOnlyEmptyNode(Shard shard) {
+        return shard.best() != null
+                && hasOnlyOldFiles(shard)
+                && Info.keys(snapshot.infoOf(shard.best())) == 0;
+    }
+
     /// {@return whether no majority of the voters is left} Nodes that only the control plane cannot reach still count.
     public boolean lacksMajority() {
         var voting = new Voting(snapshot);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record Recoveries(Changes changes) {
     /// @param spares further blank nodes, which are used first
     public Plan plan(Recover.Missing missing, List<HostPort> spares) throws Refused {
-        ClusterSnapshot snapshot = changes.settled();
+        ClusterSnapshot snapshot = settled();
         List<NodeProbe> blank = new ArrayList<>(changes.probe(spares));
         for (Survivors.Shard shard : new Survivors(snapshot).shards()) {
             if (missing != Recover.Missing.REFUSE && shard.need() == Survivors.Need.DATA) {
@@ -36,6 +36,25 @@ public record Recoveries(Changes changes) {
         return changes.keep(
                 Recover.plan(
                         snapshot, Plan.Kind.RECOVER, new Recover.Request(missing, blank, null)));
+    }
+
+    /// Another workflow cannot end by itself while it needs the nodes that are down.
+    private ClusterSnapshot settled() throws Refused {
+        try {
+            return changes.settled();
+        } catch (Refused refused) {
+            throw changes.runner().running().stream()
+                    .filter(other -> other.plan().kind() != Plan.Kind.RECOVER)
+                    .findFirst()
+                    .map(other ->
+                            new Refused(
+                                    refused.code(),
+                                    refused.text(),
+                                    "clusterctl workflow cancel "
+                                            + other.id()
+                                            + ", then the same command again"))
+                    .orElse(refused);
+        }
     }
 
     /// Plans to go on without exactly these members, whose data is known to be gone.

@@ -15,6 +15,7 @@ import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Recover;
 import dev.dunlin.controlplane.workflow.plan.Refused;
+import dev.dunlin.controlplane.workflow.plan.Step;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ class OutageAdviceTest {
 
     private boolean noticed = true;
     private boolean lossless;
+    private Map<String, String> infoOfFour = Map.of();
     private List<Integer> keepers = List.of(1, 2, 3);
 
     private void lose(int... nodes) {
@@ -75,6 +77,7 @@ class OutageAdviceTest {
                     keepers.stream().map(OutageAdviceTest::id).collect(Collectors.joining(",")));
             info.put("durability_commit_wait_ms", down.containsKey(node + 3) ? "5000" : "0");
         }
+        info.putAll(node == 4 ? infoOfFour : Map.of());
         return info;
     }
 
@@ -99,10 +102,13 @@ class OutageAdviceTest {
         return new ClusterSnapshot(new Topology(view(0)), reports);
     }
 
+    private Plan plan(Recover.Missing missing) throws Refused {
+        return Recover.plan(
+                snapshot(), Plan.Kind.RECOVER, new Recover.Request(missing, List.of(), null));
+    }
+
     private Refused refusal(Recover.Missing missing) {
-        var request = new Recover.Request(missing, List.of(), null);
-        return catchThrowableOfType(
-                Refused.class, () -> Recover.plan(snapshot(), Plan.Kind.RECOVER, request));
+        return catchThrowableOfType(Refused.class, () -> plan(missing));
     }
 
     private void assertAdvice(Check cause, String command) {
@@ -191,5 +197,32 @@ class OutageAdviceTest {
 
         assertThat(check().getFirst().remedy().line())
                 .isEqualTo("clusterctl remove-node 192.0.2.4:6379");
+    }
+
+    @Test
+    void givenAReplicaThatHasRestartedEmpty_whenItsPrimaryIsLost_thenItIsNoCopy() throws Refused {
+        lose(1);
+        infoOfFour = Map.of("master_link_down_since_seconds", "-1");
+
+        assertAdvice(Check.NODE_UNREACHABLE, "clusterctl recover --accept-data-loss");
+        assertThat(refusal(Recover.Missing.REFUSE)).hasMessageContaining("restarted without keys");
+        assertThat(plan(Recover.Missing.EMPTY).warnings())
+                .contains("slots 0-5460: all keys are lost");
+        assertThat(plan(Recover.Missing.BACKUP).stepsOf(Step.HoldSlots.class))
+                .map(step -> step.slots().toString())
+                .containsExactly("0-5460");
+    }
+
+    @Test
+    void givenAMajorityThatTimesOut_whenRecovered_thenThePlanSaysThatItMayServe() throws Refused {
+        lose(2, 3, 4, 5);
+        assertThat(plan(Recover.Missing.EMPTY).warnings())
+                .noneMatch(text -> text.contains("may still serve"));
+
+        down.replaceAll((_, _) -> "connection timed out");
+
+        assertThat(plan(Recover.Missing.EMPTY).warnings())
+                .anyMatch(text -> text.contains("may still serve"))
+                .noneMatch(text -> text.contains("wipe"));
     }
 }

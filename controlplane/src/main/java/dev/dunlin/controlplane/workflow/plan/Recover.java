@@ -7,11 +7,13 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Survivors;
+import dev.dunlin.controlplane.nodeclient.Voting;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Plans to serve all slots again without the nodes that are down (ADR 55).
@@ -96,12 +98,7 @@ public final class Recover {
     private void plan(List<Survivors.Shard> shards) throws Refused {
         if (!lost.isEmpty()) {
             steps.add(new Step.DeclareLost(lost));
-            warnings.add(
-                    "stop or wipe "
-                            + String.join(
-                                    ", ",
-                                    survivors.silent().stream().map(ClusterNode::name).toList())
-                            + " first: a node that returns and reaches none of the others cannot know of this recovery, and may serve old data");
+            warnOfSilentNodes();
         }
         // Until the lost nodes are declared, one may return with keys that no backup must replace.
         int holdAt = steps.size();
@@ -122,6 +119,25 @@ public final class Recover {
             lost.forEach(node -> steps.add(new Step.ForgetNode(node)));
         }
         steps.add(new Step.AwaitAgreement());
+    }
+
+    private void warnOfSilentNodes() {
+        warnings.add(
+                "stop "
+                        + names(survivors.silent())
+                        + " first, and keep their files: a node that returns and reaches none of the others cannot know of this recovery, and may serve old data");
+        List<ClusterNode> unreachable =
+                survivors.silent().stream().filter(survivors::mayStillRun).toList();
+        if (new Voting(snapshot).hasMajorityWithout(node -> !unreachable.contains(node))) {
+            warnings.add(
+                    names(unreachable)
+                            + " may only be cut off from here. They are a majority, so they may still serve clients, and all writes that they have acknowledged since are then lost."
+                            + " Run clusterctl check on one of their machines first");
+        }
+    }
+
+    private static String names(List<ClusterNode> nodes) {
+        return nodes.stream().map(ClusterNode::name).collect(Collectors.joining(", "));
     }
 
     /// Every shard has a primary, but an earlier recovery may not have loaded its backup.
@@ -163,18 +179,43 @@ public final class Recover {
                         ? new Step.AcceptLoss(SlotChanges.member(leader))
                         : new Step.TakeOver(SlotChanges.member(leader)));
         String slots = "slots " + shard.primary().slots() + ": ";
-        if (!durability.inSync().contains(leader)) {
+        if (wished == null && survivors.hasOnlyEmptyNode(shard)) {
+            leadWithoutKeys(leader, shard.primary().slots());
+        } else if (!durability.inSync().contains(leader)) {
             warnings.add(
                     slots
                             + "acknowledged writes that "
                             + leader.name()
-                            + " does not have are lost");
+                            + " does not have are lost"
+                            + (leader.equals(best) && survivors.hasOnlyOldFiles(shard)
+                                    ? ". It has restarted, so its data is as old as its files; a backup may be newer"
+                                    : ""));
         } else if (survivors.lacksKeepers(durability) && !leader.isPrimary()) {
             warnings.add(
                     slots
                             + leader.name()
                             + " has every acknowledged write, unless only the lost keepers knew that it had left the in-sync set");
         }
+    }
+
+    private void leadWithoutKeys(ClusterNode leader, SlotSet slots) throws Refused {
+        switch (request.missing()) {
+            case REFUSE ->
+                    throw noCopy(
+                            slots, ", because " + leader.name() + " has restarted without keys");
+            case EMPTY -> warnings.add("slots " + slots + ": all keys are lost");
+            case BACKUP -> hold.load(leader, slots);
+        }
+    }
+
+    private static Refused noCopy(SlotSet slots, String reason) {
+        return new Refused(
+                Refused.Code.PRECONDITION,
+                "no node that answers has a copy of the slots "
+                        + slots
+                        + reason
+                        + "; start a node that is down if you can, load a backup with --from PLACE, or give their keys up",
+                "clusterctl recover --accept-data-loss");
     }
 
     /// {@return what each node of the shard has}
@@ -201,12 +242,7 @@ public final class Recover {
     private void startEmpty(Survivors.Shard shard, List<Survivors.Shard> all) throws Refused {
         SlotSet slots = shard.primary().slots();
         if (request.missing() == Missing.REFUSE) {
-            throw new Refused(
-                    Refused.Code.PRECONDITION,
-                    "no node that answers has a copy of the slots "
-                            + slots
-                            + "; start one of them if you can, load a backup with --from PLACE, or give their keys up",
-                    "clusterctl recover --accept-data-loss");
+            throw noCopy(slots, "");
         }
         ClusterNode peer =
                 all.stream()
