@@ -18,6 +18,9 @@ final class ClientChecks {
     /// Far above the time of a commit, and below the usual timeouts of clients.
     private static final long COMMIT_WAIT_MS_MAX = 1000;
 
+    /// A shorter pause is probably a part of maintenance.
+    private static final long PAUSE_MS_MAX = 10_000;
+
     private final ClusterSnapshot snapshot;
     private final List<Finding> findings = new ArrayList<>();
 
@@ -71,8 +74,9 @@ final class ClientChecks {
                 "replies wait, because nothing was committed for more than a second",
                 Remedy.clusterctl("durability")
                         .noting("a member of the in-sync set is slow or down"));
-        add(
-                Check.MEMORY_NEAR_LIMIT,
+        add(Check.WRITES_PAUSED, Severity.WARN, primaries(info -> Info.number(info, "client_pause_left_ms", 0) > PAUSE_MS_MAX),
+ "writes wait, because CLIENT PAUSE holds them for more than 10 further seconds", Remedy.clusterctl("call CLIENT UNPAUSE").noting("unless the pause is still needed"));
+add( Check.MEMORY_NEAR_LIMIT,
                 Severity.WARN,
                 primaries(info -> isTight(info) && !isOutOfMemory(info)),
                 "more than 90% of maxmemory is used, and writes are refused at the limit",

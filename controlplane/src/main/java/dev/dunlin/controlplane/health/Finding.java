@@ -69,7 +69,10 @@ public record Finding(
         STANDBY_LAGGING,
         STANDBY_INCOMPLETE,
         ARCHIVE_LAGGING,
-        SYNC_FAILED;
+        SYNC_FAILED,
+WRITES_PAUSED,
+MASTERAUTH_MISSING,
+MAJORITY_AT_RISK;
 
         private int rank() {
             return switch (this) {

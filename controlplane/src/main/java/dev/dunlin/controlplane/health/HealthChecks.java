@@ -65,7 +65,8 @@ public final class HealthChecks {
         checks.findings.addAll(BackupChecks.run(snapshot));
         checks.findings.addAll(FeedChecks.run(snapshot));
         checks.findings.addAll(PlaceChecks.warnings(snapshot));
-        checks.findings.sort(Finding.ORDER);
+        checks.findings.addAll(NextFailureChecks.run(snapshot));
+checks.findings.sort(Finding.ORDER);
         return List.copyOf(checks.findings);
     }
 

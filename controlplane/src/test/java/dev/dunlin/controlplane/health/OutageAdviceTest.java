@@ -225,4 +225,15 @@ class OutageAdviceTest {
                 .anyMatch(text -> text.contains("may still serve"))
                 .noneMatch(text -> text.contains("wipe"));
     }
+
+
+    @Test
+    void givenTwoOfSixVotersAreDown_whenChecked_thenTheNextOneIsSaidToStopTheCluster() {
+        lose(4);
+        assertThat(check()).map(Finding::check).doesNotContain(Check.MAJORITY_AT_RISK);
+
+        lose(5);
+
+        assertThat(check()).map(Finding::check).contains(Check.MAJORITY_AT_RISK);
+    }
 }

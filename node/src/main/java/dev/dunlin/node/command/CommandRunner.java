@@ -727,4 +727,9 @@ public final class CommandRunner {
     public @Nullable RespError writeRefusal() {
         return guards.writeRefusal();
     }
+
+    /// See [Guards#clientPauseLeftMs].
+    public long clientPauseLeftMs() {
+        return guards.clientPauseLeftMs(ctx.steadyMs());
+    }
 }

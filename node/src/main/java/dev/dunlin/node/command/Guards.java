@@ -28,6 +28,11 @@ public interface Guards {
     @Nullable RespError refusalInScript(
             CommandContext ctx, Client client, Command command, Args args, boolean hasWritten);
 
+    /// {@return how much longer CLIENT PAUSE holds writes}
+    default long clientPauseLeftMs(long steadyMs) {
+        return 0;
+    }
+
     /// {@return the error that every write gets now because of the disk, the role or the replicas; or null}
     default @Nullable RespError writeRefusal() {
         return null;

@@ -73,8 +73,14 @@ public interface InfoFacts {
             String voters,
             DataPosition data,
             String writeRefusal,
+long clientPauseLeftMs,
+Logins logins,
             Backups backups,
             FeedStatus feed) {}
+
+    /// @param required whether a client or replica must log in
+    /// @param hasMasterauth whether this node can log in to a primary
+    record Logins(boolean required, boolean hasMasterauth) {}
 
     /// @param ageMaxSeconds `cluster-backup-max-age`
     record Backups(BackupStatus last, int ageMaxSeconds, SlotHold hold) {}

@@ -431,6 +431,11 @@ final class NodeGuards implements Guards, PrimaryLease {
     }
 
     @Override
+    public long clientPauseLeftMs(long steadyMs) {
+        return Math.max(0, pausedUntilMs - steadyMs);
+    }
+
+    @Override
     public @Nullable RespError writeRefusal() {
         RespError diskError = state.writeError();
         return diskError != null ? diskError : roleError();
