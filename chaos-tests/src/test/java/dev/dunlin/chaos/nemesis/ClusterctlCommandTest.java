@@ -32,6 +32,7 @@ class ClusterctlCommandTest {
                     Map.entry("up", "it creates a local cluster, and the suite forms its own"),
                     Map.entry(
                             "down", "it stops a local cluster; the final restart stops all nodes"),
+                    Map.entry("create", "the suite forms its cluster before any fault"),
                     Map.entry("accept-loss", "it gives up acknowledged writes"),
                     Map.entry("recover", "all faults of a mix heal; the drills run it"),
                     Map.entry("restore", "it replaces the keys of the workloads by older ones"),
@@ -50,6 +51,7 @@ class ClusterctlCommandTest {
                     "big-keys",
                     "locate",
                     "events",
+                    "history",
                     "completion",
                     "complete-nodes",
                     "version",

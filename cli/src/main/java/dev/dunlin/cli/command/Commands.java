@@ -57,6 +57,7 @@ public final class Commands {
                 List.of(
                         new UpCommand(session),
                         new DownCommand(session),
+                        new CreateCommand(session),
                         new StatusCommand(session),
                         new CheckCommand(session),
                         new TopCommand(session),
@@ -84,6 +85,7 @@ public final class Commands {
                         new WorkflowCommand(session),
                         new BackupCommand(session),
                         new ArchiveCommand(session),
+                        new HistoryCommand(session),
                         new RestoreCommand(session),
                         new ImportCommand(session),
                         new StandbyCommand(session),

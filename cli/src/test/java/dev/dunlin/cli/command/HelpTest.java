@@ -52,6 +52,7 @@ class HelpTest {
             strings = {
                 "up",
                 "down",
+                "create",
                 "status",
                 "check",
                 "top",
@@ -79,6 +80,7 @@ class HelpTest {
                 "workflow",
                 "backup",
                 "archive",
+                "history",
                 "standby",
                 "restore",
                 "import",

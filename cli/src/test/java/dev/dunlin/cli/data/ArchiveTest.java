@@ -3,6 +3,7 @@ package dev.dunlin.cli.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.cli.Cli;
 import dev.dunlin.cli.local.DunlinNode;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -267,5 +269,30 @@ class ArchiveTest {
                 .contains("and the log up to");
 
         assertThat(target.contents()).isEqualTo(source.contents());
+    }
+
+    @Test
+    void givenADeletedKey_whenTheRestoreOfHistoryIsRun_thenItHasItsLastValue() throws Exception {
+        Path place = temp.resolve("archive");
+        Background archive = open.add(source.start("archive", place)).awaitOutput(BASE_MADE);
+        source.run("SET order:1 secret");
+        between();
+        source.run("DEL order:1");
+        archive.stop();
+        Cli cli = target.cli().with("DUNLIN_NODE", DunlinNode.program(temp).toString());
+        List<Object> history = List.of("history", place, "--key", "order:*");
+
+        assertThat(cli.run(Programs.words(history)).out())
+                .containsSubsequence("SET", "order:1", "DEL", "2 matching writes")
+                .doesNotContain("secret");
+        List<String> restore = new ArrayList<>();
+        new ObjectMapper()
+                .readTree(cli.run(Programs.words(history, "--command", "del", "-o", "json")).out())
+                .at("/items/0/restoreArguments")
+                .forEach(word -> restore.add(word.asText()));
+        restore.removeAll(List.of("clusterctl", "--dry-run"));
+        Cli.Result restored = cli.run(Programs.words(restore, "--seed", target.address()));
+
+        assertThat(target.run("GET order:1")).as(restored.err()).isEqualTo("secret");
     }
 }

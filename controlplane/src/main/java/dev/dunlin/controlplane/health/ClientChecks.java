@@ -74,9 +74,15 @@ final class ClientChecks {
                 "replies wait, because nothing was committed for more than a second",
                 Remedy.clusterctl("durability")
                         .noting("a member of the in-sync set is slow or down"));
-        add(Check.WRITES_PAUSED, Severity.WARN, primaries(info -> Info.number(info, "client_pause_left_ms", 0) > PAUSE_MS_MAX),
- "writes wait, because CLIENT PAUSE holds them for more than 10 further seconds", Remedy.clusterctl("call CLIENT UNPAUSE").noting("unless the pause is still needed"));
-add( Check.MEMORY_NEAR_LIMIT,
+        add(
+                Check.WRITES_PAUSED,
+                Severity.WARN,
+                primaries(info -> Info.number(info, "client_pause_left_ms", 0) > PAUSE_MS_MAX),
+                "writes wait, because CLIENT PAUSE holds them for more than 10 further seconds",
+                Remedy.clusterctl("call CLIENT UNPAUSE")
+                        .noting("unless the pause is still needed"));
+        add(
+                Check.MEMORY_NEAR_LIMIT,
                 Severity.WARN,
                 primaries(info -> isTight(info) && !isOutOfMemory(info)),
                 "more than 90% of maxmemory is used, and writes are refused at the limit",

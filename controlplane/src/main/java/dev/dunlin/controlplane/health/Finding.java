@@ -70,9 +70,9 @@ public record Finding(
         STANDBY_INCOMPLETE,
         ARCHIVE_LAGGING,
         SYNC_FAILED,
-WRITES_PAUSED,
-MASTERAUTH_MISSING,
-MAJORITY_AT_RISK;
+        WRITES_PAUSED,
+        MASTERAUTH_MISSING,
+        MAJORITY_AT_RISK;
 
         private int rank() {
             return switch (this) {

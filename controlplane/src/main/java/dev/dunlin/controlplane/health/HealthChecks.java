@@ -66,7 +66,7 @@ public final class HealthChecks {
         checks.findings.addAll(FeedChecks.run(snapshot));
         checks.findings.addAll(PlaceChecks.warnings(snapshot));
         checks.findings.addAll(NextFailureChecks.run(snapshot));
-checks.findings.sort(Finding.ORDER);
+        checks.findings.sort(Finding.ORDER);
         return List.copyOf(checks.findings);
     }
 

@@ -128,6 +128,7 @@ public final class Changes {
     public Plan createCluster(
             List<HostPort> addresses, int replicas, boolean acceptNoFailover, Durability durability)
             throws Refused {
+        known.expectNewCluster();
         List<NodeProbe> nodes = probe(addresses);
         Plan plan =
                 voterSetting().atCreation(CreateCluster.plan(nodes, replicas, durability), nodes);
@@ -144,8 +145,7 @@ public final class Changes {
     /// {@return what each of these nodes says about itself}
     List<NodeProbe> probe(List<HostPort> addresses) throws Refused {
         if (new LinkedHashSet<>(addresses).size() < addresses.size()) {
-            throw new Refused(
-                    Refused.Code.INVALID, "a node is named twice", "clusterctl up --help");
+            throw new Refused(Refused.Code.INVALID, "a node is named twice", "name each node once");
         }
         var probes = new ArrayList<NodeProbe>();
         for (HostPort address : addresses) {

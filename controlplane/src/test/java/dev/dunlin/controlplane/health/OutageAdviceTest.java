@@ -226,7 +226,6 @@ class OutageAdviceTest {
                 .noneMatch(text -> text.contains("wipe"));
     }
 
-
     @Test
     void givenTwoOfSixVotersAreDown_whenChecked_thenTheNextOneIsSaidToStopTheCluster() {
         lose(4);

@@ -56,7 +56,7 @@ class ClientHealthTest {
         "durability_commit_wait_ms=1000, ERROR COMMITS_WAITING, replies wait",
         "connected_clients=9 connected_slaves=1 maxclients=10, ERROR CONNECTIONS_REFUSED, maxclients",
         "client_pause_left_ms=600000, WARN WRITES_PAUSED, CLIENT PAUSE",
-"used_memory=950 maxmemory=1000, WARN MEMORY_NEAR_LIMIT, 90%",
+        "used_memory=950 maxmemory=1000, WARN MEMORY_NEAR_LIMIT, 90%",
         "used_memory=950 maxmemory=1000 maxmemory_policy=volatile-ttl, WARN MEMORY_NEAR_LIMIT, 90%",
         "held_slots_serial=1 held_slots=5-9, ERROR SLOTS_HELD, LOADING",
         "standby_role=demoted, ERROR CLUSTER_DEMOTED, refuse writes",
@@ -84,7 +84,7 @@ class ClientHealthTest {
         "7001, used_memory=900 maxmemory=1000",
         "7001, used_memory=1001 maxmemory=1000 maxmemory_policy=allkeys-lru",
         "7001, client_pause_left_ms=10000",
-"7001, durability_commit_wait_ms=999",
+        "7001, durability_commit_wait_ms=999",
         "7001, standby_role=standby standby_lag_ms=10000 archive_lag_ms=60000",
         "7001, connected_clients=8 connected_slaves=1 maxclients=10",
         "7004, used_memory=1001 maxmemory=1000 write_refusal=READONLY",
@@ -153,15 +153,17 @@ class ClientHealthTest {
                 .containsExactly(SlotSet.EMPTY);
     }
 
-
     @Test
-    void givenAPrimaryWithoutMasterauth_whenItsReplicaWantsAPassword_thenTheFailoverIsInDoubt() throws Exception {
+    void givenAPrimaryWithoutMasterauth_whenItsReplicaWantsAPassword_thenTheFailoverIsInDoubt()
+            throws Exception {
         info(7001, "login_required=1 masterauth_set=0");
         info(7004, "login_required=0 masterauth_set=1");
         assertThat(problems()).isEmpty();
 
         info(7004, "login_required=1");
 
-        assertThat(problems()).map(Finding::check).containsExactly(Finding.Check.MASTERAUTH_MISSING);
+        assertThat(problems())
+                .map(Finding::check)
+                .containsExactly(Finding.Check.MASTERAUTH_MISSING);
     }
 }

@@ -73,8 +73,8 @@ public interface InfoFacts {
             String voters,
             DataPosition data,
             String writeRefusal,
-long clientPauseLeftMs,
-Logins logins,
+            long clientPauseLeftMs,
+            Logins logins,
             Backups backups,
             FeedStatus feed) {}
 

@@ -89,7 +89,10 @@ public final class InfoSections {
                     .field("cluster_voters", membership.voters())
                     .field("data_epoch", membership.data().epoch())
                     .field("data_offset", membership.data().offset())
-                    .field("write_refusal", membership.writeRefusal()).field("client_pause_left_ms", membership.clientPauseLeftMs()).field("login_required", membership.logins().required()).field("masterauth_set", membership.logins().hasMasterauth());
+                    .field("write_refusal", membership.writeRefusal())
+                    .field("client_pause_left_ms", membership.clientPauseLeftMs())
+                    .field("login_required", membership.logins().required())
+                    .field("masterauth_set", membership.logins().hasMasterauth());
             backups(text, membership.backups());
             membership.feed().fields().forEach(text::field);
             membership.directiveSources().forEach(text::field);

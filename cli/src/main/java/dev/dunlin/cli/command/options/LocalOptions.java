@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.options;
 
-import dev.dunlin.cli.output.OutputFormat;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Options of every command.
-public class LocalOptions {
+/// Options of every command that may use the local cluster.
+public class LocalOptions extends OutputOptions {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
@@ -15,11 +14,4 @@ public class LocalOptions {
                     "Directory of the local cluster. Default: $DUNLIN_DIR, else that of this project,"
                             + " which is .dunlin/cluster below its root.")
     public @Nullable Path directory;
-
-    @Option(
-            names = {"-o", "--output"},
-            paramLabel = "FORMAT",
-            defaultValue = "table",
-            description = "table, json or yaml. Default: ${DEFAULT-VALUE}.")
-    public OutputFormat output = OutputFormat.TABLE;
 }

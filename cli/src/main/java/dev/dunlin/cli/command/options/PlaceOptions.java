@@ -15,7 +15,7 @@ public final class PlaceOptions {
             paramLabel = "PLACE",
             description =
                     "A directory, or s3://BUCKET/PREFIX with $AWS_REGION. Credentials come from $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY, an AWS profile or an IAM role.")
-    String place = "";
+    public String place = "";
 
     @Mixin StoreOptions options = new StoreOptions();
 

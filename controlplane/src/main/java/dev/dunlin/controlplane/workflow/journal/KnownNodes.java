@@ -74,6 +74,13 @@ public final class KnownNodes {
         seedsDecide = true;
     }
 
+    /// The seeds are to form a new cluster, so the file must not lead to one that they have left.
+    public synchronized void expectNewCluster() {
+        if (seedsDecide) {
+            learned = List.of();
+        }
+    }
+
     private synchronized List<HostPort> seeds() {
         return List.copyOf(seeds);
     }
@@ -113,10 +120,6 @@ public final class KnownNodes {
 
     /// Adds nodes that are about to join the cluster.
     public synchronized void addSeeds(Collection<HostPort> addresses) {
-        if (seedsDecide && addresses.containsAll(seeds)) {
-            // The seeds form a new cluster.
-            learned = List.of();
-        }
         seeds.addAll(addresses);
         var all = new LinkedHashSet<>(learned);
         all.addAll(addresses);

@@ -41,7 +41,9 @@ public final class CreateCluster {
                     durability);
         } catch (IllegalArgumentException e) {
             throw new Refused(
-                    Refused.Code.INVALID, String.valueOf(e.getMessage()), "clusterctl up --help");
+                    Refused.Code.INVALID,
+                    String.valueOf(e.getMessage()),
+                    "clusterctl create --help");
         }
     }
 

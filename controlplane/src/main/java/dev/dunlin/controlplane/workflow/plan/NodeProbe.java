@@ -95,7 +95,7 @@ public record NodeProbe(
                             + address.host()
                             + " -p "
                             + address.port()
-                            + " cluster reset (after saving what you need)");
+                            + " cluster reset hard (after saving what you need)");
         }
     }
 

@@ -17,7 +17,7 @@ public final class KeyPattern {
         glob = new Glob(pattern.getBytes(UTF_8));
     }
 
-    synchronized boolean matches(byte[] key) {
+    public synchronized boolean matches(byte[] key) {
         ByteBuf copy = PooledByteBufAllocator.DEFAULT.directBuffer(Math.max(1, key.length));
         try {
             return glob.matchesAll()

@@ -386,8 +386,10 @@ public final class NodeFacts implements InfoFacts {
                                                 Objects.requireNonNull(
                                                         member.view().me().shardId())),
                         refusal == null ? "" : refusal.prefix(),
-ctx.runner().clientPauseLeftMs(),
-new Logins(ctx.access().users().requiresAuthentication(), !settings.get(Directives.MASTER_AUTH).isEmpty()),
+                        ctx.runner().clientPauseLeftMs(),
+                        new Logins(
+                                ctx.access().users().requiresAuthentication(),
+                                !settings.get(Directives.MASTER_AUTH).isEmpty()),
                         new Backups(
                                 services.lastBackup().status(),
                                 settings.get(Directives.CLUSTER_BACKUP_MAX_AGE),

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.command;
+
+import dev.dunlin.base.secrets.NodeLogin;
+import dev.dunlin.cli.Connection;
+import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.command.options.ChangeOptions;
+import dev.dunlin.cli.command.options.NodeTlsOptions;
+import dev.dunlin.cli.command.options.OutputOptions;
+import dev.dunlin.cli.command.options.PasswordOptions;
+import dev.dunlin.cli.command.session.ChangeFlow;
+import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.controlplane.v1.CreateClusterRequest;
+import dev.dunlin.controlplane.v1.Plan;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `clusterctl create`.
+@Command(
+        name = "create",
+        description = {
+            "Form a cluster from blank nodes that run already.",
+            "Each node needs cluster-enabled yes. The nodes of a shard are put on different machines and zones where possible. No control plane is needed."
+        },
+        footer = {
+            "",
+            "Refused (exit 4) if a node has keys or slots, or knows another node.",
+            "",
+            "Examples:",
+            "  clusterctl create 10.0.0.{1..6}:6379 --dry-run      three shards of two nodes",
+            "  clusterctl create 10.0.0.{1..3}:6379 --replicas 2   one shard of three nodes"
+        })
+final class CreateCommand implements Callable<Integer> {
+    private final Session session;
+
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "HOST:PORT",
+            description = "The nodes, at addresses where they can reach each other.")
+    List<String> addresses = new ArrayList<>();
+
+    @Option(
+            names = "--replicas",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "Replicas for each shard. Default: ${DEFAULT-VALUE}.")
+    int replicas;
+
+    @Option(
+            names = "--accept-no-failover",
+            description = "Allow one shard with two nodes, which cannot fail over by itself.")
+    boolean acceptNoFailover;
+
+    @Mixin ChangeOptions change = new ChangeOptions();
+    @Mixin PasswordOptions password = new PasswordOptions();
+    @Mixin NodeTlsOptions nodeTls = new NodeTlsOptions();
+
+    @Mixin OutputOptions format = new OutputOptions();
+
+    CreateCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+        var request =
+                CreateClusterRequest.newBuilder()
+                        .addAllAddresses(addresses)
+                        .setReplicasPerShard(replicas)
+                        .setAcceptNoFailover(acceptNoFailover)
+                        .setOptions(ChangeOptions.planOnly())
+                        .build();
+        NodeLogin login = password.login(session, nodeTls.files(session.environment()));
+        try (Connection connection = session.inProcess(addresses, login)) {
+            Plan plan = connection.call(c -> c.cluster().create(request)).getPlan();
+            var flow = new ChangeFlow(session, connection, format.output, change);
+            if (flow.run(plan, "the same with --yes") == ChangeFlow.Outcome.DONE) {
+                session.note("next: clusterctl check --seed " + addresses.getFirst());
+            }
+        }
+        return ExitCode.OK.status();
+    }
+}

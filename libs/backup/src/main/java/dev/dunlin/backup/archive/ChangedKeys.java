@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.archive;
+
+import dev.dunlin.backup.feed.Write;
+import dev.dunlin.backup.log.CommandText;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// Finds the keys that a logged command changes, without a server to ask. Pure.
+final class ChangedKeys {
+    private ChangedKeys() {}
+
+    /// {@return the keys; none for a command on whole slots}
+    static List<byte[]> of(Write write) {
+        List<byte[]> words = write.words();
+        return write instanceof Write.OnSlots
+                ? List.of()
+                : positions(words).filter(at -> at < words.size()).mapToObj(words::get).toList();
+    }
+
+    private static IntStream positions(List<byte[]> words) {
+        return switch (CommandText.name(words)) {
+            case "DEL", "UNLINK" -> IntStream.range(1, words.size());
+            case "MSET", "MSETNX" -> IntStream.range(0, words.size() / 2).map(pair -> 1 + 2 * pair);
+            case "MSETEX" -> IntStream.range(0, count(words)).map(pair -> 2 + 2 * pair);
+            case "LMPOP", "ZMPOP" -> IntStream.range(2, 2 + count(words));
+            case "RENAME", "RENAMENX", "LMOVE", "RPOPLPUSH", "SMOVE" -> IntStream.of(1, 2);
+            case "COPY", "BITOP", "XGROUP", "PFDEBUG" -> IntStream.of(2);
+            case "SORT", "GEORADIUS", "GEORADIUSBYMEMBER" ->
+                    IntStream.range(3, words.size())
+                            .filter(at ->
+                                    List.of("STORE", "STOREDIST")
+                                            .contains(CommandText.word(words, at - 1)));
+            default -> IntStream.of(1);
+        };
+    }
+
+    private static int count(List<byte[]> words) {
+        return Integer.parseInt(CommandText.word(words, 1));
+    }
+}
