@@ -403,7 +403,7 @@ final class NodeGuards implements Guards, PrimaryLease {
             CommandContext ctx, Client client, Command command, Args args) {
         SlotHold hold = heldSlots.current();
         if (!hold.slots().isEmpty()
-                && client.holdSerial() != hold.serial()
+                && client.sender().holdSerial() != hold.serial()
                 && routing.namesSlot(ctx, client, command, args, hold.slots())) {
             return HeldSlots.REFUSAL;
         }

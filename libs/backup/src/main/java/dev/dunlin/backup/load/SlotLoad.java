@@ -31,6 +31,9 @@ public final class SlotLoad {
     private final List<Shard> planned = new ArrayList<>();
     private final SlotHold hold;
 
+    /// Whether the expiry times can be set only after the release.
+    private boolean timesShifted;
+
     /// @param serial that of the hold
     /// @param slotsByNode the slots, such as `0-5460`, by the address of the primary that gets them
     public SlotLoad(
@@ -111,9 +114,7 @@ public final class SlotLoad {
             clear(target);
             load.write(pass, needed(inputs));
             load.write(pass, log);
-            if (expiry.holdsAny()) {
-                ExpiryRestorer.run(target, expiry.holdsFields(), progress);
-            }
+            setExpiryTimes(target, expiry);
         }
         if (!servers.withRetries(progress, this::owners).equals(shards)) {
             throw new BackupException(
@@ -127,6 +128,22 @@ public final class SlotLoad {
         }
         StoredLibraries.reload(servers, shards, progress);
         return pass.tally();
+    }
+
+    private void setExpiryTimes(Target target, DeferredExpiry expiry) throws IOException {
+        try {
+            if (expiry.holdsAny()) {
+                ExpiryRestorer.run(target, expiry.holdsFields(), progress);
+            }
+        } catch (BackupException e) {
+            // A node of an earlier release lets no script use a held slot.
+            if (!String.valueOf(e.getMessage()).contains("loaded from a backup script")) {
+                throw e;
+            }
+            timesShifted = true;
+            progress.note(
+                    "warning: an earlier release gets its TTLs only after the slots are served. If this command then fails, run clusterctl import --release-times");
+        }
     }
 
     /// A log must not run twice on the keys of an interrupted load.
@@ -152,6 +169,9 @@ public final class SlotLoad {
                                 + " still holds the slots, until you run clusterctl recover: "
                                 + e.getMessage());
             }
+        }
+        if (timesShifted) {
+            load.releaseTimes();
         }
     }
 
