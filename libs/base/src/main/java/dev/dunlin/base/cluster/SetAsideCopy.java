@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.base.cluster;
+
+import dev.dunlin.base.feed.Fields;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/// Data that a node has kept in its `dir` instead of deleting it. Times are Unix times in milliseconds, by that node's clock.
+///
+/// @param name unique on its node; letters, digits, dots and hyphens
+/// @param reason why it was set aside, as one word such as `damaged`
+/// @param dataMs when the newest write in it was made, as far as the node knows
+/// @param keys -1 if it is not known
+/// @param slots those that it may have keys of
+public record SetAsideCopy(
+        String name,
+        String reason,
+        long setAsideMs,
+        long dataMs,
+        long keys,
+        long bytes,
+        SlotSet slots) {
+    /// INFO has one field for each copy: this text and a number.
+    public static final String FIELD_PREFIX = "set_aside_";
+
+    private static final Pattern FIELD = Pattern.compile(FIELD_PREFIX + "\\d{1,9}");
+
+    /// {@return the copies that a node's INFO reports, the oldest first}
+    public static List<SetAsideCopy> of(Map<String, String> info) {
+        return info.entrySet().stream()
+                .filter(field -> FIELD.matcher(field.getKey()).matches())
+                .map(field -> parse(field.getValue().strip()))
+                .sorted(
+                        Comparator.comparingLong(SetAsideCopy::setAsideMs)
+                                .thenComparing(SetAsideCopy::name))
+                .toList();
+    }
+
+    /// @throws IllegalArgumentException if it is not a text of [#toString]
+    public static SetAsideCopy parse(String text) {
+        Fields fields = Fields.parse(text);
+        return new SetAsideCopy(
+                fields.text("name"),
+                fields.text("reason"),
+                fields.number("time"),
+                fields.number("data-time"),
+                fields.number("keys"),
+                fields.number("bytes"),
+                fields.slots("slots"));
+    }
+
+    @Override
+    public String toString() {
+        return new Fields()
+                .add("name", name)
+                .add("reason", reason)
+                .add("time", setAsideMs)
+                .add("data-time", dataMs)
+                .add("keys", keys)
+                .add("bytes", bytes)
+                .add("slots", slots)
+                .toString();
+    }
+}
