@@ -150,6 +150,14 @@ public interface NodeClient extends AutoCloseable {
     /// Makes this node the primary and the only member of its stopped shard.
     void acceptLoss(HostPort node) throws NodeException;
 
+    /// Begins to set the node's present data aside. INFO shows the end: see [dev.dunlin.base.cluster.SetAsideCopy]. No copy is made of
+    /// an empty node, or of data that has not changed since its last copy.
+    ///
+    /// @param reason up to 32 lower-case letters and hyphens
+    default void setAside(HostPort node, String reason) throws NodeException {
+        ask(node, "SETASIDE", "SAVE", reason);
+    }
+
     /// Sets a directive until the node restarts (CONFIG SET).
     void setDirective(HostPort node, String name, String value) throws NodeException;
 

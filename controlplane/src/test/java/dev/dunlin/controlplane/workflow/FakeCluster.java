@@ -6,6 +6,7 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.OpenSlot;
+import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.ConfigItem;
@@ -72,6 +73,9 @@ public final class FakeCluster {
             return bySlot.getOrDefault(slot, Map.of());
         }
     }
+
+    /// A copy that a node keeps, with its keys and their values.
+    public record SetAside(SetAsideCopy copy, Map<String, String> keys) {}
 
     public static final class Node {
         public final NodeId id;
@@ -170,6 +174,14 @@ public final class FakeCluster {
         /// Whether it has heard that a recovery declared it lost.
         public boolean declaredLost;
 
+        /// What it has set aside, the oldest first.
+        public final List<SetAside> setAside = new ArrayList<>();
+
+        /// If not empty, it cannot set data aside for this reason.
+        public String setAsideRefusal = "";
+
+        String setAsideError = "";
+
         /// Whether it answers CLUSTERDOWN, as a Redis does for some seconds after it has joined.
         boolean rejoining;
 
@@ -179,6 +191,45 @@ public final class FakeCluster {
         Node(NodeId id, HostPort address) {
             this.id = id;
             this.address = address;
+        }
+
+        /// SETASIDE SAVE. {@return whether its keys are in a copy now}
+        boolean setDataAside(String reason) {
+            var keys = new TreeMap<String, String>();
+            var withKeys = SlotSet.builder();
+            data.bySlot.forEach((slot, values) -> {
+                keys.putAll(values);
+                if (!values.isEmpty()) {
+                    withKeys.add(slot);
+                }
+            });
+            boolean needed =
+                    !keys.isEmpty()
+                            && (setAside.isEmpty() || !setAside.getLast().keys().equals(keys));
+            setAsideError = needed ? setAsideRefusal : "";
+            if (needed && setAsideError.isEmpty()) {
+                long number = setAside.size() + 1L;
+                var copy =
+                        new SetAsideCopy(
+                                reason + "-" + number,
+                                reason,
+                                number,
+                                number,
+                                keys.size(),
+                                (long) keys.size() * KEY_BYTES,
+                                withKeys.build());
+                setAside.add(new SetAside(copy, keys));
+            }
+            return setAsideError.isEmpty();
+        }
+
+        void reportSetAside(Map<String, String> info) {
+            info.put(SetAsideCopy.IN_PROGRESS, "0");
+            info.put(SetAsideCopy.LAST_STATUS, setAsideError.isEmpty() ? "ok" : "err");
+            info.put(SetAsideCopy.LAST_ERROR, setAsideError);
+            for (int i = 0; i < setAside.size(); i++) {
+                info.put(SetAsideCopy.FIELD_PREFIX + i, setAside.get(i).copy().toString());
+            }
         }
 
         /// Sets `appendonly` and `appendfsync` as a start does.

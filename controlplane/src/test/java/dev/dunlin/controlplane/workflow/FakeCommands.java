@@ -41,6 +41,10 @@ final class FakeCommands {
                                             Stream.of(item.getKey().name(), item.getValue()))
                                     .<Reply>map(Reply.Text::new)
                                     .toList());
+            case "SETASIDE SAVE" -> {
+                node.setDataAside(words.get(2));
+                yield OK;
+            }
             case "CLUSTER SLOT-LOAD" -> slotLoad(cluster, node);
             default -> new Reply.Failed("ERR unknown command");
         };

@@ -191,6 +191,7 @@ public final class FakeNodeClient implements NodeClient {
                         info.put(
                                 "stored_configuration_version",
                                 Long.toString(node.stored.version()));
+                        node.reportSetAside(info);
                     }
                     long keys = node.data.bySlot.values().stream().mapToLong(Map::size).sum();
                     info.put("used_memory", Long.toString(keys * FakeCluster.KEY_BYTES));
@@ -306,6 +307,12 @@ public final class FakeNodeClient implements NodeClient {
                                 node,
                                 "ERR CLUSTER RESET can't be called with master nodes containing"
                                         + " keys");
+                    }
+                    if (node.declaredLost && node.stored != null && !node.setDataAside("lost")) {
+                        throw error(
+                                node,
+                                "ERR The data of this node cannot be set aside: "
+                                        + node.setAsideError);
                     }
                     cluster.records.requireReleased(node, node.id);
                     node.known.clear();

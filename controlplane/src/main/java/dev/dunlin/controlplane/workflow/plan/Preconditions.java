@@ -47,6 +47,7 @@ public final class Preconditions {
             case Step.AssignSlots _,
                     Step.SetEpoch _,
                     Step.HoldSlots _,
+                    Step.SetAside _,
                     Step.JoinNodes _,
                     Step.AwaitReplicas _,
                     Step.AwaitAgreement _,

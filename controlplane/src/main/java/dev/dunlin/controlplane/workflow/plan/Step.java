@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = Step.AwaitInSync.class, name = "awaitInSync"),
     @JsonSubTypes.Type(value = Step.AcceptLoss.class, name = "acceptLoss"),
     @JsonSubTypes.Type(value = Step.DeclareLost.class, name = "declareLost"),
+    @JsonSubTypes.Type(value = Step.SetAside.class, name = "setAside"),
     @JsonSubTypes.Type(value = Step.TakeOver.class, name = "takeOver"),
     @JsonSubTypes.Type(value = Step.TakeLostSlots.class, name = "takeLostSlots"),
     @JsonSubTypes.Type(value = Step.HoldSlots.class, name = "holdSlots"),
@@ -260,6 +261,16 @@ public sealed interface Step {
                     + String.join(
                             ", ", nodes.stream().map(node -> node.address().toString()).toList())
                     + " lost for good";
+        }
+    }
+
+    /// Has a node keep a copy of its data, before a later step replaces that (ADR 68). It does nothing on Redis and earlier releases.
+    ///
+    /// @param reason up to 32 lower-case letters and hyphens
+    record SetAside(Member node, String reason) implements Step {
+        @Override
+        public String text() {
+            return "set the data of " + node.address() + " aside";
         }
     }
 

@@ -58,6 +58,7 @@ final class StepRunner {
             case Step.SetDurability set -> new DurabilitySteps(context).setDurability(set);
             case Step.AwaitInSync await -> new DurabilitySteps(context).awaitInSync(await);
             case Step.DeclareLost declare -> RecoverySteps.declareLost(context, declare);
+            case Step.SetAside aside -> new SetAsideStep(context, aside).run();
             case Step.TakeOver take -> RecoverySteps.takeOver(context, take);
             case Step.HoldSlots hold -> RecoverySteps.holdSlots(context, hold);
             case Step.TakeLostSlots take -> RecoverySteps.takeLostSlots(context, take);

@@ -25,7 +25,21 @@ public record SetAsideCopy(
     /// INFO has one field for each copy: this text and a number.
     public static final String FIELD_PREFIX = "set_aside_";
 
+    /// The field of INFO that is 1 while a node writes a copy. Redis and earlier releases lack it.
+    public static final String IN_PROGRESS = "set_aside_in_progress";
+
+    /// The field of INFO that says `ok` or `err` of the last attempt.
+    public static final String LAST_STATUS = "set_aside_last_status";
+
+    /// The field of INFO with the reason for `err`.
+    public static final String LAST_ERROR = "set_aside_last_error";
+
     private static final Pattern FIELD = Pattern.compile(FIELD_PREFIX + "\\d{1,9}");
+
+    /// {@return whether the node with this INFO can set data aside}
+    public static boolean isSupported(Map<String, String> info) {
+        return info.containsKey(IN_PROGRESS);
+    }
 
     /// {@return the copies that a node's INFO reports, the oldest first}
     public static List<SetAsideCopy> of(Map<String, String> info) {
