@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.base.cluster;
+
+import java.util.Map;
+
+/// How new a node's data is by the clock. Unlike a [DataPosition], this can be compared with a backup.
+///
+/// @param timeMs the Unix time up to which it has its shard's writes; 0 without data, and -1 if the node does not say
+/// @param fromFiles whether it has neither served nor followed a primary since it started, so that its data is as old as its files
+public record DataAge(long timeMs, boolean fromFiles) {
+    public static final String TIME_FIELD = "data_time_ms";
+    public static final String FROM_FILES_FIELD = "data_from_files";
+
+    /// {@return the age that a node's INFO reports} Other servers and earlier releases tell only whether a replica has ever had a link.
+    public static DataAge of(Map<String, String> info) {
+        return new DataAge(
+                Info.number(info, TIME_FIELD, -1),
+                info.containsKey(FROM_FILES_FIELD)
+                        ? Info.number(info, FROM_FILES_FIELD, 0) == 1
+                        : Info.number(info, "master_link_down_since_seconds", 0) < 0);
+    }
+}
