@@ -66,6 +66,7 @@ nav:
       - docs/backup.md
       - Archive and standby: docs/disaster-recovery.md
       - docs/recovery.md
+      - docs/set-aside.md
       - docs/health.md
       - docs/monitoring.md
       - docs/console.md

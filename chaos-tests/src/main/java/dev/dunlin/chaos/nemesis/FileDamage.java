@@ -128,6 +128,7 @@ record FileDamage(Path dir, Path file, Kind kind, double place, int bit) {
             return paths.filter(Files::isRegularFile)
                     .map(dir::relativize)
                     .filter(file -> !file.toString().contains(".damaged"))
+                    .filter(file -> !file.toString().startsWith("set-aside"))
                     .sorted()
                     .toList();
         } catch (IOException | UncheckedIOException e) {

@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.ClusterNodesParser;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.LastView;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
@@ -79,11 +80,27 @@ public final class LettuceNodeClient implements NodeClient {
 
     @Override
     public List<ClusterNode> clusterNodes(HostPort node) throws NodeException {
-        String text = text(node, cluster("NODES"));
+        String text = viewOf(node);
         try {
             return ClusterNodesParser.parse(text);
         } catch (IllegalArgumentException e) {
             throw new NodeException(node, Reason.MALFORMED, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /// A node that was declared lost refuses CLUSTER NODES, so that clients do not use its slot map.
+    private String viewOf(HostPort node) throws NodeException {
+        try {
+            return text(node, cluster("NODES"));
+        } catch (NodeException refused) {
+            String last =
+                    refused.reason() == Reason.CLUSTER_DOWN
+                            ? LastView.clusterNodes(clusterInfo(node))
+                            : "";
+            if (last.isEmpty()) {
+                throw refused;
+            }
+            return last;
         }
     }
 

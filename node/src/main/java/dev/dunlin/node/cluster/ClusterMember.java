@@ -14,6 +14,7 @@ import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.engine.InSyncStatus;
+import dev.dunlin.clusterbus.model.ClusterHealth;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeView;
@@ -91,6 +92,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     private final LongSupplier millisSinceLastTurn;
     private final Supplier<ConfigurationStamp> configuration;
     private final ClusterBus bus;
+    private final boolean startedAsPrimary;
     private final MessagesWaiting messages = new MessagesWaiting(HeapBudget.queueBytesMax());
     private volatile HostStatus status;
     private volatile InSyncStatus inSyncStatus;
@@ -131,6 +133,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
         this.configuration = configuration;
         this.bus = ClusterBus.start(config, this, transport, clock);
         this.view = bus.view();
+        this.startedAsPrimary = view.isPrimary();
         this.routing = RoutingTable.of(view, null);
     }
 
@@ -199,6 +202,16 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     public boolean isPrimary() {
         view();
         return routing.isPrimary();
+    }
+
+    /// {@return whether nodes.conf has named this node a primary}
+    public boolean startedAsPrimary() {
+        return startedAsPrimary;
+    }
+
+    /// {@return whether the cluster was recovered without this node}
+    public boolean isLost() {
+        return view().health().reason() == ClusterHealth.Reason.LOST;
     }
 
     /// {@return whether this node is a primary with slots}

@@ -18,7 +18,7 @@ final class AuditedCommands {
             "cluster|count-failure-reports", "cluster|getslotmigrations", "cluster|replicas", "cluster|slaves", "cluster|slot-load",
             "commandlog|get", "commandlog|len", "config|get", "hotkeys|get",
             "latency|doctor", "latency|graph", "latency|histogram", "latency|history", "latency|latest",
-            "module|list", "pfselftest", "replconf", "slowlog|get", "slowlog|len", "standby|apply", "storedconfig|check", "storedconfig|get");
+            "module|list", "pfselftest", "replconf", "setaside|files", "slowlog|get", "slowlog|len", "standby|apply", "storedconfig|check", "storedconfig|get");
 
     /// Commands that delete or replace data without naming keys.
     private static final Set<String> FLUSHES = Set.of(
@@ -31,7 +31,7 @@ final class AuditedCommands {
     /// Commands that accept only options, numbers, addresses and names. So do the flushes and most subcommands of CLUSTER.
     private static final Set<String> WITHOUT_VALUES = Set.of(
             "acl|deluser", "acl|log", "bgsave", "client|kill", "client|pause", "client|unblock", "failover", "function|delete",
-            "replicaof", "sentinel|failover", "shutdown", "slaveof", "standby|demote", "standby|pair");
+            "replicaof", "sentinel|failover", "setaside|delete", "setaside|read", "setaside|save", "shutdown", "slaveof", "standby|demote", "standby|pair");
     // spotless:on
 
     private AuditedCommands() {}
@@ -48,6 +48,8 @@ final class AuditedCommands {
         return switch (command.name()) {
             case "acl|log" -> args.count() < 3 || !args.is(2, "reset");
             case "cluster|durability", "cluster|migration" -> args.is(2, "status");
+            // The first part stands for the whole file.
+            case "setaside|read" -> !args.is(4, "0");
             case "cluster|syncslots" -> !args.is(2, "import") && !args.is(2, "sync");
             default -> false;
         };

@@ -14,6 +14,7 @@ import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.persistence.api.AppendOnly;
 import dev.dunlin.node.persistence.api.Persistence;
+import dev.dunlin.node.persistence.api.SetAsideCopies;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.Replication;
@@ -135,6 +136,8 @@ public interface NodeServices {
 
     /// {@return the data set on disk}
     Persistence persistence();
+
+    SetAsideCopies setAside();
 
     /// {@return the append-only file}
     AppendOnly appendOnly();

@@ -191,6 +191,8 @@ public final class Directives {
             "seconds between two background checks of the node's files for damage; 0 for never");
     public static final Setting<Long> FILE_CHECK_RATE = APPEND_ONLY_FILE.mutable("file-check-rate", memory(1L << 20), 8L << 20,
             "bytes per second that such a check reads");
+    public static final Setting<Long> SET_ASIDE_MAX_SIZE = APPEND_ONLY_FILE.mutable("set-aside-max-size", memory(0), 32L << 30,
+            "bytes of [copies that are set aside](set-aside.md); at this limit, what would replace data waits. With 0, such data is deleted");
     public static final Setting<Boolean> AOF_DISABLE_AUTO_GC = APPEND_ONLY_FILE.mutable("aof-disable-auto-gc", yesNo(), false,
             "keep the files that a rewrite has replaced");
 

@@ -167,6 +167,10 @@ final class NodeMetrics {
         page.counter("dunlin_file_checks_total", persistence.files().checks(), "Completed background checks of the node's files.");
         page.counter("dunlin_file_damages_total", persistence.files().damaged(), "Times that a file was found damaged, at startup or by a background check.");
         page.gauge("dunlin_file_awaiting_repair", persistence.files().awaitingRepair(), "Whether the node has started with damaged files, and waits for a full sync.");
+        InfoFacts.SetAside aside = persistence.files().setAside();
+        page.gauge("dunlin_set_aside_copies", aside.copies().size(), "Copies of data that the node has set aside.");
+        page.gauge("dunlin_set_aside_bytes", aside.bytes(), "Size of those copies.");
+        page.gauge("dunlin_set_aside_failed", aside.lastProblem() != null, "Whether the last attempt to set data aside has failed.");
     }
 
     private static void replication(Metrics page, Reading.Links links, InfoFacts.Stats stats) {

@@ -3,6 +3,7 @@ package dev.dunlin.node.observe;
 
 import dev.dunlin.base.cluster.BackupStatus;
 import dev.dunlin.base.cluster.DataPosition;
+import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.feed.FeedStatus;
 import java.util.List;
@@ -210,7 +211,16 @@ public interface InfoFacts {
     /// @param checks completed background checks of the node's files
     /// @param damaged how often a file was found damaged, at startup or by such a check
     /// @param awaitingRepair whether the node has started without data because of that, and waits for a full sync
-    record Files(long checks, long damaged, boolean awaitingRepair) {}
+    record Files(long checks, long damaged, boolean awaitingRepair, SetAside setAside) {}
+
+    /// @param lastProblem why the last attempt to set data aside has failed, or null
+    record SetAside(boolean inProgress, @Nullable String lastProblem, List<SetAsideCopy> copies) {
+        public static final SetAside NONE = new SetAside(false, null, List.of());
+
+        public long bytes() {
+            return copies.stream().mapToLong(SetAsideCopy::bytes).sum();
+        }
+    }
 
     /// The append-only file. Times are in seconds, -1 for none.
     ///

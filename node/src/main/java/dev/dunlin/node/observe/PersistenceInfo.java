@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.observe;
 
+import dev.dunlin.base.cluster.SetAsideCopy;
+
 /// INFO's section about persistence. Names and their order are those of Redis 7.0.
 ///
 /// A node does not fork, so there is no copy-on-write memory to report. What a snapshot keeps is part of the used memory.
@@ -36,9 +38,22 @@ final class PersistenceInfo {
         text.field("file_checks", facts.files().checks())
                 .field("file_damages", facts.files().damaged())
                 .field("file_awaiting_repair", facts.files().awaitingRepair());
+        setAside(text, facts.files().setAside());
         InfoFacts.Loading loading = facts.loading();
         if (loading != null) {
             loading(text, loading);
+        }
+    }
+
+    private static void setAside(InfoText text, InfoFacts.SetAside facts) {
+        String problem = facts.lastProblem();
+        text.field(SetAsideCopy.IN_PROGRESS, facts.inProgress())
+                .field(SetAsideCopy.LAST_STATUS, problem == null ? "ok" : "err");
+        if (problem != null) {
+            text.field(SetAsideCopy.LAST_ERROR, problem.replaceAll("\\p{Cntrl}", " "));
+        }
+        for (int i = 0; i < facts.copies().size(); i++) {
+            text.field(SetAsideCopy.FIELD_PREFIX + i, facts.copies().get(i).toString());
         }
     }
 

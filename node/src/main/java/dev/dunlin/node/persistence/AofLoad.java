@@ -361,6 +361,7 @@ final class AofLoad {
         }
         track.endFile(reader.validBytes());
         if (track.isShifted()) {
+            files.noteEdit();
             LOG.warn(
                     "the append-only file was edited, so its checksums after the edit are ignored file={}",
                     file.name());

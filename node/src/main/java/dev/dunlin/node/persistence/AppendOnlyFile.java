@@ -11,6 +11,7 @@ import dev.dunlin.node.persistence.aof.AofFiles;
 import dev.dunlin.node.persistence.aof.AofLog;
 import dev.dunlin.node.persistence.aof.AofLog.Previous;
 import dev.dunlin.node.persistence.aof.Disk;
+import dev.dunlin.node.persistence.aof.FileKeeper;
 import dev.dunlin.node.persistence.aof.FsyncPolicy;
 import dev.dunlin.node.persistence.aof.NewBase;
 import dev.dunlin.node.persistence.api.AppendOnly;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +65,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
     private final Snapshots snapshots;
     private final LoadProgress loading;
     private final Disk disk;
+    private final Supplier<FileKeeper> keeper;
     private final AofStart start;
     private final AofBases bases;
     private final AofRewrites rewrites;
@@ -78,6 +81,9 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
     /// What is known of the files in the directory.
     private Previous previous = Previous.NOT_LOADED;
 
+    /// The files of the latest log. They may still have to be set aside when it has stopped.
+    private @Nullable AofFiles lastFiles;
+
     private long retryAtMs;
     private boolean heldWrites;
     private boolean syncsAreNeeded;
@@ -91,6 +97,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
             Snapshots snapshots,
             LoadProgress loading,
             Disk disk,
+            Supplier<FileKeeper> keeper,
             AofStart start,
             AofBases bases,
             Executor background,
@@ -101,6 +108,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
         this.snapshots = snapshots;
         this.loading = loading;
         this.disk = disk;
+        this.keeper = keeper;
         this.start = start;
         this.bases = bases;
         this.background = background;
@@ -115,7 +123,8 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
                 disk,
                 Path.of(settings.get(Directives.DIR)),
                 settings.get(Directives.APPEND_DIR_NAME),
-                settings.get(Directives.APPEND_FILE_NAME));
+                settings.get(Directives.APPEND_FILE_NAME),
+                keeper.get());
     }
 
     private FsyncPolicy policy() {
@@ -209,6 +218,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
                         () -> loop.submit(this::beforeDataReplaced));
         begun.recordSyncs(recordsSyncs);
         log = begun;
+        lastFiles = opened.files();
         return begun;
     }
 
@@ -280,6 +290,9 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
     /// The node is about to get another data set than that of the files, or the log was reset. The files stay as they are until
     /// the first base of the new data is in place.
     public void beforeDataReplaced() {
+        if (log != null) {
+            log.keepIfEdited();
+        }
         if (state != State.OFF) {
             stop();
             want(0);
@@ -303,10 +316,12 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
         state = State.OPENING;
         AofFiles files = files();
         Previous known = previous;
+        AofFiles stopped = lastFiles;
         CompletableFuture<String> before = closing;
         inBackground(() -> {
             before.join();
             try {
+                keepIfDue(stopped);
                 handOver(AofLog.openFirst(files, known), this::beginFirst);
             } catch (IOException e) {
                 String reason = String.valueOf(e.getMessage());
@@ -318,6 +333,12 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
                 });
             }
         });
+    }
+
+    private static void keepIfDue(@Nullable AofFiles stopped) throws IOException {
+        if (stopped != null) {
+            stopped.keepIfDue();
+        }
     }
 
     /// Starts the snapshot for the first base and the log of all writes after it, in one turn of the loop.
@@ -400,10 +421,12 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
         public void install(NewBase finished, AofLog.Done onDone) {
             CompletableFuture<String> before = closing;
             Previous known = previous;
+            AofFiles stopped = lastFiles;
             inBackground(() -> {
                 before.join();
                 String problem = null;
                 try {
+                    keepIfDue(stopped);
                     bytes = AofLog.replaceAll(files, known, finished);
                 } catch (IOException e) {
                     problem = String.valueOf(e.getMessage());

@@ -6,6 +6,7 @@ import dev.dunlin.formats.rdb.LoadBatches;
 import dev.dunlin.formats.rdb.LoadStep;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbReader;
+import dev.dunlin.formats.rdb.RdbRecord;
 import dev.dunlin.formats.rdb.RdbSource;
 import dev.dunlin.formats.rdb.Unsupported;
 import java.io.IOException;
@@ -22,6 +23,27 @@ public final class DataSetCheck {
     private static final int BATCH_STEPS_MAX = 1024;
 
     private DataSetCheck() {}
+
+    /// {@return whether the file has at least so many keys} It is read only until that is known.
+    static boolean hasKeys(Path file, long keysMin) throws IOException {
+        var limits = new RdbLimits(RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, false, true);
+        try (InputStream input = Files.newInputStream(file);
+                var reader = new RdbReader(RdbSource.of(input, Files.size(file)), limits)) {
+            long announced = 0;
+            long read = 0;
+            while (Math.max(announced, read) < keysMin) {
+                switch (reader.next()) {
+                    case RdbRecord.ResizeDb(long keys, long _) -> announced += keys;
+                    case RdbRecord.Entry _ -> read++;
+                    case RdbRecord.End _ -> {
+                        return false;
+                    }
+                    default -> {}
+                }
+            }
+            return true;
+        }
+    }
 
     /// {@return why the file cannot be loaded; empty if it can} A key that comes twice is found only by the load.
     public static Optional<String> problem(Path file, RdbLimits limits) {

@@ -2,9 +2,10 @@
 package dev.dunlin.node.persistence;
 
 import dev.dunlin.node.observe.InfoFacts;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What the node knows about damage to its files.
+/// What the node knows about damage to its files, and about the copies that it has set aside.
 ///
 /// Thread: owned by the node's loop.
 public final class FileHealth {
@@ -13,6 +14,7 @@ public final class FileHealth {
 
     private long checks;
     private long findings;
+    private Supplier<InfoFacts.SetAside> setAside = () -> InfoFacts.SetAside.NONE;
 
     /// The files could not be loaded. The node goes on without data, and leaves them as they are until [#repaired].
     void awaitRepair(String reason) {
@@ -40,7 +42,11 @@ public final class FileHealth {
         checks++;
     }
 
+    void setAside(Supplier<InfoFacts.SetAside> facts) {
+        setAside = facts;
+    }
+
     InfoFacts.Files facts() {
-        return new InfoFacts.Files(checks, findings, damage != null);
+        return new InfoFacts.Files(checks, findings, damage != null, setAside.get());
     }
 }

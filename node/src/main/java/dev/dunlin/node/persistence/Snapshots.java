@@ -28,7 +28,10 @@ public final class Snapshots {
         /// The base of an append-only file.
         REWRITE,
         /// Replicas.
-        SYNC
+        SYNC,
+
+        /// A copy that is set aside.
+        SET_ASIDE
     }
 
     /// How long writes wait for a disk that takes no old values. After that the snapshot may fail, because a disk that hangs

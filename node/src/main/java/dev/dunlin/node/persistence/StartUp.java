@@ -5,11 +5,13 @@ import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.persistence.aof.FileKeeper;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.replication.ReplicationHost.LoadResult;
 import dev.dunlin.node.replication.SnapshotCut;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.value.Values;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -47,6 +49,7 @@ public final class StartUp {
     private final Supplier<Values> values;
     private final LoadProgress progress;
     private final AppendOnlyFile appendOnly;
+    private final FileKeeper keeper;
     private final Executor background;
     private final Path dump;
     private final boolean hasDump;
@@ -58,7 +61,9 @@ public final class StartUp {
             Supplier<Values> values,
             LoadProgress progress,
             AppendOnlyFile appendOnly,
+            FileKeeper keeper,
             Executor background) {
+        this.keeper = keeper;
         this.loop = loop;
         this.settings = settings;
         this.keyspace = keyspace;
@@ -101,13 +106,23 @@ public final class StartUp {
                 result -> {
                     if (result instanceof Result.Ready && hasDump && keyspace.isEmpty()) {
                         background.execute(() -> {
-                            UnloadedDump.keep(dump);
-                            loop.submit(() -> onDone.accept(result));
+                            Result end = keepDump(result);
+                            loop.submit(() -> onDone.accept(end));
                         });
                     } else {
                         onDone.accept(result);
                     }
                 });
+    }
+
+    /// In the background.
+    private Result keepDump(Result ready) {
+        try {
+            UnloadedDump.keep(dump, keeper);
+            return ready;
+        } catch (IOException e) {
+            return new Result.Refused(String.valueOf(e.getMessage()));
+        }
     }
 
     private void loadDump(Consumer<Result> onDone) {

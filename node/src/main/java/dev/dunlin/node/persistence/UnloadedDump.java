@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
-import dev.dunlin.formats.rdb.RdbLimits;
-import dev.dunlin.formats.rdb.RdbReader;
-import dev.dunlin.formats.rdb.RdbRecord;
-import dev.dunlin.formats.rdb.RdbSource;
+import dev.dunlin.node.persistence.aof.FileKeeper;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,35 +18,20 @@ final class UnloadedDump {
 
     private UnloadedDump() {}
 
-    /// Gives the dump a second name if it has keys, so that the next save does not delete it.
-    static void keep(Path dump) {
-        Path kept = dump.resolveSibling(dump.getFileName() + ".old");
-        try {
-            if (!hasKeys(dump) || (Files.exists(kept) && Files.isSameFile(dump, kept))) {
-                return;
-            }
-            Files.deleteIfExists(kept);
-            Files.createLink(kept, dump);
-            LOG.warn(
-                    "the append-only file is empty but the dump file is not; dump kept"
-                            + " file={}",
-                    kept);
-        } catch (IOException | UnsupportedOperationException e) {
-            LOG.warn(
-                    "cannot keep a copy of the dump file that was not loaded reason=\"{}\"",
-                    e.toString());
+    /// Sets the dump aside if it has keys, so that the next save does not delete it.
+    static void keep(Path dump, FileKeeper keeper) throws IOException {
+        if (mayHaveKeys(dump)) {
+            LOG.warn("the append-only file is empty but the dump file is not file={}", dump);
+            keeper.link(FileKeeper.NOT_LOADED, List.of(dump), null);
         }
     }
 
-    private static boolean hasKeys(Path dump) throws IOException {
-        var limits = new RdbLimits(RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, false, true);
-        try (InputStream in = Files.newInputStream(dump);
-                var reader = new RdbReader(RdbSource.of(in, Files.size(dump)), limits)) {
-            RdbRecord record;
-            do {
-                record = reader.next();
-            } while (!(record instanceof RdbRecord.Entry || record instanceof RdbRecord.End));
-            return record instanceof RdbRecord.Entry;
+    private static boolean mayHaveKeys(Path dump) {
+        try {
+            return DataSetCheck.hasKeys(dump, 1);
+        } catch (IOException e) {
+            LOG.warn("cannot read the dump file that was not loaded reason=\"{}\"", e.toString());
+            return Files.isReadable(dump);
         }
     }
 }

@@ -322,6 +322,10 @@ public final class ReplicaRole {
 
         @Override
         public boolean acceptsFullSync(PsyncHandshake.Action.FullSync offer) {
+            host.fullSyncOffered(
+                    primaryId.isPresent() && !forgetHistory && !isDiverged() && host.hasKeys()
+                            ? SyncLossRules.of(state.history().id(), state.log().offset(), offer)
+                            : SyncLossRules.Loss.NONE);
             if (primaryId.isPresent() || !host.hasKeys()) {
                 // In a cluster the election decides whose data counts.
                 olderPrimary.acceptAny();

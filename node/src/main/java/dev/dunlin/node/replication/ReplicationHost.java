@@ -73,7 +73,10 @@ public interface ReplicationHost extends SpillHost {
     /// See [#transactionStarted()].
     default void transactionEnded() {}
 
-    /// Checks that a complete file can be loaded, while the node keeps its data.
+    /// The primary is about to send its data set, for which [#check] is called next.
+    default void fullSyncOffered(SyncLossRules.Loss loss) {}
+
+    /// Checks that a complete file can be loaded, while the node keeps its data. The host sets that data aside if it must.
     ///
     /// @param onDone called on the loop, with the reason why it cannot be loaded, or empty
     default void check(Path rdb, Consumer<Optional<String>> onDone) {

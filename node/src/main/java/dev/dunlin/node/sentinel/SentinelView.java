@@ -43,7 +43,9 @@ public record SentinelView(
 
     /// {@return whether a majority may have another primary, so that clients should ask another node}
     public boolean mayBeOutdated() {
-        return !hasLease || cluster.health().reason() == ClusterHealth.Reason.MINORITY;
+        return !hasLease
+                || cluster.health().reason() == ClusterHealth.Reason.MINORITY
+                || cluster.health().reason() == ClusterHealth.Reason.LOST;
     }
 
     /// {@return Sentinel's `s_down` for the primary}

@@ -67,6 +67,9 @@ final class ClusterOrders implements ClusterMember.Orders {
     /// Whether the node has been a primary since it started.
     private boolean hasLed;
 
+    /// Whether the node has been a primary since it last replicated, also before its start.
+    private boolean hasOwnWrites;
+
     /// @param flush deletes all keys as FLUSHALL does
     /// @param retryHeld runs the commands that waited for another state of the cluster
     /// @param stop ends the node
@@ -117,6 +120,11 @@ final class ClusterOrders implements ClusterMember.Orders {
 
     void join(ClusterMember joined) {
         member = joined;
+        hasOwnWrites |= joined.startedAsPrimary();
+    }
+
+    boolean hasOwnWrites() {
+        return hasOwnWrites;
     }
 
     /// The bus decides what happens to keys of slots that this node does not own. Those of whole-slot migrations are deleted anyway.
@@ -173,6 +181,7 @@ final class ClusterOrders implements ClusterMember.Orders {
             return;
         }
         HostStatus.Link link = link();
+        hasOwnWrites &= link != HostStatus.Link.UP;
         joined.report(
                 new HostStatus(
                         replication.asReplica().dataOffset(),
@@ -298,6 +307,7 @@ final class ClusterOrders implements ClusterMember.Orders {
         primary = null;
         keysToReport = true;
         hasLed = true;
+        hasOwnWrites = true;
         replication.lead(stamp);
         guards.pauseForRecovery(false);
         report();

@@ -39,6 +39,7 @@ import dev.dunlin.node.command.server.MemoryCommands;
 import dev.dunlin.node.command.server.ModuleCommands;
 import dev.dunlin.node.command.server.PersistenceCommands;
 import dev.dunlin.node.command.server.ServerCommands;
+import dev.dunlin.node.command.server.SetAsideCommands;
 import dev.dunlin.node.command.server.ShutdownCommands;
 import dev.dunlin.node.command.server.SlowlogCommands;
 import dev.dunlin.node.command.set.SetCommands;
@@ -99,6 +100,7 @@ public final class Families {
                 CommandCommands.table(),
                 ServerCommands.table(),
                 PersistenceCommands.table(),
+                SetAsideCommands.table(),
                 AppendOnlyCommands.table(),
                 WaitCommands.table(),
                 ShutdownCommands.table(),

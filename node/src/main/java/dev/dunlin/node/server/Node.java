@@ -277,6 +277,7 @@ public final class Node implements AutoCloseable {
                 parts.slotMigrator::close,
                 parts.persistence::close,
                 parts.fileChecks::close,
+                parts.setAside::close,
                 () -> keepIncarnation.set(parts.incarnation.atShutdown()),
                 () -> written.set(parts.appendOnly.close()),
                 parts.replication::close);

@@ -29,6 +29,7 @@ final class NodeDuties {
                 .add("saving", parts.persistence::tick)
                 .add("the append-only file", parts.appendOnly::tick)
                 .add("file checks", parts.fileChecks::tick)
+                .add("setting data aside", parts.setAside::tick)
                 .add("lossless mode", parts.inSync::tick)
                 .add("reports to the cluster", parts.clusterOrders::report)
                 .add("moves of keys", parts.migrator::tick)

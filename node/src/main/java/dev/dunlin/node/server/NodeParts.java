@@ -46,7 +46,10 @@ import dev.dunlin.node.persistence.AofStart;
 import dev.dunlin.node.persistence.AppendOnlyFile;
 import dev.dunlin.node.persistence.DumpSaver;
 import dev.dunlin.node.persistence.FileChecks;
+import dev.dunlin.node.persistence.FullSyncGuard;
 import dev.dunlin.node.persistence.LoadProgress;
+import dev.dunlin.node.persistence.SetAside;
+import dev.dunlin.node.persistence.SetAsideFiles;
 import dev.dunlin.node.persistence.Snapshots;
 import dev.dunlin.node.persistence.StartUp;
 import dev.dunlin.node.persistence.aof.Disk;
@@ -142,6 +145,8 @@ final class NodeParts {
 
     // Files
     final LoadProgress loadProgress = new LoadProgress();
+    private final SetAsideFiles setAsideFiles;
+    final SetAside setAside;
     final AppendOnlyFile appendOnly;
     final Incarnation incarnation;
     final InSyncMember inSync;
@@ -240,6 +245,8 @@ final class NodeParts {
         });
 
         snapshots = new Snapshots(loop, keyspace, settings, background, retries);
+        setAsideFiles = new SetAsideFiles(loop, settings, disk, background, wallClock::millis);
+        setAside = newSetAside();
         dataSet = newDataSet();
         replication = newReplication();
         settings.onChange(
@@ -372,6 +379,18 @@ final class NodeParts {
         return new Args(keyspace.index(), clustered);
     }
 
+    private SetAside newSetAside() {
+        return new SetAside(
+                loop,
+                settings,
+                keyspace,
+                snapshots,
+                loadProgress,
+                setAsideFiles,
+                new SetAsideHost(this),
+                background);
+    }
+
     private ReplicatedDataSet newDataSet() {
         return new ReplicatedDataSet(
                 loop,
@@ -382,6 +401,13 @@ final class NodeParts {
                 runner,
                 context.values(),
                 background,
+                new FullSyncGuard(
+                        settings,
+                        keyspace,
+                        loadProgress.files(),
+                        setAside,
+                        setAsideFiles,
+                        new SetAsideHost(this)),
                 new RoleListener(this));
     }
 
@@ -487,6 +513,7 @@ final class NodeParts {
                 snapshots,
                 loadProgress,
                 disk,
+                setAsideFiles::store,
                 start,
                 bases,
                 background,
@@ -511,7 +538,14 @@ final class NodeParts {
 
     private StartUp newStartUp() {
         return new StartUp(
-                loop, settings, keyspace, context::values, loadProgress, appendOnly, background);
+                loop,
+                settings,
+                keyspace,
+                context::values,
+                loadProgress,
+                appendOnly,
+                setAsideFiles.store(),
+                background);
     }
 
     private DumpSaver newDumpSaver() {

@@ -19,6 +19,7 @@ import dev.dunlin.node.persistence.AppendOnlyFile;
 import dev.dunlin.node.persistence.DataSetCheck;
 import dev.dunlin.node.persistence.DataSetLoad;
 import dev.dunlin.node.persistence.DumpSaver;
+import dev.dunlin.node.persistence.FullSyncGuard;
 import dev.dunlin.node.persistence.LoadProgress;
 import dev.dunlin.node.persistence.Snapshots;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
@@ -31,6 +32,7 @@ import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.ReplicationHost;
 import dev.dunlin.node.replication.SnapshotCut;
 import dev.dunlin.node.replication.SnapshotSource;
+import dev.dunlin.node.replication.SyncLossRules;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.Keyspace;
@@ -81,6 +83,7 @@ final class ReplicatedDataSet implements ReplicationHost {
     private final CommandRunner runner;
     private final Executor background;
     private final Listener listener;
+    private final FullSyncGuard guard;
     private final Values values;
     private final Args args;
     private final StreamAhead ahead;
@@ -94,6 +97,7 @@ final class ReplicatedDataSet implements ReplicationHost {
     private InSyncPolicy inSync = InSyncPolicy.ASYNC;
     private @Nullable DataSetLoad load;
     private boolean warnedOfRestart;
+    private SyncLossRules.Loss offeredLoss = SyncLossRules.Loss.NONE;
 
     ReplicatedDataSet(
             NodeLoop loop,
@@ -104,7 +108,9 @@ final class ReplicatedDataSet implements ReplicationHost {
             CommandRunner runner,
             Values values,
             Executor background,
+            FullSyncGuard guard,
             Listener listener) {
+        this.guard = guard;
         this.loop = loop;
         this.settings = settings;
         this.keyspace = keyspace;
@@ -298,9 +304,28 @@ final class ReplicatedDataSet implements ReplicationHost {
         return appendOnly == null ? -1 : appendOnly.syncedOffset();
     }
 
-    /// A node without keys has nothing to lose, and does not read the file twice.
+    @Override
+    public void fullSyncOffered(SyncLossRules.Loss loss) {
+        offeredLoss = loss;
+    }
+
     @Override
     public void check(Path rdb, Consumer<Optional<String>> onDone) {
+        SyncLossRules.Loss loss = offeredLoss;
+        checkFile(
+                rdb,
+                problem -> {
+                    if (problem.isPresent()) {
+                        onDone.accept(problem);
+                    } else {
+                        guard.before(
+                                rdb, loss, refusal -> onDone.accept(Optional.ofNullable(refusal)));
+                    }
+                });
+    }
+
+    /// A node without keys has nothing to lose, and does not read the file twice.
+    private void checkFile(Path rdb, Consumer<Optional<String>> onDone) {
         if (!hasKeys()) {
             onDone.accept(Optional.empty());
             return;

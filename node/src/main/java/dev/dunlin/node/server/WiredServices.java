@@ -20,6 +20,7 @@ import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.persistence.api.AppendOnly;
 import dev.dunlin.node.persistence.api.Persistence;
+import dev.dunlin.node.persistence.api.SetAsideCopies;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.replication.LinkState;
 import dev.dunlin.node.replication.Replication;
@@ -119,6 +120,11 @@ final class WiredServices implements NodeServices {
     @Override
     public AppendOnly appendOnly() {
         return parts.appendOnly;
+    }
+
+    @Override
+    public SetAsideCopies setAside() {
+        return parts.setAside;
     }
 
     @Override

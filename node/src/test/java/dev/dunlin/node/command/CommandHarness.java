@@ -22,6 +22,7 @@ import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.persistence.api.AppendOnly;
 import dev.dunlin.node.persistence.api.Persistence;
+import dev.dunlin.node.persistence.api.SetAsideCopies;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.Replication;
@@ -199,6 +200,11 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
 
     @Override
     public HeldSlots heldSlots() {
+        throw new UnsupportedOperationException("a harness has no files");
+    }
+
+    @Override
+    public SetAsideCopies setAside() {
         throw new UnsupportedOperationException("a harness has no files");
     }
 
@@ -544,7 +550,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
                             0,
                             0),
                     null,
-                    new InfoFacts.Files(0, 0, false));
+                    new InfoFacts.Files(0, 0, false, InfoFacts.SetAside.NONE));
         }
     }
 

@@ -97,6 +97,9 @@ class CompatibilityTest {
                             "standby",
                             "only in Dunlin; `clusterctl` sends it for a [standby](disaster-recovery.md)"),
                     Map.entry(
+                            "setaside",
+                            "only in Dunlin; see [data that is set aside](set-aside.md)"),
+                    Map.entry(
                             "storedconfig",
                             "only in Dunlin; see [stored configuration](settings.md)"),
                     Map.entry(

@@ -66,8 +66,9 @@ class AppendOnlyStartTest {
         }
         try (Node node = start("appendonly", "yes")) {
             assertThat(ask(node, "MGET", "old", "new")).isEqualTo("[$-1 $2]");
+            Files.move(KeptCopies.await(node, dir, "not-loaded"), dir.resolve("kept"));
         }
-        try (Node node = start("appendonly", "yes", "appenddirname", "appendonlydir.old")) {
+        try (Node node = start("appendonly", "yes", "appenddirname", "kept")) {
             assertThat(ask(node, "MGET", "old", "new")).isEqualTo("[$1 $-1]");
         }
     }
@@ -87,7 +88,7 @@ class AppendOnlyStartTest {
             assertThat(node.ask("CONFIG", "SET", "appendonly", "yes")).isEqualTo("+OK");
             Await.until(
                     "the older file is moved",
-                    () -> Files.exists(dir.resolve("appendonlydir.old")));
+                    () -> node.ask("INFO", "persistence").contains("reason=not-loaded"));
             node.kill();
         }
         try (Node node = start("appendonly", "yes")) {
@@ -121,9 +122,11 @@ class AppendOnlyStartTest {
             try (Node node = start("appendonly", "yes")) {
                 assertThat(ask(node, "DBSIZE")).isEqualTo(":0");
                 assertThat(ask(node, "SAVE")).isEqualTo("+OK");
+                assertThat(KeptCopies.await(node, dir, "not-loaded").resolve("dump.rdb"))
+                        .hasBinaryContent(saved);
+                assertThat(KeptCopies.copies(node)).hasSize(1);
             }
             assertThat(Files.readAllBytes(dump)).isNotEqualTo(saved);
-            assertThat(Files.readAllBytes(dir.resolve("dump.rdb.old"))).isEqualTo(saved);
         }
     }
 

@@ -206,7 +206,7 @@ class DamagedFilesTest {
         Await.until("the replica serves", () -> ask(replica, "GET", "{bar}").equals("$" + PAGE));
         assertThat(ask(repaired, "DBSIZE")).isEqualTo(":1");
         TestNodes.awaitRewritten(repaired);
-        assertThat(home.resolve("appendonlydir.damaged/appendonly.aof.1.incr.aof"))
+        assertThat(KeptCopies.await(repaired, home, "damaged").resolve("appendonly.aof.1.incr.aof"))
                 .hasBinaryContent(before.get(home.resolve(INCREMENT)));
     }
 
@@ -277,7 +277,7 @@ class DamagedFilesTest {
         ask(node, "CONFIG", "SET", "file-check-interval", "1");
 
         Await.until("the file is replaced", () -> Files.notExists(dir.resolve(INCREMENT)));
-        assertThat(dir.resolve("appendonlydir.damaged/appendonly.aof.1.incr.aof"))
+        assertThat(KeptCopies.await(node, dir, "damaged").resolve("appendonly.aof.1.incr.aof"))
                 .content(ISO_8859_1)
                 .contains(PAGE)
                 .doesNotContain("FLUSHALL");

@@ -184,6 +184,7 @@ class LosslessDamageTest {
             List<Path> files =
                     FileDamage.filesIn(home).stream()
                             .filter(file -> !file.toString().contains(".damaged"))
+                            .filter(file -> !file.toString().contains("set-aside"))
                             // Most damage goes where the data is.
                             .flatMap(file ->
                                     Stream.generate(() -> file)

@@ -86,7 +86,7 @@ public final class Losses {
                         && core.table.find(header.sender()) != null;
         if (told) {
             core.warn(
-                    "the cluster was recovered without this node, so it serves nothing; to use it again, send CLUSTER RESET HARD, which deletes its data saidBy="
+                    "the cluster was recovered without this node, so it serves nothing; to use it again, send CLUSTER RESET HARD, which sets its data aside saidBy="
                             + header.sender());
             core.lost.add(core.myself().id());
             core.outbox.silence(true);

@@ -297,11 +297,15 @@ public final class ClusterCommands {
     }
 
     private static void info(CommandContext ctx, Args args, ReplyWriter reply) {
-        verbatim(reply, ClusterReplies.info(member(ctx).view(), member(ctx).bus().linkStats()));
+        verbatim(
+                reply,
+                ClusterReplies.info(member(ctx).view(), member(ctx).bus().linkStats())
+                        + LostNodeCommands.lastView(ctx));
     }
 
     private static void nodes(CommandContext ctx, Args args, ReplyWriter reply) {
-        verbatim(reply, ClusterReplies.nodes(member(ctx).view(), ports(ctx)));
+        verbatim(
+                reply, ClusterReplies.nodes(LostNodeCommands.withTopology(ctx).view(), ports(ctx)));
     }
 
     private static ClientPorts ports(CommandContext ctx) {
@@ -373,27 +377,29 @@ public final class ClusterCommands {
                     new ClusterCommand.Replicate(args.text(2), ctx.keyspace().isEmpty()),
                     reply);
         } else if (args.count() == 4 && args.is(2, "no") && args.is(3, "one")) {
-            execute(ctx, new ClusterCommand.LeaveShard(), reply);
+            LostNodeCommands.afterSettingAside(
+                    ctx, reply, () -> member(ctx).execute(new ClusterCommand.LeaveShard()));
         } else {
             throw new CommandException(RespError.wrongArity("cluster|replicate"));
         }
     }
 
     private static void reset(CommandContext ctx, Args args, ReplyWriter reply) {
-        boolean hard = false;
-        if (args.count() == 3 && args.is(2, "hard")) {
-            hard = true;
-        } else if (args.count() > 3 || (args.count() == 3 && !args.is(2, "soft"))) {
+        boolean hard = args.count() == 3 && args.is(2, "hard");
+        if (args.count() > 3 || (args.count() == 3 && !hard && !args.is(2, "soft"))) {
             throw new CommandException(RespError.SYNTAX);
         }
-        if (member(ctx).execute(new ClusterCommand.Reset(hard, ctx.keyspace().isEmpty()))
-                instanceof CommandResult.Refused(String text)) {
-            reply.error(RespError.of(text));
-            return;
+        LostNodeCommands.afterSettingAside(ctx, reply, () -> resetNow(ctx, hard));
+    }
+
+    private static CommandResult resetNow(CommandContext ctx, boolean hard) {
+        CommandResult result =
+                member(ctx).execute(new ClusterCommand.Reset(hard, ctx.keyspace().isEmpty()));
+        if (!(result instanceof CommandResult.Refused)) {
+            BackupCommands.forget(ctx);
+            ctx.services().changeFeed().switchOff();
         }
-        BackupCommands.forget(ctx);
-        ctx.services().changeFeed().switchOff();
-        reply.ok();
+        return result;
     }
 
     private static void saveConfig(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -410,10 +416,18 @@ public final class ClusterCommands {
     }
 
     private static void shards(CommandContext ctx, Args args, ReplyWriter reply) {
-        ClusterReplies.shards(member(ctx).view(), member(ctx).endpointType(), ports(ctx), reply);
+        ClusterReplies.shards(
+                LostNodeCommands.withTopology(ctx).view(),
+                member(ctx).endpointType(),
+                ports(ctx),
+                reply);
     }
 
     private static void slots(CommandContext ctx, Args args, ReplyWriter reply) {
-        ClusterReplies.slots(member(ctx).view(), member(ctx).endpointType(), ports(ctx), reply);
+        ClusterReplies.slots(
+                LostNodeCommands.withTopology(ctx).view(),
+                member(ctx).endpointType(),
+                ports(ctx),
+                reply);
     }
 }

@@ -2,11 +2,13 @@
 package dev.dunlin.node.persistence.aof;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// One node's part of an `appenddirname`. Nodes may share that directory if each has its own `appendfilename`, so a node touches only files
 /// with its own names.
@@ -66,57 +68,34 @@ public record AofDirectory(Disk disk, Path path, String prefix) {
                 .anyMatch(name -> ENDING.matcher(name).find() && !isOwn(name));
     }
 
-    /// Moves this node's files to a directory beside this one. {@return that directory}
-    Path moveAside(String suffix) throws IOException {
-        boolean shared = isShared();
-        Path kept = emptySibling(suffix, shared);
-        if (shared) {
-            moveOneByOne(kept);
+    /// {@return the paths of [#ownNames]}
+    public List<Path> ownFiles() throws IOException {
+        return ownNames().stream().map(path::resolve).toList();
+    }
+
+    /// {@return the marks that exist, and then the other files of this node}
+    private List<Path> allOwnFiles() throws IOException {
+        return Stream.concat(
+                        MARKS.stream().map(this::mark).filter(disk::exists), ownFiles().stream())
+                .toList();
+    }
+
+    /// Sets this node's files aside, so that none is left here.
+    void moveAside(FileKeeper keeper, String reason) throws IOException {
+        List<Path> own = allOwnFiles();
+        if (own.size() == disk.names(path).size() && !Files.isSymbolicLink(path)) {
+            keeper.move(reason, path);
         } else {
-            disk.rename(path, kept);
-            syncParent();
+            keeper.link(reason, own, null);
+            deleteOwn();
         }
-        return kept;
     }
 
     /// After a crash in between, the manifest names a missing file. So the rest is never taken for all data.
-    private void moveOneByOne(Path kept) throws IOException {
-        disk.createDirectory(kept);
-        syncParent();
-        for (String name : MARKS) {
-            if (disk.exists(mark(name))) {
-                disk.rename(mark(name), kept.resolve(path.relativize(mark(name))));
-            }
+    public void deleteOwn() throws IOException {
+        for (Path file : allOwnFiles()) {
+            disk.delete(file);
         }
-        for (String name : ownNames()) {
-            disk.rename(path.resolve(name), kept.resolve(name));
-        }
-        disk.syncDirectory(kept);
         disk.syncDirectory(path);
-    }
-
-    /// Same as [#moveAside], for files that stay in use until a rewrite deletes them.
-    Path linkAside(String suffix) throws IOException {
-        Path kept = emptySibling(suffix, isShared());
-        disk.createDirectory(kept);
-        for (String name : ownNames()) {
-            disk.link(path.resolve(name), kept.resolve(name));
-        }
-        disk.syncDirectory(kept);
-        syncParent();
-        return kept;
-    }
-
-    /// Deletes what was kept under this suffix before, which bounds the disk space.
-    private Path emptySibling(String suffix, boolean shared) throws IOException {
-        Path kept = path.resolveSibling(path.getFileName() + suffix + (shared ? "-" + prefix : ""));
-        for (String name : disk.names(kept)) {
-            disk.delete(kept.resolve(name));
-        }
-        return kept;
-    }
-
-    private void syncParent() throws IOException {
-        disk.syncDirectory(Objects.requireNonNull(path.toAbsolutePath().getParent()));
     }
 }

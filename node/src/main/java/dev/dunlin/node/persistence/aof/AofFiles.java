@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +34,11 @@ public final class AofFiles {
     private final Path directory;
     private final String prefix;
     private final AofDirectory own;
+    private final FileKeeper keeper;
+
+    /// Why the files must be set aside before any of them is replaced, or null.
+    private @Nullable String reasonToKeep;
+
     private AofManifest manifest = AofManifest.EMPTY;
 
     /// Whether the manifest on disk may differ from ours, because a change has failed or it was missing.
@@ -44,8 +50,9 @@ public final class AofFiles {
     /// @param home the node's directory (`dir`)
     /// @param directoryName `appenddirname`
     /// @param prefix `appendfilename`
-    public AofFiles(Disk disk, Path home, String directoryName, String prefix) {
+    public AofFiles(Disk disk, Path home, String directoryName, String prefix, FileKeeper keeper) {
         this.disk = disk;
+        this.keeper = keeper;
         this.home = home;
         this.directory = home.resolve(directoryName);
         this.prefix = prefix;
@@ -205,23 +212,21 @@ public final class AofFiles {
         LOG.info("append-only file moved into its directory file={}", prefix);
     }
 
-    /// Moves the files aside if there are any to load, because others are about to take their place. What was moved aside
-    /// before is deleted.
+    /// Moves the files aside if there are any to load, because others are about to take their place.
     void moveAside() throws IOException {
         if (manifest.toLoad().isEmpty()) {
             return;
         }
         // A directory that was assembled from other locations must be complete before it is moved.
         settle();
-        LOG.warn(
-                "kept an append-only file that was not loaded directory={}", own.moveAside(".old"));
+        own.moveAside(keeper, FileKeeper.NOT_LOADED);
         manifest = AofManifest.EMPTY;
     }
 
     /// Same as [#moveAside], for files that are damaged.
     void moveDamagedAside() throws IOException {
         if (!own.isEmpty()) {
-            LOG.warn("kept a damaged append-only file directory={}", own.moveAside(".damaged"));
+            own.moveAside(keeper, FileKeeper.DAMAGED);
         }
         manifest = AofManifest.EMPTY;
         unsettled = false;
@@ -229,9 +234,38 @@ public final class AofFiles {
 
     /// Keeps damaged files that are still in use. Somebody may have edited them, so that they have keys which are no longer in memory.
     void keepDamaged() throws IOException {
-        if (!own.ownNames().isEmpty()) {
-            LOG.warn("kept a damaged append-only file directory={}", own.linkAside(".damaged"));
+        reasonToKeep = FileKeeper.DAMAGED;
+        keepIfDue();
+    }
+
+    /// The load has found an edit. The files are set aside when they are opened, because a full sync may replace them at any time.
+    public void noteEdit() {
+        reasonToKeep = FileKeeper.EDITED;
+    }
+
+    /// Keeps the files if the increment that is being written does not have the size that was written.
+    void keepIfEdited(FileSum written) throws IOException {
+        AofFile last = manifest.lastIncrement();
+        if (reasonToKeep == null
+                && !isWaiting
+                && last != null
+                && disk.exists(path(last))
+                && size(last) != written.bytes()) {
+            noteEdit();
         }
+        keepIfDue();
+    }
+
+    /// Sets the files aside if that is due, or has failed before.
+    public void keepIfDue() throws IOException {
+        keepIfDue(null);
+    }
+
+    private void keepIfDue(@Nullable Path continued) throws IOException {
+        if (reasonToKeep != null && !own.ownNames().isEmpty()) {
+            keeper.link(reasonToKeep, own.ownFiles(), continued);
+        }
+        reasonToKeep = null;
     }
 
     private void createDirectory() throws IOException {
@@ -317,6 +351,7 @@ public final class AofFiles {
         }
         settle();
         AofFile last = manifest.lastIncrement();
+        keepIfDue(last == null ? null : path(last));
         if (last == null) {
             return startIncrement(manifest);
         }
@@ -336,6 +371,7 @@ public final class AofFiles {
     ///
     /// @param ended the size and checksum of the increment so far
     Disk.OpenFile startIncrement(FileSum ended) throws IOException {
+        keepIfEdited(ended);
         AofFile last = manifest.lastIncrement();
         return startIncrement(last == null ? manifest : manifest.withSum(last, ended));
     }

@@ -259,6 +259,11 @@ public final class AofLog {
                 _ -> {});
     }
 
+    /// Sets the files aside if somebody has edited the increment. Called before other files take their place.
+    public void keepIfEdited() {
+        writer.perform((files, appender) -> files.keepIfEdited(appender.sum()), _ -> {});
+    }
+
     /// Makes everything logged so far durable.
     public void flush(Done onDone) {
         feed.handOver();

@@ -56,7 +56,7 @@ class AofPowerLossTest {
             this.disk = disk;
             this.policy = policy;
             this.random = random;
-            files = new AofFiles(disk, HOME, "appendonlydir", "appendonly.aof");
+            files = new AofFiles(disk, HOME, "appendonlydir", "appendonly.aof", new NoKeeper());
             files.find();
             Disk.OpenFile file = files.openLast(new byte[0]);
             appender = new AofAppender(file, new AofChecksum(), 0);
@@ -156,7 +156,7 @@ class AofPowerLossTest {
 
     /// @param mayBeDamaged whether to accept damage, and load what is before it, as `check-aof --fix` would leave it
     private static long load(SimDisk disk, boolean mayBeDamaged, String what) throws Exception {
-        var files = new AofFiles(disk, HOME, "appendonlydir", "appendonly.aof");
+        var files = new AofFiles(disk, HOME, "appendonlydir", "appendonly.aof", new NoKeeper());
         files.find();
         List<AofFile> toLoad = new ArrayList<>(files.manifest().toLoad());
         while (toLoad.size() > 1 && disk.size(files.path(toLoad.getLast())) == 0) {

@@ -28,7 +28,7 @@ class AofWriterTest {
     private long fileBytes;
 
     private AofWriter start(FsyncPolicy policy) throws Exception {
-        var files = new AofFiles(disk, HOME, "d", "a");
+        var files = new AofFiles(disk, HOME, "d", "a", new NoKeeper());
         Disk.OpenFile file = files.openLast(new byte[0]);
         return new AofWriter(
                 "aof-test", files, new AofAppender(file, new AofChecksum(), 0), policy, () -> {});

@@ -14,7 +14,7 @@ class SharedDirectoryTest {
     @TempDir private Path home;
 
     private AofFiles found(String prefix) throws IOException {
-        var files = new AofFiles(new SystemDisk(), home, "aof", prefix);
+        var files = new AofFiles(new SystemDisk(), home, "aof", prefix, new NoKeeper());
         files.find();
         return files;
     }
@@ -26,19 +26,6 @@ class SharedDirectoryTest {
             files.recordSynced(mark, syncedBytes);
         }
         return files;
-    }
-
-    @Test
-    void givenTwoNodes_whenEachSetsItsFilesAside_thenThoseOfTheOtherStay() throws IOException {
-        AofFiles first = created("a", 0);
-        AofFiles second = created("a.1", 0);
-
-        first.moveDamagedAside();
-
-        assertThat(found("a").manifest().toLoad()).isEmpty();
-        assertThat(found("a.1").manifest()).isEqualTo(second.manifest());
-        second.moveDamagedAside();
-        assertThat(home.resolve("aof.damaged-a/a.1.incr.aof")).exists();
     }
 
     @Test

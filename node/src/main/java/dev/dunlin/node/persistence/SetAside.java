@@ -1,0 +1,349 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.persistence;
+
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.observe.InfoFacts;
+import dev.dunlin.node.persistence.api.AppendOnly.Done;
+import dev.dunlin.node.persistence.api.SetAsideCopies;
+import dev.dunlin.node.persistence.aside.SetAsideRules.Room;
+import dev.dunlin.node.persistence.aside.SetAsideStore;
+import dev.dunlin.node.persistence.aside.StoredCopy;
+import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
+import dev.dunlin.node.persistence.snapshot.SnapshotForm;
+import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.ReplicationId;
+import dev.dunlin.store.keyspace.Keyspace;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sets the data in memory aside, as a snapshot, while the node goes on serving (ADR 68).
+///
+/// ```
+/// measure the room -> wait for the next snapshot -> write it -> move it into the store
+/// ```
+///
+/// Thread: owned by the node's loop.
+public final class SetAside implements SetAsideCopies {
+    private static final Logger LOG = LoggerFactory.getLogger(SetAside.class);
+
+    /// What it needs to know of the node.
+    public interface Host {
+        boolean isLost();
+
+        /// {@return whether the shard is lossless, and no operator has accepted a loss in it}
+        boolean keepsAcknowledgedWrites();
+
+        /// {@return whether the node has made its last writes itself, as a primary}
+        boolean hasOwnWrites();
+
+        /// {@return the slots of the node's shard; none without one}
+        SlotSet shardSlots();
+
+        ReplicationId history();
+
+        /// {@return the number of writes since the start}
+        long changes();
+
+        /// {@return the Unix time of the newest write that the data may have}
+        long dataMs();
+    }
+
+    /// Equal versions have the same data.
+    private record Version(ReplicationId history, long changes) {}
+
+    private static final class Attempt {
+        private final String reason;
+        private final List<Done> waiting = new ArrayList<>();
+        private @Nullable Room room;
+        private @Nullable SnapshotJob job;
+
+        Attempt(String reason) {
+            this.reason = reason;
+        }
+    }
+
+    private final NodeLoop loop;
+    private final Settings settings;
+    private final Keyspace keyspace;
+    private final Snapshots snapshots;
+    private final LoadProgress progress;
+    private final SetAsideFiles files;
+    private final Host host;
+    private final Executor background;
+
+    private @Nullable Attempt attempt;
+
+    /// The data of the latest copy, and its name.
+    private @Nullable Version kept;
+
+    private String keptName = "";
+
+    /// The data that has not fitted, and how much of it was written. It is not written again until there is more room.
+    private @Nullable Version tooLarge;
+
+    private long tooLargeBytes;
+
+    public SetAside(
+            NodeLoop loop,
+            Settings settings,
+            Keyspace keyspace,
+            Snapshots snapshots,
+            LoadProgress progress,
+            SetAsideFiles files,
+            Host host,
+            Executor background) {
+        this.loop = loop;
+        this.settings = settings;
+        this.keyspace = keyspace;
+        this.snapshots = snapshots;
+        this.progress = progress;
+        this.files = files;
+        this.host = host;
+        this.background = background;
+        progress.files().setAside(this::facts);
+    }
+
+    private InfoFacts.SetAside facts() {
+        return new InfoFacts.SetAside(attempt != null, files.lastProblem(), files.copies());
+    }
+
+    /// No client writes to a lost node, and keys that expire there need no new copy.
+    private Version version() {
+        return new Version(host.history(), host.isLost() ? -1 : host.changes());
+    }
+
+    private boolean lacksCopy() {
+        return !keyspace.isEmpty()
+                && !(version().equals(kept)
+                        && files.copies().stream().anyMatch(copy -> copy.name().equals(keptName)));
+    }
+
+    @Override
+    public void save(String reason) {
+        save(reason, _ -> {});
+    }
+
+    /// @param onDone may be called at once
+    void save(String reason, Done onDone) {
+        if (attempt != null) {
+            attempt.waiting.add(onDone);
+        } else if (lacksCopy() && !isOff(reason)) {
+            var begun = new Attempt(reason);
+            begun.waiting.add(onDone);
+            attempt = begun;
+            files.run(
+                    store -> {
+                        Room room = store.room();
+                        return () -> measured(begun, room);
+                    },
+                    this::end);
+        } else {
+            files.ended(null);
+            onDone.accept(null);
+        }
+    }
+
+    private boolean isOff(String reason) {
+        if (files.rules().isOff()) {
+            LOG.warn("data is not set aside, because set-aside-max-size is 0 reason={}", reason);
+        }
+        return files.rules().isOff();
+    }
+
+    @Override
+    public boolean mustSaveLostData() {
+        return host.isLost() && (attempt != null || (lacksCopy() && !isOff("lost")));
+    }
+
+    @Override
+    public void saveLostData(Done onDone) {
+        save("lost", onDone);
+    }
+
+    /// Lets a copy that is being written end.
+    ///
+    /// @param onDone may be called at once
+    void awaitCopy(Done onDone) {
+        if (attempt == null) {
+            onDone.accept(null);
+        } else {
+            attempt.waiting.add(onDone);
+        }
+    }
+
+    private void measured(Attempt current, Room room) {
+        if (room.bytes() == 0 || (version().equals(tooLarge) && room.bytes() < tooLargeBytes)) {
+            end(room.refusal());
+            return;
+        }
+        current.room = room;
+        snapshots.reserve(Snapshots.Use.SET_ASIDE);
+        advance();
+    }
+
+    /// Called at each tick.
+    public void tick() {
+        files.tick(host.shardSlots());
+        advance();
+    }
+
+    private void advance() {
+        Attempt current = attempt;
+        Room room = current == null ? null : current.room;
+        if (current == null || room == null) {
+            return;
+        }
+        if (current.job != null) {
+            if (current.job.bytes() > room.bytes()) {
+                current.job.cancel();
+            }
+        } else if (progress.isDataMissing()) {
+            snapshots.giveBack(Snapshots.Use.SET_ASIDE);
+            end("the node has begun to load other data");
+        } else if (snapshots.mayOpen(Snapshots.Use.SET_ASIDE)) {
+            write(current, room);
+        }
+    }
+
+    private void write(Attempt current, Room room) {
+        KeyspaceSnapshot snapshot =
+                snapshots.open(
+                        Snapshots.Use.SET_ASIDE,
+                        SnapshotForm.forFile(
+                                null,
+                                true,
+                                DataFormat.of(settings.get(Directives.RDB_FORMAT)),
+                                keyspace.libraries().sources()));
+        var cut = new Cut(version(), host.dataMs(), snapshot.keysTotal(), slotsWithKeys());
+        SetAsideStore store = files.store();
+        var target =
+                new SnapshotTarget(
+                        store.home(), store.partName(), store.completeName(), true, true);
+        current.job =
+                SnapshotJob.start(
+                        snapshot,
+                        target,
+                        loop.eventLoop(),
+                        background,
+                        outcome -> written(current.reason, room, cut, outcome));
+    }
+
+    /// What was true when the snapshot began.
+    private record Cut(Version version, long dataMs, long keys, SlotSet slots) {}
+
+    private SlotSet slotsWithKeys() {
+        if (!settings.get(Directives.CLUSTER_ENABLED)) {
+            return SlotSet.ALL;
+        }
+        SlotSet shard = host.shardSlots();
+        var slots = SlotSet.builder();
+        for (int slot = 0; slot < Slot.COUNT; slot++) {
+            if (shard.contains(slot) || keyspace.slotSize(slot) > 0) {
+                slots.add(slot);
+            }
+        }
+        return slots.build();
+    }
+
+    private void written(String reason, Room room, Cut cut, SnapshotJob.Outcome outcome) {
+        loop.turn();
+        snapshots.sweep();
+        switch (outcome) {
+            case SnapshotJob.Outcome.Done(long bytes) when bytes <= room.bytes() ->
+                    files.run(
+                            store -> {
+                                String name =
+                                        store.adopt(reason, cut.dataMs(), cut.keys(), cut.slots());
+                                return () -> {
+                                    kept = cut.version();
+                                    keptName = name;
+                                    end(null);
+                                };
+                            },
+                            this::end);
+            case SnapshotJob.Outcome.Failed(String problem) -> end(problem);
+            case SnapshotJob.Outcome.Done _, SnapshotJob.Outcome.Cancelled _ -> {
+                tooLarge = cut.version();
+                tooLargeBytes = room.bytes() + 1;
+                files.run(
+                        store -> {
+                            store.deleteUnfinished();
+                            return () -> end(room.refusal());
+                        },
+                        this::end);
+            }
+        }
+    }
+
+    private void end(@Nullable String problem) {
+        Attempt ended = attempt;
+        attempt = null;
+        if (problem != null && !problem.equals(files.lastProblem())) {
+            LOG.warn("the data cannot be set aside, so nothing replaces it reason=\"{}\"", problem);
+        }
+        files.ended(problem);
+        if (ended != null) {
+            ended.waiting.forEach(done -> done.accept(problem));
+        }
+    }
+
+    @Override
+    public void files(
+            String copy, Consumer<Map<String, Long>> onFiles, Consumer<String> onProblem) {
+        files.run(
+                store -> {
+                    var sizes = new LinkedHashMap<String, Long>();
+                    for (Path file : store.find(copy).files()) {
+                        sizes.put(StoredCopy.name(file), Files.size(file));
+                    }
+                    return () -> onFiles.accept(sizes);
+                },
+                onProblem);
+    }
+
+    @Override
+    public void read(
+            String copy,
+            String file,
+            long offset,
+            Consumer<byte[]> onBytes,
+            Consumer<String> onProblem) {
+        files.run(
+                store -> {
+                    byte[] part = store.find(copy).read(file, offset, READ_BYTES_MAX);
+                    return () -> onBytes.accept(part);
+                },
+                onProblem);
+    }
+
+    @Override
+    public void delete(String copy, Runnable onDeleted, Consumer<String> onProblem) {
+        files.run(
+                store -> {
+                    store.delete(copy);
+                    return onDeleted;
+                },
+                onProblem);
+    }
+
+    /// Drops the copy that is being written, because the node is closing.
+    public void close() {
+        if (attempt != null && attempt.job != null) {
+            attempt.job.cancel();
+        }
+        files.close();
+    }
+}

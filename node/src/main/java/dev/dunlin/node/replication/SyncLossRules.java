@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.replication;
+
+/// Judges which writes a node of a cluster loses in a full sync from a primary of its own shard.
+///
+/// Pure.
+public final class SyncLossRules {
+    /// What the primary's data set lacks.
+    public enum Loss {
+        NONE,
+
+        /// It lacks the node's last writes, because another node was promoted without them.
+        LAST_WRITES,
+
+        /// The primary does not know the node's history, as after two failovers.
+        UNKNOWN,
+
+        /// It lacks writes that no failover explains: the primary has restarted empty, or from older files.
+        PRIMARY_WENT_BACK
+    }
+
+    private SyncLossRules() {}
+
+    /// @param own the history of the node's data
+    static Loss of(ReplicationId own, long ownOffset, PsyncHandshake.Action.FullSync offer) {
+        ReplicationId offered = offer.id().orElse(ReplicationId.NONE);
+        long shared = offered.equals(own) ? offer.offset() : offer.sharedOffset().orElse(-1);
+        if (shared >= ownOffset) {
+            return Loss.NONE;
+        }
+        long epoch = offered.stamp().epoch();
+        // A failover raises the epoch and continues the offset. Other servers name no epoch.
+        boolean wentBack =
+                epoch >= 0
+                        && (epoch <= own.stamp().epoch()
+                                || (shared < 0 && offer.offset() < ownOffset));
+        if (wentBack) {
+            return Loss.PRIMARY_WENT_BACK;
+        }
+        return shared < 0 ? Loss.UNKNOWN : Loss.LAST_WRITES;
+    }
+}
