@@ -14,6 +14,7 @@ const TONES = {
   NODE_UP: 'good',
   NODE_RESTARTED: 'warn',
   FLUSH: 'warn',
+  SET_ASIDE: 'warn',
   CLUSTER_DOWN: 'bad',
   CLUSTER_UP: 'good',
 };

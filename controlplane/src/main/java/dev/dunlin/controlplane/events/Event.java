@@ -30,7 +30,8 @@ public record Event(
         SLOTS_MOVED,
         WORKFLOW,
         ORDER,
-        FLUSH
+        FLUSH,
+        SET_ASIDE
     }
 
     /// Users' text, such as a reason, is cut to this length, so that the log stays bounded.

@@ -20,6 +20,7 @@ public final class EventRecorder {
     private final SnapshotEvents polls = new SnapshotEvents();
     private final FlushEvents flushes;
     private final OutageEvents outages;
+    private final SetAsideEvents copies;
 
     /// Whether a workflow has started or ended since the last poll.
     private final AtomicBoolean workflowChanged = new AtomicBoolean();
@@ -29,6 +30,7 @@ public final class EventRecorder {
         this.unixMs = unixMs;
         this.flushes = new FlushEvents(log);
         outages = new OutageEvents(log);
+        copies = new SetAsideEvents(log);
     }
 
     /// @param changing whether a workflow was running during the poll
@@ -50,6 +52,7 @@ public final class EventRecorder {
             }
         }
         flushes.next(snapshot).forEach(log::add);
+        copies.next(snapshot).forEach(log::add);
         outages.next(snapshot, unixMs.getAsLong()).ifPresent(log::add);
     }
 

@@ -57,7 +57,7 @@ public sealed interface Decision {
     }
 
     /// Lets a node forget the cluster it was removed from, so that it can join again. It holds
-    /// nothing that is needed.
+    /// nothing that is needed, or was declared lost and sets its data aside first.
     record Reset(HostPort place) implements Decision {
         @Override
         public String text() {

@@ -25,7 +25,9 @@ public sealed interface NodeObservation {
     }
 
     /// A node answers that a recovery has declared lost. It serves nothing, and still has its old data.
-    record Lost() implements NodeObservation {}
+    ///
+    /// @param obstacle why it must not be reset now; empty if it may
+    record Lost(String obstacle) implements NodeObservation {}
 
     /// A member of the cluster answers.
     ///

@@ -124,7 +124,7 @@ final class Observer {
             HostPort place, NodeObservation.UnknownNode unknown, boolean isMember) {
         try {
             if (ClusterReader.isDeclaredLost(client.clusterInfo(place))) {
-                return new NodeObservation.Lost();
+                return new NodeObservation.Lost(RecoveryRules.obstacleToReset(client.info(place)));
             }
             if (isMember) {
                 return new NodeObservation.Member(unknown.id(), false);

@@ -311,10 +311,7 @@ public final class Reconciler implements AutoCloseable {
         switch (decision) {
             case Decision.Converged _ -> report(false, "AsWanted", decision.text());
             case Decision.Wait _ -> report(false, "Waiting", decision.text());
-            case Decision.Reset reset -> {
-                report(false, "Changing", decision.text());
-                client.resetHard(reset.place());
-            }
+            case Decision.Reset reset -> reset(reset);
             case Decision.Restart restart -> {
                 platform.restart(restart.place());
                 report(false, "Restarting", decision.text());
@@ -338,6 +335,19 @@ public final class Reconciler implements AutoCloseable {
                     start(plan);
                 }
             }
+        }
+    }
+
+    /// A refusal, as at the limit for data that is set aside, needs an operator.
+    private void reset(Decision.Reset reset) throws NodeException {
+        try {
+            client.resetHard(reset.place());
+            report(false, "Changing", reset.text());
+        } catch (NodeException e) {
+            if (e.reason() != NodeException.Reason.OTHER) {
+                throw e;
+            }
+            report(true, "ResetRefused", "waiting, because the reset is refused by " + e.text());
         }
     }
 

@@ -3,8 +3,11 @@ package dev.dunlin.controlplane.reconcile;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.controlplane.nodeclient.Survivors;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -79,10 +82,26 @@ final class RecoveryRules {
                                         && !member.id().equals(node.id())));
     }
 
-    /// Resets a node that was declared lost, so that it can join again. It keeps its data until the others serve all slots.
+    /// {@return why the lost node with this INFO must not be reset now; empty if it may}
+    static String obstacleToReset(Map<String, String> info) {
+        if (SetAsideCopy.isSupported(info)) {
+            return "1".equals(info.get(SetAsideCopy.IN_PROGRESS))
+                    ? "is setting its data aside"
+                    : "";
+        }
+        return Info.keys(info) == 0
+                ? ""
+                : "runs a release that cannot set its keys aside: send it SAVE, copy its dump file, then send it CLUSTER RESET HARD";
+    }
+
+    /// Resets a node that was declared lost, so that it can join again. It keeps its data in memory until the others serve all slots.
+    /// The reset sets that data aside, or is refused.
     @Nullable Decision returned() {
         for (HostPort place : layout.places()) {
-            if (observation.nodes().get(place) instanceof NodeObservation.Lost) {
+            if (observation.nodes().get(place) instanceof NodeObservation.Lost(String obstacle)) {
+                if (!obstacle.isEmpty()) {
+                    return new Decision.Wait(place + " was declared lost, and " + obstacle);
+                }
                 boolean served =
                         observation.agreed()
                                 && !outage.needsRecovery()

@@ -7,6 +7,7 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
@@ -156,6 +157,26 @@ class EventsTest {
         assertThat(log.latest(event -> event.kind() == Event.Kind.FLUSH, 9))
                 .extracting(Event::unixMs)
                 .containsExactly(1001L, 1002L, 1001L);
+    }
+
+    @Test
+    void givenACopyThatWasSetAside_whenTheControlPlaneRestartsOrTheNodeIsReset_thenItIsLoggedOnce()
+            throws Exception {
+        var info =
+                Map.of(
+                        "set_aside_0",
+                        new SetAsideCopy("lost-1", "lost", 700, 600, 2, 90, SlotSet.ALL)
+                                .toString());
+        var recorder = new EventRecorder(new EventLog(temp), () -> 10_000);
+        recorder.polled(snapshot(Map.of(node(A, null, SlotSet.ALL), info)), false);
+        recorder.polled(snapshot(Map.of(node(A, null, SlotSet.ALL), info)), false);
+        var log = new EventLog(temp);
+        new EventRecorder(log, () -> 20_000)
+                .polled(snapshot(Map.of(node(B, null, SlotSet.ALL), info)), false);
+
+        assertThat(texts(log))
+                .containsExactly(
+                        "a:1 has set 2 keys aside as lost-1; see clusterctl set-aside list");
     }
 
     @Test

@@ -289,7 +289,7 @@ class ReconcilerTest {
     @Test
     void givenANodeThatWasDeclaredLost_whenItReturns_thenItKeepsItsDataUntilAllSlotsAreServed()
             throws Exception {
-        keep(layout(3, 1));
+        keep(dunlins(3, 1, ""));
         FakeCluster.Node lost = node(1, 0);
         lost.declaredLost = true;
         lost.failed = true;
@@ -302,11 +302,41 @@ class ReconcilerTest {
         lost.primary = null;
         lost.up = true;
         lost.failed = false;
+        lost.setAsideRefusal = "no room";
+        assertThat(statusAfterATurn()).contains("waiting", "cannot be set aside: no room");
+        assertThat(lost.declaredLost).isTrue();
+
+        lost.setAsideRefusal = "";
         keep(layout(3, 1));
 
+        assertThat(lost.setAside)
+                .singleElement()
+                .satisfies(copy -> assertThat(copy.keys()).isNotEmpty());
         assertThat(lost.declaredLost).isFalse();
         assertThat(lost.primary).isEqualTo(node(1, 1).id);
         assertShards(3, 1);
+    }
+
+    @Test
+    void givenALostNodeOfAnEarlierRelease_whenItReturnsWithKeys_thenItIsNotReset()
+            throws Exception {
+        keep(layout(3, 1));
+        FakeCluster.Node lost = node(1, 0);
+        cluster.failOver(lost);
+        cluster.forgetEverywhere(lost);
+        lost.declaredLost = true;
+        lost.up = true;
+        lost.moreInfo.put("db0", "keys=5,expires=0");
+
+        assertThat(statusAfterATurn()).contains("cannot set its keys aside");
+        assertThat(lost.declaredLost).isTrue();
+    }
+
+    private String statusAfterATurn() throws Exception {
+        try (var kept = new Kept(layout(3, 1), Fault.NONE, 0)) {
+            kept.turn();
+            return kept.reconciler.status();
+        }
     }
 
     /// @param voters the `cluster-voters` that every node is started with

@@ -110,7 +110,7 @@ public final class FakeCluster {
         public long maxMemory;
 
         long evictedKeys;
-        final Map<String, String> moreInfo = new TreeMap<>();
+        public final Map<String, String> moreInfo = new TreeMap<>();
 
         /// If not empty, a move of whole slots to this node fails with this text.
         String importRefusal = "";

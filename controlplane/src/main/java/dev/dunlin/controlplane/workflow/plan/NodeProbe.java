@@ -5,8 +5,10 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
+import dev.dunlin.controlplane.nodeclient.ClusterReader;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.topology.Place;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param knownNodes how many nodes it knows, itself included
 /// @param keys how many keys it holds
 /// @param slots how many slots it owns
+/// @param lost whether a recovery has declared it lost
 /// @param info its `INFO`
 public record NodeProbe(
         HostPort address,
@@ -28,6 +31,7 @@ public record NodeProbe(
         int knownNodes,
         long keys,
         int slots,
+        boolean lost,
         Map<String, String> info) {
     /// {@return what the node at `address` says}
     ///
@@ -52,6 +56,7 @@ public record NodeProbe(
                     view.size(),
                     keys,
                     self.slots().count(),
+                    view.size() > 1 && ClusterReader.isDeclaredLost(client.clusterInfo(address)),
                     client.info(address));
         } catch (NodeException e) {
             if (e.text().contains("cluster support disabled")) {
@@ -79,6 +84,9 @@ public record NodeProbe(
 
     /// Throws [Refused] unless the node is empty and alone, so that joining can destroy nothing.
     void requireEmpty() throws Refused {
+        if (lost) {
+            throw refusalOfLost();
+        }
         String what = null;
         if (knownNodes > 1) {
             what = "belongs to a cluster of " + knownNodes + " nodes";
@@ -99,6 +107,29 @@ public record NodeProbe(
         }
     }
 
+    private Refused refusalOfLost() {
+        String cli = "redis-cli -h " + address.host() + " -p " + address.port();
+        String cause = address + " was declared lost, and cannot join before CLUSTER RESET HARD";
+        if (keys == 0) {
+            return new Refused(Refused.Code.PRECONDITION, cause, cli + " cluster reset hard");
+        }
+        return SetAsideCopy.isSupported(info)
+                ? new Refused(
+                        Refused.Code.PRECONDITION,
+                        cause
+                                + ". That sets its "
+                                + keys
+                                + " keys aside, for clusterctl set-aside merge",
+                        cli + " cluster reset hard")
+                : new Refused(
+                        Refused.Code.PRECONDITION,
+                        cause
+                                + ". Its release would delete its "
+                                + keys
+                                + " keys, so save them and copy its dump file first",
+                        cli + " save");
+    }
+
     Step.Member member() {
         return new Step.Member(id, address, busPort);
     }
@@ -109,7 +140,7 @@ public record NodeProbe(
 
     /// Throws [Refused] unless the node can join this cluster.
     void requireNew(Topology topology) throws Refused {
-        if (topology.node(id).isPresent()) {
+        if (topology.node(id).isPresent() && !lost) {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     address + " is in the cluster already",
