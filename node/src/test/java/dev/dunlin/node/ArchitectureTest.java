@@ -258,7 +258,7 @@ class ArchitectureTest {
                     "RedisImport",
                     "CheckRdb",
                     "FeedCommands",
-                    "StandbyBatch");
+                    "LoggedWrites");
 
     private static boolean isAboutDates(JavaClass subject) {
         String name = subject.getPackageName();
