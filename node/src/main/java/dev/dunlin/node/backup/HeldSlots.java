@@ -2,7 +2,6 @@
 package dev.dunlin.node.backup;
 
 import dev.dunlin.base.cluster.SlotHold;
-import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.config.TextFiles;
@@ -23,35 +22,41 @@ public final class HeldSlots {
     private static final Logger LOG = LoggerFactory.getLogger(HeldSlots.class);
 
     private final Path file;
-    private SlotHold hold = SlotHold.NONE;
+    private HoldState state = HoldState.NONE;
 
     /// @throws IOException when the file is damaged
     public HeldSlots(Settings settings) throws IOException {
         file = Path.of(settings.path(Directives.CLUSTER_CONFIG_FILE) + ".held");
         if (settings.get(Directives.CLUSTER_ENABLED) && Files.exists(file)) {
-            hold = parse(TextFiles.read(file));
+            state = parse(TextFiles.read(file));
         }
     }
 
-    private SlotHold parse(String text) throws IOException {
-        String[] words = (text.strip() + " ").split(" ", 2);
+    private HoldState parse(String text) throws IOException {
         try {
-            return new SlotHold(Long.parseLong(words[0]), SlotSet.parse(words[1]));
+            return HoldState.parse(text);
         } catch (IllegalArgumentException e) {
             throw new IOException(file + " is damaged. Replace it by that of another node", e);
         }
     }
 
     public SlotHold current() {
-        return hold;
+        return state.hold();
+    }
+
+    public HoldState state() {
+        return state;
     }
 
     /// Throws if the old hold stays.
-    public void replace(SlotHold next) throws IOException {
-        if (!next.equals(hold)) {
-            TextFiles.replace(file, next.serial() + " " + next.slots() + "\n");
-            hold = next;
-            LOG.info("held slots changed serial={} slots=\"{}\"", next.serial(), next.slots());
+    public void replace(HoldState next) throws IOException {
+        if (!next.equals(state)) {
+            TextFiles.replace(file, next.text());
+            state = next;
+            LOG.info(
+                    "held slots changed serial={} slots=\"{}\"",
+                    current().serial(),
+                    current().slots());
         }
     }
 }

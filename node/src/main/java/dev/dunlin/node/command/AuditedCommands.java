@@ -13,7 +13,7 @@ final class AuditedCommands {
     // spotless:off
     /// Commands with the flag ADMIN that only read, or only concern their own connection. Control planes and replicas send them all the time.
     private static final Set<String> ROUTINE = Set.of(
-            "acl|dryrun", "acl|getuser", "acl|list", "acl|users", "changefeed|archived", "changefeed|state",
+            "acl|dryrun", "acl|getuser", "acl|list", "acl|users", "changefeed|apply", "changefeed|archived", "changefeed|state",
             "client|list", "client|no-evict",
             "cluster|count-failure-reports", "cluster|getslotmigrations", "cluster|replicas", "cluster|slaves", "cluster|slot-load",
             "commandlog|get", "commandlog|len", "config|get", "hotkeys|get",

@@ -66,7 +66,11 @@ public final class ChangeListeners {
         NodeServices services = ctx.services();
         this.ctx = ctx;
         this.tracking = services.tracking();
-        this.events = new KeyEvents(services.pubSub(), services.settings());
+        this.events =
+                new KeyEvents(
+                        services.pubSub(),
+                        services.settings(),
+                        () -> services.heldSlots().current().slots());
         this.blockedKeys =
                 new KeyWaiters(new Args(ctx.keyspace().index(), services.clusterEnabled()));
     }

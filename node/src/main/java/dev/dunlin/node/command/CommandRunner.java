@@ -2,6 +2,7 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
@@ -392,7 +393,9 @@ public final class CommandRunner {
     }
 
     private static boolean endsWait(RespError refusal) {
-        return END_A_WAIT.contains(refusal.prefix()) || refusal.equals(RespError.STANDBY);
+        return END_A_WAIT.contains(refusal.prefix())
+                || refusal.equals(RespError.STANDBY)
+                || refusal.equals(HeldSlots.REFUSAL);
     }
 
     private void countRefusedWait(Command command, RespError refusal) {
@@ -640,6 +643,11 @@ public final class CommandRunner {
     /// {@return whether the log may be read up to its end: no unit is half written}
     public boolean logIsComplete() {
         return !unit.isOpen();
+    }
+
+    /// {@return why the client of the running command could not send this one now, or null}
+    public @Nullable RespError refusalOf(Command command, Args args) {
+        return guards.refusal(ctx, ctx.client(), command, args);
     }
 
     /// {@return why a script may not run a command, or null when it may}

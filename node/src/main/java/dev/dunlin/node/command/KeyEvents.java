@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.EventLetters;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.KeySlot;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /// Keyspace notifications: messages about what happens to keys, for clients that subscribe to them.
 /// This class knows the events, and [EventChannels] publishes them.
@@ -75,13 +78,16 @@ final class KeyEvents {
     }
 
     private final PubSub pubSub;
+    private final Supplier<SlotSet> held;
     private EventChannels channels;
     private String classes = "";
     private boolean on;
     private boolean subkeys;
     private boolean overwrites;
 
-    KeyEvents(PubSub pubSub, Settings settings) {
+    /// @param held the slots whose changes clients must not hear of, because a backup is being loaded
+    KeyEvents(PubSub pubSub, Settings settings, Supplier<SlotSet> held) {
+        this.held = held;
         this.pubSub = pubSub;
         this.channels = new EventChannels(pubSub, "");
         settings.onChange(
@@ -156,9 +162,14 @@ final class KeyEvents {
     ///
     /// @param fields the fields that have changed; only events of hashes name them
     void tell(String event, Database database, long key, int keyBytes, List<byte[]> fields) {
-        if (tells(event)) {
+        if (tells(event) && !isHeld(key, keyBytes)) {
             boolean ofHash = CLASSES.getOrDefault(event, '?') == 'h';
             channels.publish(event, database.number(), key, keyBytes, ofHash ? fields : List.of());
         }
+    }
+
+    private boolean isHeld(long key, int keyBytes) {
+        SlotSet slots = held.get();
+        return !slots.isEmpty() && slots.contains(KeySlot.of(key, keyBytes));
     }
 }

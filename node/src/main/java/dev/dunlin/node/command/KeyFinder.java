@@ -78,6 +78,7 @@ public final class KeyFinder {
     boolean seesExpired() {
         return ctx.client().fromPrimary()
                 || ctx.client().copiesExpired()
+                || ctx.client().holdSerial() != 0
                 || (ctx.client().importSource() && ctx.services().importsData());
     }
 

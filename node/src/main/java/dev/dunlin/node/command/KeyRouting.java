@@ -140,14 +140,18 @@ public final class KeyRouting {
                         || (member.mayHaveLeft(slot) && ctx.keyspace().slotSize(slot) == 0));
     }
 
-    /// {@return whether the first key of the command, or of the queued commands that it executes, is in one of `slots`}
+    /// {@return whether a key of the command, or of the queued commands that it executes, is in one of `slots`}
     public boolean namesSlot(
             CommandContext ctx, Client client, Command command, Args args, SlotSet slots) {
         if (command.isExec() && !client.transaction().isOpen()) {
             return false;
         }
         scanKeys(ctx, client, command, args, false);
-        return keys > 0 && slots.contains(firstSlot);
+        if (keys == 0 || sameSlot) {
+            return keys > 0 && slots.contains(firstSlot);
+        }
+        // Only one shard with a primary port runs such a command. A script counts for all slots.
+        return mayUse(ctx, client, command, args, (_, its, key) -> slots.contains(its.slot(key)));
     }
 
     private static boolean usesOnly(Command command, Args args, SlotSet slots) {

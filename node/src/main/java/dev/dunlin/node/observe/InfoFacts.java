@@ -6,6 +6,7 @@ import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.feed.FeedStatus;
+import dev.dunlin.node.backup.HoldState;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +85,11 @@ public interface InfoFacts {
     record Logins(boolean required, boolean hasMasterauth) {}
 
     /// @param ageMaxSeconds `cluster-backup-max-age`
-    record Backups(BackupStatus last, int ageMaxSeconds, SlotHold hold) {}
+    record Backups(BackupStatus last, int ageMaxSeconds, HoldState held) {
+        public SlotHold hold() {
+            return held.hold();
+        }
+    }
 
     /// @param transport how sockets are watched: `io_uring`, `epoll` or `nio`
     /// @param runId 40 hexadecimal digits, different at each start

@@ -111,7 +111,9 @@ public final class InfoSections {
                 .field(BackupStatus.PLACE_FIELD, backups.last().place())
                 .field(BackupStatus.AGE_MAX_FIELD, backups.ageMaxSeconds())
                 .field(SlotHold.SERIAL_FIELD, backups.hold().serial())
-                .field(SlotHold.SLOTS_FIELD, backups.hold().slots().toString());
+                .field(SlotHold.SLOTS_FIELD, backups.hold().slots().toString())
+                .field(SlotHold.COMMAND_FIELD, backups.held().command())
+                .field(SlotHold.KEPT_FIELD, backups.held().kept().toString());
     }
 
     private static void server(InfoText text, InfoFacts.Server server) {

@@ -45,6 +45,9 @@ final class NodeGuards implements Guards, PrimaryLease {
                     "quit",
                     "reset");
 
+    /// They name no key, and would show those of held slots.
+    private static final Set<String> LIST_KEYS = Set.of("scan", "keys", "randomkey");
+
     private final HotSettings settings;
     private final NodeState state;
     private final NodeLoop loop;
@@ -351,6 +354,9 @@ final class NodeGuards implements Guards, PrimaryLease {
                 return loading;
             }
         }
+        if (listsHeldKeys(client, command)) {
+            return HeldSlots.REFUSAL;
+        }
         if (joined != null
                 && concernsLosslessData(joined, command)
                 && isStopped(ctx, joined, client, command, args)) {
@@ -398,12 +404,27 @@ final class NodeGuards implements Guards, PrimaryLease {
         return refusalWhileBusy(ctx, command);
     }
 
+    /// {@return whether slots of this node's shard wait for a backup}
+    boolean holdsOwnSlots() {
+        SlotSet held = heldSlots.current().slots();
+        ClusterMember joined = member;
+        return !held.isEmpty() && joined != null && joined.view().myShardSlots().intersects(held);
+    }
+
+    private boolean listsHeldKeys(Client client, Command command) {
+        return holdsOwnSlots() && LIST_KEYS.contains(command.name()) && !isLoader(client);
+    }
+
+    private boolean isLoader(Client client) {
+        return client.sender().holdSerial() == heldSlots.current().serial();
+    }
+
     /// {@return the error if the command names a slot that lacks keys} It waits for a backup that this client does not load, or a standby copies it.
     private @Nullable RespError loadingSlot(
             CommandContext ctx, Client client, Command command, Args args) {
         SlotHold hold = heldSlots.current();
         if (!hold.slots().isEmpty()
-                && client.sender().holdSerial() != hold.serial()
+                && !isLoader(client)
                 && routing.namesSlot(ctx, client, command, args, hold.slots())) {
             return HeldSlots.REFUSAL;
         }
@@ -478,6 +499,9 @@ final class NodeGuards implements Guards, PrimaryLease {
                     && routing.namesSlot(ctx, client, command, args, joined.stoppedSlots())) {
                 return RespError.FOREIGN_KEY_IN_SCRIPT;
             }
+        }
+        if (listsHeldKeys(client, command)) {
+            return HeldSlots.REFUSAL;
         }
         if (!settings.servesStaleData() && !state.isDataCurrent() && !command.has(Flag.STALE)) {
             return RespError.STALE_IN_SCRIPT;

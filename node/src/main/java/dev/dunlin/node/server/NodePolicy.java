@@ -38,7 +38,9 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
 
     /// {@return whether another server sends its writes here} They may be late, and must still find the keys that they change.
     private boolean followsAnotherClock() {
-        return parts.settings.get(Directives.IMPORT_MODE) || parts.slotMigrator.importsFromRedis();
+        return parts.settings.get(Directives.IMPORT_MODE)
+                || parts.slotMigrator.importsFromRedis()
+                || parts.guards.holdsOwnSlots();
     }
 
     boolean isWritableReplica() {

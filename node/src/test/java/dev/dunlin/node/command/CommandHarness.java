@@ -82,6 +82,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     private final CommandTable table = new CommandTable(Families.all());
     private final KeyspaceStats stats = new KeyspaceStats();
     private final Settings settings = new Settings();
+    private final HeldSlots heldSlots = noHeldSlots(settings);
     private final AuditLog auditLog = AuditLog.off();
     private final Observation observation = new Observation("none", nowMs, new Random(1), heap);
     private final boolean cluster;
@@ -200,7 +201,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
 
     @Override
     public HeldSlots heldSlots() {
-        throw new UnsupportedOperationException("a harness has no files");
+        return heldSlots;
     }
 
     @Override
@@ -578,5 +579,14 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     @Override
     public Sentinel sentinel() {
         throw new UnsupportedOperationException("the harness has no other nodes");
+    }
+
+    /// Without `cluster-enabled`, it reads no file.
+    private static HeldSlots noHeldSlots(Settings settings) {
+        try {
+            return new HeldSlots(settings);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

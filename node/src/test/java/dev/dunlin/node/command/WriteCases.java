@@ -22,6 +22,8 @@ final class WriteCases {
                     "standby|demote",
                     "standby|pair",
                     "standby|role",
+                    // It logs the commands in its arguments. ApplyCommandTest checks that.
+                    "changefeed|apply",
                     // It needs another node. One DEL is logged when the keys have arrived there.
                     "migrate",
                     // It is flagged as a write, as in RedisBloom, but only reads.

@@ -6,6 +6,7 @@ import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +64,69 @@ class BackupStateTest {
             assertThat(hold(node, "3", "16384")).startsWith("-ERR Invalid");
             assertThat(info(node, "held_slots")).isEqualTo(HELD);
         }
+    }
+
+    @Test
+    void givenWaitingAndListeningClients_whenHeldSlotsAreLoaded_thenTheySeeNothingOfIt()
+            throws Exception {
+        try (Node node = start();
+                var worker = new RawConnection(node.port());
+                var listener = new RawConnection(node.port());
+                var loader = new RawConnection(node.port())) {
+            ask(node, "CONFIG", "SET", "notify-keyspace-events", "EA");
+            listener.call("SUBSCRIBE", "__keyevent@0__:set");
+            worker.send("BRPOP {b}jobs 0\r\n");
+            TestNodes.awaitInfo(node, "blocked_clients", "1");
+
+            hold(node, "1", HELD);
+            assertThat(worker.reply()).startsWith("-LOADING");
+            loader.call("CLUSTER", "DURABILITY", "LOAD-SLOTS", "1");
+            loader.call("SET", "b", "1");
+            ask(node, "SET", "a", "1");
+
+            assertThat(listener.reply()).endsWith("$a]");
+            assertThat(ask(node, "SCAN", "0")).startsWith("-LOADING");
+            assertThat(ask(node, "EVAL", "return redis.call('KEYS', '*')", "0"))
+                    .contains("LOADING");
+            assertThat(loader.call("KEYS", "b")).contains("$b");
+        }
+    }
+
+    @Test
+    void givenHeldSlots_whenALogExtendsATtlThatHasPassed_thenTheKeyIsStillThere() throws Exception {
+        try (Node node = start();
+                var loader = new RawConnection(node.port())) {
+            hold(node, "1", HELD);
+            loader.call("CLUSTER", "DURABILITY", "LOAD-SLOTS", "1");
+            String apply = "CHANGEFEED APPLY 0 3 SET b 1 0 3 PEXPIREAT b 1";
+            assertThat(ask(node, apply.split(" ", -1))).startsWith("-LOADING");
+            assertThat(loader.call(apply.split(" ", -1))).startsWith("+OK");
+            assertThat(loader.call("KEYS", "*")).contains("$b");
+
+            loader.call("CHANGEFEED APPLY 0 2 INCR b 0 2 PERSIST b".split(" ", -1));
+            hold(node, "1", "");
+
+            assertThat(ask(node, "GET", "b")).isEqualTo("$2");
+        }
+    }
+
+    @Test
+    void givenAHold_whenTheNodeRestarts_thenItKnowsWhoseItIsAndWhichSlotsHadMigratedKeys()
+            throws Exception {
+        try (Node node = start()) {
+            ask(node, "CLUSTER", "DURABILITY", "HOLD-SLOTS", "1", HELD, "RESTORE");
+        }
+        try (Node node = start()) {
+            assertThat(info(node, "held_slots_by")).isEqualTo("restore");
+        }
+        Files.writeString(dir.resolve("nodes.conf.held"), "2 0-9\nkept 5 7\n");
+        try (Node node = start()) {
+            hold(node, "3", "0-6");
+            assertThat(ask(node, "INFO", "cluster"))
+                    .contains("held_slots_by:recover", "held_slots_kept:5\r");
+            hold(node, "3", "");
+        }
+        assertThat(dir.resolve("nodes.conf.held")).hasContent("3 \n");
     }
 
     @Test

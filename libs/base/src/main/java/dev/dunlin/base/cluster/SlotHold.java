@@ -14,6 +14,19 @@ public record SlotHold(long serial, SlotSet slots) {
 
     public static final String SLOTS_FIELD = "held_slots";
 
+    /// Which command holds the slots: [#RESTORE], `recover`, or nothing. A node with this field also keeps their keys from expiring.
+    public static final String COMMAND_FIELD = "held_slots_by";
+
+    public static final String RESTORE = "restore";
+
+    /// The held slots that a key-by-key migration has brought keys into. Those keys are newer than any backup.
+    public static final String KEPT_FIELD = "held_slots_kept";
+
+    /// {@return whether a node's INFO says that `clusterctl restore` holds its slots, and not `clusterctl recover`}
+    public static boolean isOfRestore(Map<String, String> info) {
+        return RESTORE.equals(info.get(COMMAND_FIELD));
+    }
+
     /// {@return the hold that a node's INFO reports}
     public static SlotHold of(Map<String, String> info) {
         return new SlotHold(

@@ -4,6 +4,7 @@ package dev.dunlin.node.command.cluster;
 import dev.dunlin.base.cluster.BackupStatus;
 import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.node.backup.HoldState;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
@@ -14,8 +15,8 @@ import java.io.IOException;
 /// What `clusterctl` tells a node about backups (ADR 58).
 ///
 /// ```
-/// CLUSTER DURABILITY HOLD-SLOTS serial slots     as "0-99 120"; an empty text releases them
-/// CLUSTER DURABILITY LOAD-SLOTS serial           this connection may use the held slots
+/// CLUSTER DURABILITY HOLD-SLOTS serial slots [RESTORE]   as "0-99 120"; an empty text releases them
+/// CLUSTER DURABILITY LOAD-SLOTS serial                   this connection may use the held slots
 /// REPLCONF dunlin-backup-made unix-time place place
 /// REPLCONF dunlin-backup-failed unix-time
 /// ```
@@ -37,8 +38,27 @@ final class BackupCommands {
         }
         SlotHold current = ctx.services().heldSlots().current();
         CommandException.check(next.equals(current) || next.isNewerThan(current), OTHER_HOLD);
-        store(ctx, next);
+        boolean byRestore = args.count() == 6;
+        CommandException.check(!byRestore || args.is(5, SlotHold.RESTORE), RespError.SYNTAX);
+        store(ctx, ctx.services().heldSlots().state().next(next, byRestore, importing(ctx)));
+        // An archive or a standby must not get the first writes of the load.
+        ctx.services().changeFeed().refresh();
         reply.ok();
+    }
+
+    private static SlotSet importing(CommandContext ctx) {
+        var slots = SlotSet.builder();
+        ClusterCommands.member(ctx).view().importing().keySet().forEach(slots::add);
+        // A replica knows them only from its log.
+        ctx.keyspace()
+                .openSlots()
+                .marks()
+                .forEach((slot, mark) -> {
+                    if (!mark.migrating()) {
+                        slots.add(slot);
+                    }
+                });
+        return slots.build();
     }
 
     static void loadSlots(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -69,7 +89,7 @@ final class BackupCommands {
     /// Forgets what was true of the cluster that this node has left.
     static void forget(CommandContext ctx) {
         ctx.services().lastBackup().forget();
-        store(ctx, SlotHold.NONE);
+        store(ctx, HoldState.NONE);
     }
 
     private static long positive(Args args, int index) {
@@ -78,7 +98,7 @@ final class BackupCommands {
         return number;
     }
 
-    private static void store(CommandContext ctx, SlotHold hold) {
+    private static void store(CommandContext ctx, HoldState hold) {
         try {
             ctx.services().heldSlots().replace(hold);
         } catch (IOException e) {

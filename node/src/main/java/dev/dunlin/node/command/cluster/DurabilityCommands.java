@@ -40,7 +40,7 @@ final class DurabilityCommands {
                     .forEach((name, value) ->
                             text.append(name).append(':').append(value).append("\r\n"));
             reply.verbatim("txt", text.toString().getBytes(StandardCharsets.UTF_8));
-        } else if (args.count() == 5 && args.is(2, "hold-slots")) {
+        } else if ((args.count() == 5 || args.count() == 6) && args.is(2, "hold-slots")) {
             BackupCommands.holdSlots(ctx, args, reply);
         } else if (args.count() == 4 && args.is(2, "load-slots")) {
             BackupCommands.loadSlots(ctx, args, reply);

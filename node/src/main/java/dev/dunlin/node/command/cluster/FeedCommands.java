@@ -50,6 +50,7 @@ public final class FeedCommands {
         return List.of(
             container("changefeed", -2, "", List.of(
                 //       name                   arity  handler                 category  flags
+                command("changefeed|apply",     -2,    ApplyCommand::apply,    "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE, SKIP_SLOWLOG).runningScripts(),
                 command("changefeed|archived",   3,    FeedCommands::archived, "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE),
                 command("changefeed|help",       2,    FeedCommands::feedHelp, "",       LOADING, STALE),
                 command("changefeed|off",        2,    FeedCommands::off,      "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts(),
@@ -209,11 +210,15 @@ public final class FeedCommands {
                 "CHANGEFEED",
                 List.of(
                         "STATE",
-                                "    Return the state of this shard's change feed. clusterctl archive and clusterctl standby read it.",
-                        "ON", "    Log times and the owners of slots, and keep a longer backlog.",
-                        "OFF", "    Stop that. The shard must have no role in a pair of clusters.",
+                        "    Return the state of this shard's change feed. clusterctl archive and clusterctl standby read it.",
+                        "ON",
+                        "    Log times and the owners of slots, and keep a longer backlog.",
+                        "OFF",
+                        "    Stop that. The shard must have no role in a pair of clusters.",
                         "ARCHIVED <unix-time-milliseconds>",
-                                "    Record up to when the archive has the writes. 0 means that there is no archive."));
+                        "    Record up to when the archive has the writes. 0 means that there is no archive.",
+                        "APPLY [<db> <count> <word> ...]",
+                        "    Run writes of another log as a replica does. clusterctl restore and clusterctl import send it."));
     }
 
     private static void standbyHelp(CommandContext ctx, Args args, ReplyWriter reply) {

@@ -393,7 +393,7 @@ public final class NodeFacts implements InfoFacts {
                         new Backups(
                                 services.lastBackup().status(),
                                 settings.get(Directives.CLUSTER_BACKUP_MAX_AGE),
-                                services.heldSlots().current()),
+                                services.heldSlots().state()),
                         FeedStatus.of(
                                 ctx.keyspace().feed().state(),
                                 ctx.keyspace().feed().position(),
