@@ -2,6 +2,7 @@
 package dev.dunlin.backup.archive;
 
 import dev.dunlin.backup.feed.Change;
+import dev.dunlin.base.feed.FeedMarks;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -74,6 +75,9 @@ public record ArchiveIndex(
             fromMs = Math.max(fromMs, gap.untilMs());
         }
         intervals.add(new Interval(fromMs, untilMs));
+        // A base or a copy may have writes up to the end of the step in which it was made.
+        intervals.replaceAll(interval ->
+                new Interval(interval.fromMs() + FeedMarks.TIME_STEP_MS - 1, interval.untilMs()));
         intervals.removeIf(interval -> interval.fromMs() >= interval.untilMs());
         return intervals;
     }

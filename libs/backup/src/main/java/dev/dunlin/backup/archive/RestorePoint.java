@@ -17,12 +17,12 @@ record RestorePoint(ArchiveIndex.Base base, long timeMs, long lastMarkMs) {
 
     /// {@return the point that has no write after this time; empty if the archive lacks the time}
     ///
-    /// The writes of one step all have the time of the first. So a step counts only if it has ended, or if an interval begins with it.
+    /// The writes of one step all have the time of the first. So a step counts only if it has ended.
     static Optional<RestorePoint> at(ArchiveIndex index, long timeMs) {
         return index.restorable().stream()
                 .filter(interval -> interval.contains(timeMs))
                 .findFirst()
-                .map(interval -> Math.max(interval.fromMs(), timeMs - FeedMarks.TIME_STEP_MS + 1))
+                .map(_ -> timeMs - FeedMarks.TIME_STEP_MS + 1)
                 .map(markMs -> new RestorePoint(index.baseFor(markMs), timeMs, markMs));
     }
 

@@ -39,13 +39,13 @@ class ArchiveIndexTest {
                         .withGap(new Interval(900, 1100));
 
         assertThat(index.restorable())
-                .containsExactly(new Interval(100, 450), new Interval(600, 900));
+                .containsExactly(new Interval(109, 450), new Interval(609, 900));
     }
 
     @Test
     void givenMoreGapsThanItKeeps_whenListed_thenNoneOfThemBecomesRestorable() {
-        ArchiveIndex index = INDEX;
-        for (int timeMs = 100; timeMs < 1000; timeMs += 2) {
+        ArchiveIndex index = INDEX.next(0, 9100, "");
+        for (int timeMs = 100; timeMs < 9100; timeMs += 20) {
             index = index.withGap(new Interval(timeMs, timeMs + 1));
         }
 
@@ -53,7 +53,8 @@ class ArchiveIndexTest {
         assertThat(index.restorable())
                 .isNotEmpty()
                 .allMatch(interval ->
-                        interval.fromMs() % 2 == 1 && interval.untilMs() == interval.fromMs() + 1);
+                        interval.fromMs() % 20 == 10
+                                && interval.untilMs() == interval.fromMs() + 10);
     }
 
     @Test
@@ -117,7 +118,10 @@ class ArchiveIndexTest {
 
         assertThat(point.lastMarkMs()).isEqualTo(2999);
         assertThat(point.base().name()).isEqualTo("first");
-        assertThat(RestorePoint.at(endingWith(true), 1000)).isPresent();
+        assertThat(RestorePoint.at(endingWith(true), 1008))
+                .as("the first base may have later writes")
+                .isEmpty();
+        assertThat(RestorePoint.at(endingWith(true), 1009)).isPresent();
         assertThat(RestorePoint.at(endingWith(true), 5000)).isEmpty();
     }
 
