@@ -138,7 +138,7 @@ final class ImportCommand implements Callable<Integer> {
         var environment = session.environment();
         var checker =
                 new ImportCheck(
-                        node.launcher(environment).binary(),
+                        node.command(environment),
                         environment.workingDirectory(),
                         DataOptions.scratch(environment),
                         target.acceptsNewerVersions(),

@@ -8,6 +8,7 @@ import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;
 import dev.dunlin.cli.command.options.CommonOptions;
 import dev.dunlin.cli.command.options.DataOptions;
+import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.command.options.StoreOptions;
 import dev.dunlin.cli.command.session.BackupRecovery;
 import dev.dunlin.cli.command.session.ChangeFlow;
@@ -142,7 +143,12 @@ final class RecoverCommand implements Callable<Integer> {
                                                             null),
                                                     login,
                                                     skipMemoryCheck,
-                                                    DataOptions.scratch(session.environment())));
+                                                    DataOptions.scratch(session.environment()),
+                                                    new NodeOptions()
+                                                            .staging(
+                                                                    session.environment(),
+                                                                    null,
+                                                                    run)));
         }
     }
 

@@ -5,14 +5,13 @@ import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.archive.PointInTime;
 import dev.dunlin.backup.archive.RestoreTime;
+import dev.dunlin.backup.load.ChosenSlots;
 import dev.dunlin.backup.load.KeyPattern;
-import dev.dunlin.backup.load.LiveImport;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.LoadCounts;
-import dev.dunlin.backup.load.LoadOptions;
 import dev.dunlin.backup.run.BackupException;
-import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
+import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.command.options.DataOptions;
 import dev.dunlin.cli.command.options.NodeOptions;
@@ -22,11 +21,9 @@ import dev.dunlin.cli.command.options.TargetOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.Results;
-import dev.dunlin.cli.data.ScratchNode;
 import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.Plan;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -42,6 +39,9 @@ import picocli.CommandLine.Option;
         description = "Check a backup, then write it into a cluster of any size.",
         footer = {
             "",
+            "Slots that are replaced answer LOADING until they are complete. With --merge,",
+            "clients keep working. They never see an archive's log being replayed.",
+            "",
             "Exit status: 4 when the target has keys or too little memory, or the archive",
             "lacks the time; 5 when the backup or the archive is damaged.",
             "",
@@ -51,6 +51,7 @@ import picocli.CommandLine.Option;
             "  clusterctl restore backups --with-config --except olduser",
             "  clusterctl restore archive --to-time 2026-03-01T10:15:00Z --flush",
             "  clusterctl restore archive --to-time TIME --match 'order:*' --merge",
+            "  clusterctl restore archive --to-time latest --slots 0-5460",
             "  clusterctl restore s3://bucket/shop --seed 10.0.0.5:6379"
         })
 final class RestoreCommand implements Callable<Integer> {
@@ -72,6 +73,20 @@ final class RestoreCommand implements Callable<Integer> {
                     "Restore only the keys that match this pattern, as in SCAN, and no functions.")
     @Nullable String match;
 
+    @Option(
+            names = "--slots",
+            paramLabel = "RANGES",
+            description =
+                    "Replace only the keys of these slots, such as 0-99,5461, and no functions. The other slots keep serving.")
+    @Nullable String slots;
+
+    @Option(
+            names = "--replay-memory",
+            paramLabel = "MB",
+            description =
+                    "Memory for data if the log is replayed in a temporary node. More data is replayed in parts. Default: half of the memory here, less 256 MB.")
+    @Nullable Integer replayMemoryMb;
+
     @Mixin TargetOptions target = new TargetOptions();
 
     @Mixin NodeOptions node = new NodeOptions();
@@ -87,13 +102,22 @@ final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         configuration.requireValid(target);
+        if (replayMemoryMb != null && replayMemoryMb < 1) {
+            throw CliException.usage("--replay-memory needs at least 1 MB", "--replay-memory 1024");
+        }
         return new DataRun(session.terminal()).run(cluster.output, this::work);
     }
 
     private Results.Result work(DataRun run) throws IOException {
         Instant instant = time == null || time.equals("latest") ? null : RestoreTime.parse(time);
+        ChosenSlots chosen = slots == null ? ChosenSlots.ALL : ChosenSlots.parse(slots);
         Load load =
-                target.load(session, cluster, match == null ? null : new KeyPattern(match), run);
+                target.load(
+                        session,
+                        cluster,
+                        match == null ? null : new KeyPattern(match),
+                        chosen,
+                        run);
         Store store = place.store(session.environment(), run);
         if (time != null && !configuration.only) {
             // Before the log is fetched, which may take long.
@@ -114,11 +138,19 @@ final class RestoreCommand implements Callable<Integer> {
         if (point == null && !configuration.only) {
             noteNewerLog(store, backup, run);
         }
-        if (!configuration.only && !backup.missingSlots().isEmpty()) {
+        String missing = configuration.only ? "" : chosen.among(backup.missingSlots());
+
+        if (slots != null && !missing.isEmpty()) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "the backup " + backup.address() + " is partial: it lacks the slots " + missing,
+                    "name another one as PLACE/NAME; clusterctl backup PLACE --list shows all");
+        }
+        if (!missing.isEmpty()) {
             run.progress()
                     .note(
                             "warning: this backup is partial: it has no keys of the slots "
-                                    + backup.missingSlots());
+                                    + missing);
         }
         if (!configuration.isWanted()) {
             Results.Result result = data(load, backup, point, run);
@@ -173,42 +205,19 @@ final class RestoreCommand implements Callable<Integer> {
     private Results.Result data(
             Load load, StoredBackup backup, @Nullable PointInTime point, DataRun run)
             throws IOException {
-        if (point == null) {
-            return Results.loaded(
-                    "Restore",
-                    List.of(backup.address()),
-                    target.dryRun,
-                    load.run(backup.inputs()),
-                    run.seconds());
-        }
         LoadCounts tally =
-                load.takesAll() ? point.loadInto(load) : throughScratchNode(load, point, run);
+                load.restore(
+                        backup.inputs(),
+                        point == null ? List.of() : List.of(point),
+                        node.staging(session.environment(), replayMemoryMb, run));
         return Results.loaded(
                 "Restore",
-                List.of(backup.address(), "the log up to " + point.time()),
+                point == null
+                        ? List.of(backup.address())
+                        : List.of(backup.address(), "the log up to " + point.time()),
                 target.dryRun,
                 tally,
                 run.seconds());
-    }
-
-    /// A logged command may depend on any key, and on no key that was not there. So the log needs a server of its own.
-    private LoadCounts throughScratchNode(Load load, PointInTime point, DataRun run)
-            throws IOException {
-        Path scratch = DataOptions.scratch(session.environment());
-        run.progress().begin("starting a temporary node", 0);
-        Servers temporary =
-                run.open()
-                        .add(
-                                new ScratchNode(
-                                        node.launcher(session.environment()).binary(), scratch))
-                        .await();
-        var _ =
-                point.loadInto(
-                        new Load(
-                                temporary,
-                                LoadOptions.ofAll(LoadOptions.Existing.REFUSE, true),
-                                run.progress()));
-        return new LiveImport(temporary, load, scratch, run.progress()).copy();
     }
 
     private Plan restore(byte[] content, StoredBackup backup, DataRun run) {

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// `clusterctl import --check`. The node program judges the configuration and the commands, so the result is that of the installed release.
@@ -27,7 +28,7 @@ public final class ImportCheck {
     /// CONFIG GET shows directives that are at their default too, and those are in no file.
     private static final String UNKNOWN = ": Bad directive or wrong number of arguments";
 
-    private final Path program;
+    private final List<String> program;
     private final Path workingDirectory;
     private final Path scratch;
     private final boolean newerVersions;
@@ -37,10 +38,14 @@ public final class ImportCheck {
     private Survey.@Nullable Facts facts;
     private boolean sharded;
 
-    /// @param program `dunlin-node`
+    /// @param program the command that starts `dunlin-node`
     /// @param scratch the folder for temporary files
     public ImportCheck(
-            Path program, Path workingDirectory, Path scratch, boolean newerVersions, DataRun run) {
+            List<String> program,
+            Path workingDirectory,
+            Path scratch,
+            boolean newerVersions,
+            DataRun run) {
         this.program = program;
         this.workingDirectory = workingDirectory;
         this.scratch = scratch;
@@ -102,7 +107,7 @@ public final class ImportCheck {
 
     private Survey survey() throws IOException {
         run.progress().begin("starting an empty node", 0);
-        ScratchNode node = run.open().add(new ScratchNode(program, scratch));
+        ScratchNode node = run.open().add(new ScratchNode(program, scratch, 0));
         return new Survey(node.await(), newerVersions, run.progress());
     }
 
@@ -120,7 +125,9 @@ public final class ImportCheck {
     private List<String> checkConfig(String file, String input) throws IOException {
         run.progress().begin("checking the configuration", 0);
         Process process =
-                new ProcessBuilder(program.toAbsolutePath().toString(), "check-config", file)
+                new ProcessBuilder(
+                                Stream.concat(program.stream(), Stream.of("check-config", file))
+                                        .toList())
                         .directory(workingDirectory.toFile())
                         .redirectErrorStream(true)
                         .start();
@@ -136,7 +143,7 @@ public final class ImportCheck {
                 && findings.stream().noneMatch(line -> line.startsWith("error"))) {
             throw new BackupException(
                     BackupException.Kind.FAILED,
-                    program
+                    program.getLast()
                             + " cannot check a configuration: "
                             + (lines.isEmpty() ? "no output" : lines.getLast()),
                     "name the dunlin-node of this release with --node-binary FILE");

@@ -142,6 +142,7 @@ public final class Results {
         long commands = tally.commands().sum();
         long expired = tally.expired().sum();
         long skipped = tally.skipped().sum();
+        long kept = tally.kept().sum();
         List<String> written = new ArrayList<>();
         // Only the keys of snapshots are counted, and an append-only file may have none.
         if (tally.keys().sum() > 0 || commands == 0) {
@@ -157,6 +158,11 @@ public final class Results {
                         + String.join(", ", sources)
                         + (dryRun ? "" : " in " + Words.duration(seconds))
                         + (expired == 0 ? "" : "; " + Words.count(expired, "key") + " had expired")
+                        + (kept == 0
+                                ? ""
+                                : "; "
+                                        + Words.count(kept, "key")
+                                        + " of the target stayed as they were")
                         + (skipped == 0 ? "" : "; " + skipped + " left out")
                         + "\n";
         var document = Document.of(kind);
@@ -216,6 +222,10 @@ public final class Results {
             case PARTIAL -> "the target has a part of the data; --flush starts over";
             case PARTIAL_TIMES_HELD ->
                     "the target has a part of the data, which does not expire; --flush starts over, and clusterctl import --release-times keeps it and restores its TTLs";
+            case PARTIAL_SLOTS_HELD ->
+                    "the target has a part of the data, and its clients get LOADING; the same command with --flush starts over, and clusterctl recover --accept-data-loss serves the keys that it has";
+            case SLOTS_HELD ->
+                    "the target has all data, but nodes may still answer LOADING; clusterctl recover --accept-data-loss releases the slots with their keys";
             case TIMES_HELD ->
                     "the target has all data, but some keys do not expire until you run clusterctl import --release-times";
             case COMPLETE -> "the target has all data up to the end of the import";

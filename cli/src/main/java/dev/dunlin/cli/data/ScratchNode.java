@@ -3,6 +3,7 @@ package dev.dunlin.cli.data;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.sun.management.OperatingSystemMXBean;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.server.Servers;
@@ -10,6 +11,7 @@ import dev.dunlin.base.secrets.NodeLogin;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -17,8 +19,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 
-/// An empty node on loopback. `import --check` asks it for its commands, and `restore --to-time` may replay a log in it. It has a random password and saves nothing.
+/// An empty node on loopback. `import --check` asks it for its commands, and a restore may replay a log in it. It has a random password and saves nothing.
 ///
 /// Thread: the command's.
 public final class ScratchNode implements Closeable {
@@ -28,12 +31,27 @@ public final class ScratchNode implements Closeable {
     /// The most that a cluster can have.
     private static final int DATABASES = 1024;
 
+    /// What the node needs besides its data. The other half of the memory is for clusterctl.
+    private static final long PROCESS_BYTES = 256 << 20;
+
+    private static final long MEMORY_BYTES_MIN = 64 << 20;
+
     private final Path directory;
     private final Path log;
     private final Process process;
     private final Servers servers;
 
-    public ScratchNode(Path program, Path scratch) throws IOException {
+    /// {@return how much data a node may have on this machine, or in this container} With 1 GiB, that is 256 MiB.
+    public static long defaultMemoryBytes() {
+        long totalBytes =
+                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
+                        .getTotalMemorySize();
+        return Math.max(MEMORY_BYTES_MIN, totalBytes / 2 - PROCESS_BYTES);
+    }
+
+    /// @param program the command that starts a node
+    /// @param memoryBytes its `maxmemory`; 0 for no limit
+    public ScratchNode(List<String> program, Path scratch, long memoryBytes) throws IOException {
         int port;
         try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = probe.getLocalPort();
@@ -47,7 +65,7 @@ public final class ScratchNode implements Closeable {
         directory = Files.createTempDirectory(scratch, "dunlin-check");
         log = directory.resolve("log");
         var builder =
-                new ProcessBuilder(program.toAbsolutePath().toString(), "-")
+                new ProcessBuilder(Stream.concat(program.stream(), Stream.of("-")).toList())
                         .directory(directory.toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(log.toFile());
@@ -62,6 +80,8 @@ public final class ScratchNode implements Closeable {
                             "save \"\"",
                             "databases " + DATABASES,
                             "repl-diskless-sync-delay 0",
+                            "repl-backlog-size 16kb",
+                            "maxmemory " + memoryBytes,
                             "requirepass " + password);
             configuration.write(lines.getBytes(UTF_8));
         }

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
+import static dev.dunlin.cli.data.TestServers.between;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.cli.Cli;
-import dev.dunlin.cli.local.DunlinNode;
-import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.SystemTest;
 import dev.dunlin.testkit.Words;
@@ -49,13 +48,6 @@ class ArchiveTest {
     void empty() throws IOException {
         source.empty();
         target.empty();
-    }
-
-    /// {@return a time that is clear of the writes before and after it}
-    private static Instant between() {
-        Instant time = Instant.now().plusMillis(20);
-        Await.until("that time is over", () -> Instant.now().isAfter(time.plusMillis(20)));
-        return time;
     }
 
     @Test
@@ -112,7 +104,6 @@ class ArchiveTest {
 
         var some =
                 target.cli()
-                        .with("DUNLIN_NODE", DunlinNode.program(temp).toString())
                         .run(
                                 Programs.words(
                                         "restore",
@@ -279,7 +270,7 @@ class ArchiveTest {
         between();
         source.run("DEL order:1");
         archive.stop();
-        Cli cli = target.cli().with("DUNLIN_NODE", DunlinNode.program(temp).toString());
+        Cli cli = target.cli();
         List<Object> history = List.of("history", place, "--key", "order:*");
 
         assertThat(cli.run(Programs.words(history)).out())

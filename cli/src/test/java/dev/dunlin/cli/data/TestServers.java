@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.cli.Cli;
+import dev.dunlin.cli.local.DunlinNode;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Needs;
@@ -17,6 +18,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,11 +31,13 @@ final class TestServers implements Closeable {
     private final Resources open = new Resources();
     private final List<RespClient> clients = new ArrayList<>();
     private final Path directory;
+    private final Path nodeProgram;
     private final int firstPort;
     private final int size;
 
     private TestServers(Path temp, int size) throws IOException {
         this.directory = Files.createTempDirectory(temp, "flock");
+        this.nodeProgram = DunlinNode.program(directory);
         this.firstPort = Ports.freeRun(size);
         this.size = size;
     }
@@ -55,6 +59,30 @@ final class TestServers implements Closeable {
                 0,
                 List.of(Programs.words("--cluster-enabled", "yes", options)));
         flock.join().formCluster();
+        return flock;
+    }
+
+    /// Adds a replica to a cluster of one node. Its connection reads from it.
+    static TestServers ofReplica(Path temp, TestServers primary, Object... options)
+            throws Exception {
+        var flock = new TestServers(temp, 1);
+        flock.start(
+                NodeProgram.command(List.of("-Xmx128m")),
+                0,
+                List.of(Programs.words("--cluster-enabled", "yes", options)));
+        flock.join().at(0, "CLUSTER", "MEET", "127.0.0.1", primary.port(0));
+        String id = primary.at(0, "CLUSTER", "MYID");
+        Await.until(
+                "it is a replica",
+                DEADLINE_MS,
+                () -> flock.at(0, "CLUSTER", "REPLICATE", id).equals("OK"));
+        flock.at(0, "READONLY");
+        Await.until(
+                "it serves",
+                DEADLINE_MS,
+                () ->
+                        flock.at(0, "INFO", "replication").contains("master_link_status:up")
+                                && flock.at(0, "CLUSTER", "INFO").contains("cluster_state:ok"));
         return flock;
     }
 
@@ -132,6 +160,13 @@ final class TestServers implements Closeable {
                 () ->
                         each("CLUSTER", "INFO").stream()
                                 .allMatch(info -> info.contains("cluster_state:ok")));
+    }
+
+    /// {@return a time that is clear of the writes before and after it}
+    static Instant between() {
+        Instant time = Instant.now().plusMillis(20);
+        Await.until("that time is over", () -> Instant.now().isAfter(time.plusMillis(20)));
+        return time;
     }
 
     int port(int node) {
@@ -279,7 +314,9 @@ final class TestServers implements Closeable {
 
     /// {@return a clusterctl that keeps its journals beside these servers}
     Cli cli() {
-        return new Cli(directory).with("XDG_STATE_HOME", directory.toString());
+        return new Cli(directory)
+                .with("XDG_STATE_HOME", directory.toString())
+                .with("DUNLIN_NODE", nodeProgram.toString());
     }
 
     /// Runs clusterctl on these servers, and expects an exit status. {@return all that it printed}

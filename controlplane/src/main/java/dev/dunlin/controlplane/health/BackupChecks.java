@@ -36,6 +36,17 @@ final class BackupChecks {
         return Remedy.clusterctl("recover --from", place(status));
     }
 
+    /// `recover --from` would load the newest data, and not the time that was chosen.
+    private static Remedy restoreAgain(SlotSet slots) {
+        return (slots.equals(SlotSet.ALL)
+                        ? Remedy.clusterctl("restore PLACE --flush")
+                        : Remedy.clusterctl(
+                                "restore PLACE --flush --slots",
+                                slots.toString().replace(' ', ',')))
+                .noting(
+                        "unless a restore is still running; give the place and any --to-time of the one that was interrupted. clusterctl recover --accept-data-loss instead serves the keys that were loaded");
+    }
+
     private static String place(BackupStatus status) {
         return status.place().isEmpty() ? "PLACE" : status.place();
     }
@@ -50,8 +61,10 @@ final class BackupChecks {
                             Severity.ERROR,
                             "slots " + waiting,
                             "clients get LOADING there until a backup is loaded",
-                            recoverFrom(status(snapshot))
-                                    .noting("unless that command is still running")));
+                            holds.areOfRestore()
+                                    ? restoreAgain(waiting)
+                                    : recoverFrom(status(snapshot))
+                                            .noting("unless that command is still running")));
         }
         var findings = new ArrayList<Finding>();
         for (ClusterNode node : holds.unreleased()) {

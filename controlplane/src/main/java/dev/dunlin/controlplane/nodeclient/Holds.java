@@ -16,6 +16,14 @@ public record Holds(ClusterSnapshot snapshot) {
                 .reduce(SlotHold.NONE, (one, other) -> other.isNewerThan(one) ? other : one);
     }
 
+    /// {@return whether `clusterctl restore` has made the hold that counts, and not `clusterctl recover`}
+    public boolean areOfRestore() {
+        SlotHold newest = newest();
+        return snapshot.topology().nodes().stream()
+                .anyMatch(node ->
+                        at(node).equals(newest) && SlotHold.isOfRestore(snapshot.infoOf(node)));
+    }
+
     public SlotHold at(ClusterNode node) {
         return SlotHold.of(snapshot.infoOf(node));
     }

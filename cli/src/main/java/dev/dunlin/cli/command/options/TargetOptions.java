@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.options;
 
+import dev.dunlin.backup.load.ChosenSlots;
 import dev.dunlin.backup.load.KeyPattern;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.LoadOptions;
@@ -63,11 +64,17 @@ public final class TargetOptions {
     public String stateBefore = "nothing was changed";
 
     public Load load(Session session, DataOptions cluster, DataRun run) throws IOException {
-        return load(session, cluster, null, run);
+        return load(session, cluster, null, ChosenSlots.ALL, run);
     }
 
     /// @param keys the only ones to take; null for all
-    public Load load(Session session, DataOptions cluster, @Nullable KeyPattern keys, DataRun run)
+    /// @param slots the only ones to change; if that is not all, and all their keys are taken, they are replaced without `--flush`
+    public Load load(
+            Session session,
+            DataOptions cluster,
+            @Nullable KeyPattern keys,
+            ChosenSlots slots,
+            DataRun run)
             throws IOException {
         if (flush && merge) {
             throw CliException.usage("--flush and --merge are mutually exclusive", "leave one out");
@@ -76,11 +83,14 @@ public final class TargetOptions {
             throw CliException.usage("databases are numbered from 0", "--database 0");
         }
         var existing = merge ? LoadOptions.Existing.MERGE : LoadOptions.Existing.REFUSE;
+        boolean replaces =
+                !merge && keys == null && database == null && !slots.equals(ChosenSlots.ALL);
         var options =
                 new LoadOptions(
-                        flush ? LoadOptions.Existing.FLUSH : existing,
+                        flush || replaces ? LoadOptions.Existing.FLUSH : existing,
                         database,
                         keys,
+                        slots,
                         skipModules,
                         skipMemoryCheck,
                         dryRun,

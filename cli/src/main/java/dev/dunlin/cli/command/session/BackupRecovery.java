@@ -6,6 +6,7 @@ import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.archive.PointInTime;
 import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.backup.load.SlotLoad;
+import dev.dunlin.backup.load.Staging;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.base.secrets.NodeLogin;
@@ -40,7 +41,12 @@ public record BackupRecovery(
     /// @param plan has a hold
     /// @param scratch the directory for an archive's log
     public Results.Result run(
-            Plan plan, Store store, NodeLogin login, boolean skipMemoryCheck, Path scratch)
+            Plan plan,
+            Store store,
+            NodeLogin login,
+            boolean skipMemoryCheck,
+            Path scratch,
+            Staging staging)
             throws IOException {
         Map<String, String> slotsByNode = new TreeMap<>(plan.getHold().getSlotsMap());
         var servers = run.open().add(new Servers(List.copyOf(slotsByNode.keySet()), login, WAIT));
@@ -50,6 +56,7 @@ public record BackupRecovery(
                         plan.getHold().getSerial(),
                         slotsByNode,
                         skipMemoryCheck,
+                        staging,
                         run.progress());
         List<PointInTime> log =
                 PointInTime.newestFor(load, store, scratch, run.open(), run.progress()).stream()
@@ -80,6 +87,13 @@ public record BackupRecovery(
                                                                 + time
                                                                 + ", where the archive's log ends, are lost")
                                                 .orElseGet(() -> loss(backup)))
+                        .addAllWarnings(
+                                load.keptSlots().isEmpty()
+                                        ? List.of()
+                                        : List.of(
+                                                "slots "
+                                                        + load.keptSlots()
+                                                        + ": the keys that a migration has brought are newer, and stay; keys that clients have deleted since it began come back"))
                         .build();
         if (change.dryRun) {
             return new Results.Result(

@@ -5,8 +5,6 @@ import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.feed.Write;
 import dev.dunlin.backup.load.Input;
-import dev.dunlin.backup.load.Load;
-import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.backup.load.LogReplay;
 import dev.dunlin.backup.load.Replay;
 import dev.dunlin.backup.load.SlotLoad;
@@ -176,11 +174,6 @@ public final class PointInTime implements Input, Closeable {
         return backup;
     }
 
-    /// Writes the base and then the log. {@return what was written}
-    public LoadCounts loadInto(Load load) throws IOException {
-        return load.run(backup.inputs(), List.of(this));
-    }
-
     @Override
     public String name() {
         return "the log after " + backup.address();
@@ -215,7 +208,7 @@ public final class PointInTime implements Input, Closeable {
         }
     }
 
-    /// Nobody uses the target before the end, so transactions need not stay whole on the way.
+    /// No client sees the replay, so transactions need not stay whole on the way.
     private static void replay(List<Write> writes, LogReplay log) throws IOException {
         for (Write write : writes) {
             log.select(write.database());

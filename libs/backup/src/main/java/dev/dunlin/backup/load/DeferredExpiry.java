@@ -6,7 +6,7 @@ import dev.dunlin.formats.rdb.ValueCommands;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Keeps keys and fields from expiring while a log of writes is replayed.
+/// Keeps keys and fields from expiring while an import replays a log of writes.
 ///
 /// The target is a primary and runs by its own clock. It would delete a session whose first TTL has
 /// run out before it sees the command that extended it, and would let INCR bring back a counter

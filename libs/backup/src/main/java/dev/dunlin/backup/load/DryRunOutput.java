@@ -57,7 +57,8 @@ final class DryRunOutput implements Output {
 
     @Override
     public void sourceMemory(long bytes) {
-        sourceBytes = bytes;
+        // An input may have several snapshots.
+        sourceBytes = bytes + (sourceBytes == Long.MAX_VALUE ? 0 : sourceBytes);
     }
 
     @Override
@@ -89,5 +90,6 @@ final class DryRunOutput implements Output {
     @Override
     public void clear(SlotSet cleared, int database) {
         // It needs no memory, and no command that a target may lack.
+        slots.addAll(cleared);
     }
 }

@@ -47,7 +47,11 @@ final class Footprint {
     /// Counts a command that rebuilds a part of a key. Those of one key follow each other.
     void addRebuilding(List<byte[]> command) {
         String name = CommandText.name(command);
-        if (name.equals("XGROUP") || name.equals("UNLINK")) {
+        if (name.equals("UNLINK")) {
+            // A temporary name is used for one key after another.
+            key = new byte[0];
+        }
+        if (name.equals("XGROUP") || name.equals("UNLINK") || name.equals("RENAMENX")) {
             return;
         }
         if (!Arrays.equals(key, command.get(1))) {
@@ -58,7 +62,7 @@ final class Footprint {
         int words = command.size() - 2;
         snapshotBytes +=
                 switch (name) {
-                    case "SET" -> bytes(command, 2, 1);
+                    case "SET", "SETNX" -> bytes(command, 2, 1);
                     case "SETRANGE", "RESTORE" -> bytes(command, 3, 1);
                     case "RPUSH" -> bytes(command, 2, 1) + (long) words * PACKED_ELEMENT_BYTES;
                     case "SADD" -> bytes(command, 2, 1) + overhead(words);

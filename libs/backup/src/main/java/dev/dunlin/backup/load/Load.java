@@ -5,7 +5,6 @@ import dev.dunlin.backup.configuration.StoredLibraries;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
-import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.base.cluster.NodeMemory;
@@ -29,6 +28,10 @@ public final class Load {
         PARTIAL,
         /// It has a part of the data, with [DeferredExpiry].
         PARTIAL_TIMES_HELD,
+        /// It has a part of the data, in slots that refuse clients.
+        PARTIAL_SLOTS_HELD,
+        /// It has all data, but some nodes may still refuse clients.
+        SLOTS_HELD,
         /// It has all data, but not all expiry times are right yet.
         TIMES_HELD,
         COMPLETE
@@ -47,48 +50,117 @@ public final class Load {
         this.progress = progress;
     }
 
-    /// {@return whether the target will have all keys of the input, and no others}
-    public boolean takesAll() {
-        return options.existing() != LoadOptions.Existing.MERGE
-                && options.keys() == null
-                && options.database() == null;
-    }
-
     public State state() {
         return state;
     }
 
-    /// {@return what was written, or would be in a dry run}
+    /// Imports the inputs, in view of the target's clients. {@return what was written, or would be in a dry run}
     public LoadCounts run(List<? extends Input> inputs) throws IOException {
-        return run(inputs, List.of());
-    }
-
-    /// Same, with a log that all `inputs` precede.
-    ///
-    /// @param log none or one
-    public LoadCounts run(List<? extends Input> inputs, List<? extends Input> log)
-            throws IOException {
-        Pass trial = check(target(), inputs, log);
+        Pass trial = check(target(), inputs);
         if (options.dryRun()) {
             return trial.tally();
         }
         Pass pass = prepare(trial, trial.tally().commands().sum() > 0);
         write(pass, inputs);
-        if (!log.isEmpty()) {
-            write(pass, log);
-        }
         confirm(pass);
         releaseTimes(pass);
         return pass.tally();
     }
 
-    void write(Pass pass, List<? extends Input> inputs) throws IOException {
+    /// Restores a backup, so that clients see only the result (ADR 69). {@return what was written, or would be in a dry run}
+    ///
+    /// @param log none, or one that the backup precedes
+    public LoadCounts restore(
+            List<? extends Input> backup, List<? extends Input> log, Staging staging)
+            throws IOException {
+        Target target = target();
+        Hold hold = options.merges() ? null : new Hold(target, progress);
+        boolean holds = hold != null && hold.isPossible();
+        Hold.requireNone(target, holds ? options.slots().set() : SlotSet.EMPTY);
+        if (hold != null) {
+            announce(hold, target);
+        }
+        Checked data = check(target, backup, log, hold != null && hold.hidesLog(), staging);
+        if (options.dryRun()) {
+            return data.trial().tally();
+        }
+        Pass pass = holds ? prepareHeld(data.trial()) : prepare(data.trial(), false);
+        write(pass, data);
+        confirm(pass);
+        if (holds) {
+            state = State.SLOTS_HELD;
+            Hold.release(servers, pass.target().shards(), pass.target().serial(), progress);
+        }
+        state = State.COMPLETE;
+        return pass.tally();
+    }
+
+    private void announce(Hold hold, Target target) {
+        if (!hold.isPossible() && target.isCluster()) {
+            progress.note(
+                    "warning: clients see the keys arrive, because the slots cannot be held. That takes Dunlin nodes, and the right +cluster|durability");
+        } else if (hold.isPossible() && hold.isFollowed()) {
+            progress.note(
+                    "note: the cluster's archive or standby copies the slots again after the restore. A standby that would lose keys may wait for your decision; see clusterctl standby status");
+        }
+    }
+
+    /// What a restore or a recovery writes, once it has passed the check.
+    record Checked(List<? extends Input> snapshots, List<? extends Input> log, Pass trial) {}
+
+    /// Checks a backup with its log. If the target cannot replay the log by itself and unseen, a temporary node does.
+    ///
+    /// @param hidden whether no client would see a log in the target
+    Checked check(
+            Target target,
+            List<? extends Input> backup,
+            List<? extends Input> log,
+            boolean hidden,
+            Staging staging)
+            throws IOException {
+        List<? extends Input> needed =
+                backup.stream().filter(input -> !target.taken(input.slots()).isEmpty()).toList();
+        try {
+            if (!log.isEmpty()) {
+                requireOwnReplay(target, hidden);
+            }
+            return new Checked(needed, log, check(target, needed, log));
+        } catch (NeedsStaging e) {
+            progress.note("the log is replayed in a temporary node, because " + e.getMessage());
+            List<Input> result =
+                    List.of(staging.of(backup, log, target.taken(SlotSet.ALL), options.keys()));
+            return new Checked(result, List.of(), check(target, result, List.of()));
+        }
+    }
+
+    /// A logged command may depend on any key, and on no key that was not there.
+    private void requireOwnReplay(Target target, boolean hidden) throws IOException {
+        if (options.merges() || !target.kept().isEmpty()) {
+            throw new NeedsStaging("the target keeps keys of its own");
+        }
+        if (options.keys() != null || options.database() != null) {
+            throw new NeedsStaging("only some keys are restored");
+        }
+        if (!hidden || !target.appliesLogs()) {
+            throw new NeedsStaging(
+                    "the target cannot hide it from clients. That takes a cluster of this release, and the rights +cluster|durability and +changefeed|apply");
+        }
+    }
+
+    void write(Pass pass, Checked data) throws IOException {
+        write(pass, data.snapshots());
+        if (!data.log().isEmpty()) {
+            write(pass, data.log());
+        }
+    }
+
+    private void write(Pass pass, List<? extends Input> inputs) throws IOException {
         var phase = begin("writing", inputs);
         Parallel.map(
                 inputs,
                 INPUTS_AT_ONCE,
                 input -> {
-                    try (var out = new Pipelines(pass.target())) {
+                    try (var out = new Pipelines(pass.target(), pass.tally()::keyKept)) {
                         input.read(new Replay(pass, input, out), phase);
                         out.drain();
                     }
@@ -96,23 +168,48 @@ public final class Load {
                 });
     }
 
-    /// Throws if [#run] would refuse the target before it reads any data.
+    /// Throws if [#run] or [#restore] would refuse the target before it reads any data.
     public void requireTarget() throws IOException {
         Target _ = target();
     }
 
-    /// {@return the target, once its slots have stable owners} Throws if it must be empty and is
-    /// not.
+    /// {@return the target, once its slots have stable owners} Throws if it accepts no writes, or if it must be empty and is not.
     Target target() throws IOException {
-        Target target = servers.withRetries(progress, () -> new Target(servers));
-        long keys = target.sum(ServerInfo::keys);
-        if (keys > 0 && options.existing() == LoadOptions.Existing.REFUSE) {
+        Target target = servers.withRetries(progress, this::writableTarget);
+        if (!target.isWhole() && !target.isCluster()) {
             throw new BackupException(
-                    BackupException.Kind.PRECONDITION,
-                    "the target is not empty: it has " + keys + (keys == 1 ? " key" : " keys"),
-                    "--flush deletes them first; --merge keeps them, and replaces those of the same name");
+                    BackupException.Kind.USAGE,
+                    "the target is a single server, which has no slots",
+                    "leave out --slots; --match chooses keys by name");
+        }
+        requireEmpty(target);
+        return target;
+    }
+
+    private Target writableTarget() throws IOException {
+        var target = new Target(servers, servers.shards(), Target.Scope.of(options.slots().set()));
+        for (Shard shard : target.shards()) {
+            if (shard.slots().intersects(options.slots().set())) {
+                Probes.requireWritable(
+                        servers,
+                        shard,
+                        options.existing() == LoadOptions.Existing.FLUSH && target.isWhole());
+            }
         }
         return target;
+    }
+
+    private void requireEmpty(Target target) throws IOException {
+        long keys = options.existing() == LoadOptions.Existing.REFUSE ? target.keys() : 0;
+        if (keys > 0) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "the target is not empty: it has "
+                            + keys
+                            + (keys == 1 ? " key" : " keys")
+                            + (target.isWhole() ? "" : " in these slots"),
+                    "--flush deletes them first; --merge keeps them, and replaces those of the same name");
+        }
     }
 
     Progress.Phase begin(String name, List<? extends Input> inputs) {
@@ -121,10 +218,11 @@ public final class Load {
 
     /// Reads all inputs to their end without writing.
     Pass check(Target target, List<? extends Input> inputs) throws IOException {
+        Hold.requireNone(target, SlotSet.EMPTY);
         return check(target, inputs, List.of());
     }
 
-    Pass check(Target target, List<? extends Input> inputs, List<? extends Input> log)
+    private Pass check(Target target, List<? extends Input> inputs, List<? extends Input> log)
             throws IOException {
         List<Input> all = Stream.<Input>concat(inputs.stream(), log.stream()).toList();
         var trial =
@@ -132,7 +230,9 @@ public final class Load {
                         target,
                         options,
                         (inputs.size() == 1 || !log.isEmpty())
-                                && options.existing() != LoadOptions.Existing.MERGE,
+                                && !options.merges()
+                                && target.isWhole(),
+                        log.isEmpty() ? Pass.Log.NONE : Pass.Log.HIDDEN,
                         null,
                         new LoadCounts(_ -> {}));
         var phase = begin("checking", all);
@@ -187,22 +287,58 @@ public final class Load {
         if (withLog) {
             ExpiryRestorer.check(target);
         }
-        fullCache &= !withLog;
-        evictedBefore = evicted(target);
-        boolean flush = options.existing() == LoadOptions.Existing.FLUSH;
-        long toDelete = flush ? target.sum(ServerInfo::keys) : 0;
+        approve(target);
+        state = withLog ? State.PARTIAL_TIMES_HELD : State.PARTIAL;
+        return begin(trial, target, withLog ? Pass.Log.VISIBLE : Pass.Log.NONE);
+    }
+
+    /// Same as [#prepare], and holds the slots first.
+    private Pass prepareHeld(Pass trial) throws IOException {
+        Target open = target();
+        approve(open);
+        Hold.requireNone(open, options.slots().set());
+        var hold = new Hold(open, progress);
+        long serial = hold.take(options.slots().set());
+        Target target;
+        try {
+            target =
+                    new Target(
+                            servers,
+                            open.shards(),
+                            new Target.Scope(
+                                    options.slots().set(),
+                                    SlotSet.EMPTY,
+                                    serial,
+                                    trial.log() == Pass.Log.HIDDEN));
+            // A client may have written since the last check.
+            requireEmpty(target);
+        } catch (BackupException e) {
+            hold.undo(serial, e);
+            throw e;
+        }
+        state = State.PARTIAL_SLOTS_HELD;
+        return begin(trial, target, trial.log());
+    }
+
+    private void approve(Target target) throws IOException {
+        long toDelete = options.existing() == LoadOptions.Existing.FLUSH ? target.keys() : 0;
         if (toDelete > 0) {
             options.approveFlush().accept(toDelete);
         }
-        state = withLog ? State.PARTIAL_TIMES_HELD : State.PARTIAL;
-        if (flush) {
+    }
+
+    private Pass begin(Pass trial, Target target, Pass.Log log) throws IOException {
+        fullCache &= log == Pass.Log.NONE;
+        evictedBefore = evicted(target);
+        if (options.existing() == LoadOptions.Existing.FLUSH) {
             target.flush();
         }
         return new Pass(
                 target,
                 options,
                 trial.alone(),
-                withLog ? new DeferredExpiry() : null,
+                log,
+                log == Pass.Log.VISIBLE ? new DeferredExpiry() : null,
                 new LoadCounts(what -> {
                     if (!trial.tally().omissions().has(what)) {
                         warnOfOmission(what);

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 /// @param ofClients those commands that no expiry can have caused
 /// @param expired keys that were left out because they had expired
 /// @param skipped keys and commands that the options leave out
+/// @param kept keys that were left out because the target has them
 /// @param inexactStreams streams that were rebuilt by commands, and may lack pending entries
 /// @param crossSlot commands and transactions with keys in several slots
 public record LoadCounts(
@@ -19,6 +20,7 @@ public record LoadCounts(
         LongAdder ofClients,
         LongAdder expired,
         LongAdder skipped,
+        LongAdder kept,
         LongAdder inexactStreams,
         LongAdder crossSlot,
         Omissions omissions) {
@@ -32,6 +34,13 @@ public record LoadCounts(
                 new LongAdder(),
                 new LongAdder(),
                 new LongAdder(),
+                new LongAdder(),
                 new Omissions(onOmission));
+    }
+
+    /// A key that was counted as written has turned out to exist.
+    void keyKept() {
+        keys.decrement();
+        kept.increment();
     }
 }

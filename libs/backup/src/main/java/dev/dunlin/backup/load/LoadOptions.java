@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param database the only database to take, which becomes database 0; null for all
 /// @param keys the only keys of snapshots to take, and then no functions; null for all
+/// @param slots the only slots to change; unless that is all of them, no functions are taken
 /// @param skipModules whether values and commands of modules that Dunlin lacks are left out instead
 ///     of refused
 /// @param skipMemoryCheck whether data that seems too large for the target gets a warning instead
@@ -18,6 +19,7 @@ public record LoadOptions(
         Existing existing,
         @Nullable Integer database,
         @Nullable KeyPattern keys,
+        ChosenSlots slots,
         boolean skipModules,
         boolean skipMemoryCheck,
         boolean dryRun,
@@ -25,7 +27,52 @@ public record LoadOptions(
         LongConsumer approveFlush) {
     /// {@return options that take everything, and ask nothing}
     public static LoadOptions ofAll(Existing existing, boolean skipMemoryCheck) {
-        return new LoadOptions(existing, null, null, false, skipMemoryCheck, false, false, _ -> {});
+        return new LoadOptions(
+                existing,
+                null,
+                null,
+                ChosenSlots.ALL,
+                false,
+                skipMemoryCheck,
+                false,
+                false,
+                _ -> {});
+    }
+
+    public LoadOptions asDryRun() {
+        return new LoadOptions(
+                existing,
+                database,
+                keys,
+                slots,
+                skipModules,
+                skipMemoryCheck,
+                true,
+                newerVersions,
+                approveFlush);
+    }
+
+    /// {@return the same options for these keys only, and without functions}
+    public LoadOptions withKeys(KeyPattern only) {
+        return new LoadOptions(
+                existing,
+                database,
+                only,
+                slots,
+                skipModules,
+                skipMemoryCheck,
+                dryRun,
+                newerVersions,
+                approveFlush);
+    }
+
+    /// {@return whether the target's keys stay, so that its clients keep working}
+    boolean merges() {
+        return existing == Existing.MERGE || existing == Existing.KEEP;
+    }
+
+    boolean takesFunctions() {
+        return keys == null && slots.equals(ChosenSlots.ALL) && existing != Existing.KEEP;
     }
 
     boolean takes(byte[] key) {
@@ -35,7 +82,10 @@ public record LoadOptions(
     /// What to do when the target has keys.
     public enum Existing {
         REFUSE,
+        /// Replace those of the same name.
         MERGE,
+        /// Write only the keys that do not exist, each in one step. A log must pass through [Staging] first.
+        KEEP,
         FLUSH
     }
 }

@@ -22,8 +22,11 @@ public final class LogReplay {
     private static final String SNAPSHOT_INSTEAD =
             "import a snapshot instead: an RDB file, the append-only file right after BGREWRITEAOF, or --from without --follow";
 
+    private static final String OTHER_KEYS =
+            "would also affect keys that did not come from this source";
+
     /// The commands that may become several.
-    private static final Set<String> SPLIT = Set.of("DEL", "UNLINK", "XADD", "MSET", "MSETNX");
+    private static final Set<String> SPLIT = Set.of("DEL", "UNLINK", "MSET", "MSETNX");
 
     private final Pass pass;
     private final Input input;
@@ -95,6 +98,9 @@ public final class LogReplay {
     }
 
     private void write(String name, List<byte[]> command) throws IOException {
+        if (pass.options().existing() == LoadOptions.Existing.KEEP) {
+            throw refused(command, "would change keys that must stay as they are");
+        }
         if (pass.options().database() != null && crossesDatabases(name, command)) {
             throw refused(command, "involves another database than that of --database");
         }
@@ -104,7 +110,12 @@ public final class LogReplay {
                     sendToAll(0, command);
                 }
             }
-            case "FUNCTION" -> sendToAll(0, CommandText.repeatable(command));
+            case "FUNCTION" -> {
+                if (pass.options().takesFunctions()) {
+                    sendToAll(0, CommandText.repeatable(command));
+                }
+            }
+            case "CLUSTER" -> flushSlot(command);
             case "FLUSHALL", "SWAPDB" -> wholeDatabase(0, command);
             case "RESTORE-ASKING" ->
                     write(
@@ -144,14 +155,6 @@ public final class LogReplay {
                     send(key, List.of(command.getFirst(), key));
                 }
             }
-            case "XADD", "XTRIM" -> {
-                if (command.size() < 2) {
-                    throw refused(command, "names no key");
-                }
-                for (List<byte[]> part : LoggedStreamWrites.forClient(command)) {
-                    send(part.get(1), part);
-                }
-            }
             case "MSET", "MSETNX" -> {
                 for (int i = 1; i + 1 < command.size(); i += 2) {
                     send(command.get(i), ValueCommands.words("SET", command.subList(i, i + 2)));
@@ -162,26 +165,48 @@ public final class LogReplay {
                 if (keys.isEmpty()) {
                     throw refused(command, "names no key");
                 }
-                if (keys.size() > 1 && keys.stream().mapToInt(Slot::ofKey).distinct().count() > 1) {
-                    requireCrossSlot(command);
+                SlotSet used = UsedSlots.of(command, keys);
+                if (!used.isEmpty()) {
+                    requireCrossSlot(command, used);
                 }
+
                 send(keys.getFirst(), command);
             }
         }
     }
 
-    private void requireCrossSlot(List<byte[]> command) throws IOException {
-        pass.tally().crossSlot().increment();
-        if (!pass.target().allowsCrossSlot()) {
-            throw new BackupException(
-                    BackupException.Kind.PRECONDITION,
-                    CommandText.shown(command)
-                            + " of "
-                            + input.name()
-                            + " has keys in different slots, which the target does not allow",
-                    "import into one shard with a primary port (clusterctl up --shards 1), or "
-                            + SNAPSHOT_INSTEAD);
+    private void flushSlot(List<byte[]> command) throws IOException {
+        if (!CommandText.word(command, 1).equals("FLUSHSLOT")) {
+            throw refused(command, "names no key");
         }
+        if (pass.options().merges()) {
+            throw refused(command, OTHER_KEYS);
+        }
+        int slot = Integer.parseInt(CommandText.word(command, 2));
+        if (Slot.valid(slot) && input.slots().contains(slot)) {
+            transaction.flush();
+            out.clear(SlotSet.of(slot), Output.ALL_DATABASES);
+        }
+    }
+
+    private void requireCrossSlot(List<byte[]> command, SlotSet used) throws IOException {
+        pass.tally().crossSlot().increment();
+        SlotSet taken = pass.target().taken(used);
+        if (taken.isEmpty() || (taken.equals(used) && pass.target().allowsCrossSlot())) {
+            return;
+        }
+        if (pass.log() == Pass.Log.HIDDEN) {
+            throw new NeedsStaging(
+                    CommandText.shown(command) + " of the log uses keys of different slots");
+        }
+        throw new BackupException(
+                BackupException.Kind.PRECONDITION,
+                CommandText.shown(command)
+                        + " of "
+                        + input.name()
+                        + " has keys in different slots, which the target does not allow",
+                "import into one shard with a primary port (clusterctl up --shards 1), or "
+                        + SNAPSHOT_INSTEAD);
     }
 
     private void sendToAll(int selected, List<byte[]> command) throws IOException {
@@ -197,8 +222,12 @@ public final class LogReplay {
     }
 
     private void wholeDatabase(int selected, List<byte[]> command) throws IOException {
+        if (!pass.alone() && pass.log() == Pass.Log.HIDDEN) {
+            throw new NeedsStaging(
+                    CommandText.name(command) + " of the log would affect other slots too");
+        }
         if (!pass.alone()) {
-            throw refused(command, "would also affect keys that did not come from this source");
+            throw refused(command, OTHER_KEYS);
         }
         if (transaction.isOpen() && pass.target().allowsCrossSlot()) {
             transaction.add(new Output.Write(selected, 0, command));

@@ -7,15 +7,19 @@ import dev.dunlin.formats.rdb.ValueCommands;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Rewrites the forms of XADD and XTRIM that a primary logs, and that no server accepts from a client.
+/// Rewrites the forms of XADD and XTRIM that a primary logs, and that no server accepts from a client. Only an import needs this,
+/// into a target that lacks CHANGEFEED APPLY.
 ///
 /// With IDMP or IDMPAUTO, Redis logs a new entry with its id, and a duplicate with `*`.
 final class LoggedStreamWrites {
     private LoggedStreamWrites() {}
 
-    /// {@return the commands that have the effect of a logged XADD or XTRIM; none for a duplicate}
+    /// {@return the commands that have the effect of a logged one; none for a duplicate XADD}
     static List<List<byte[]>> forClient(List<byte[]> command) {
-        return splitIdempotent(withoutLimit(command));
+        String name = CommandText.name(command);
+        return name.equals("XADD") || name.equals("XTRIM")
+                ? splitIdempotent(withoutLimit(command))
+                : List.of(command);
     }
 
     /// An approximate trim is logged as an exact one, but keeps its LIMIT. A replica ignores that.

@@ -4,13 +4,12 @@ package dev.dunlin.backup.load;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Link;
+import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeMemory;
-import dev.dunlin.base.cluster.SlotHold;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 
 /// Compares the data of a trial run with the memory limits of the target's primaries and replicas.
 ///
@@ -52,15 +51,13 @@ final class MemoryCheck {
     }
 
     private boolean check(Shard shard, long snapshotBytes, long logBytes) throws IOException {
-        Map<String, String> info = target.servers().info(shard).fields();
-        NodeMemory memory = NodeMemory.of(info);
-        boolean merge = options.existing() == LoadOptions.Existing.MERGE;
-        long flushed = merge ? 0 : memory.dataBytes();
+        ServerInfo info = target.servers().info(shard);
+        NodeMemory memory = NodeMemory.of(info.fields());
+        boolean merge = options.merges();
+        long flushed = merge ? 0 : (long) (memory.dataBytes() * replacedShare(shard, info));
+
         // A merge may replace keys. Count on that only where being wrong evicts nothing.
-        long replaced =
-                merge && !memory.evicts() && replacesKeys(info)
-                        ? Math.min(memory.dataBytes(), snapshotBytes)
-                        : 0;
+        long replaced = merge && !memory.evicts() ? Math.min(memory.dataBytes(), snapshotBytes) : 0;
         long likely =
                 snapshotBytes == 0 ? 0 : memory.usedBytesWith(snapshotBytes) - flushed - replaced;
         long most = memory.usedBytesWith(snapshotBytes + logBytes) - flushed;
@@ -68,6 +65,7 @@ final class MemoryCheck {
         boolean fullCache =
                 memory.evicts()
                         && !merge
+                        && target.isWhole()
                         && logBytes == 0
                         && NodeMemory.isTight(likely, memory.limitBytes())
                         && snapshotBytes - memory.limitBytes()
@@ -90,9 +88,11 @@ final class MemoryCheck {
         return fullCache;
     }
 
-    /// Slots that were lost have keys only if an earlier load was interrupted.
-    private boolean replacesKeys(Map<String, String> info) {
-        return !target.isHeld() || !SlotHold.of(info).slots().isEmpty();
+    /// {@return the part of a shard's data that is deleted first} Keys are taken to have the same size in all slots.
+    private double replacedShare(Shard shard, ServerInfo info) throws IOException {
+        return target.isWhole()
+                ? 1
+                : Math.min(1, (double) target.keys(shard) / Math.max(1, info.keys()));
     }
 
     private long limitOf(HostPort replica) {
@@ -111,7 +111,8 @@ final class MemoryCheck {
     private void compare(String node, long likely, long most, long limit) throws BackupException {
         boolean fits =
                 NodeMemory.fits(likely, limit)
-                        || (options.existing() != LoadOptions.Existing.MERGE
+                        || (!options.merges()
+                                && target.isWhole()
                                 && likely <= limit - BUFFER_BYTES);
         if (!fits && !options.skipMemoryCheck()) {
             throw new BackupException(

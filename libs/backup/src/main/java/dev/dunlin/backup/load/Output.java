@@ -25,6 +25,18 @@ interface Output {
         send(database, slot, command);
     }
 
+    /// Sends the commands that replace one key, which take effect together.
+    default void rebuildTogether(List<Write> writes) throws IOException {
+        for (Write write : writes) {
+            rebuild(write.database, write.slot, write.command);
+        }
+    }
+
+    /// Has one shard run logged commands as a replica would. They take effect together. See [Target#appliesLogs].
+    default void apply(List<Write> writes) throws IOException {
+        sendTogether(writes);
+    }
+
     /// Reports how much memory the snapshot's server used for it.
     default void sourceMemory(long bytes) {}
 

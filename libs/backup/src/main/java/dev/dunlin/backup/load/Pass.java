@@ -8,14 +8,29 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param alone whether everything in the target comes from one input, whose FLUSHALL may then
 ///     empty it
-/// @param held null when no log of writes follows the snapshots
+/// @param held null when no log of writes follows the snapshots, or when the target keeps expired keys by itself
 record Pass(
         Target target,
         LoadOptions options,
         boolean alone,
+        Log log,
         @Nullable DeferredExpiry held,
         LoadCounts tally) {
     static final int LEFT_OUT = -1;
+
+    /// What follows the snapshots.
+    enum Log {
+        NONE,
+        /// A log that clients may watch, so its transactions stay whole.
+        VISIBLE,
+        /// A log that no client sees, because the slots are held or the node is temporary.
+        HIDDEN
+    }
+
+    /// {@return whether a key of this slot is written only if it does not exist}
+    boolean keepsExisting(int slot) {
+        return options.existing() == LoadOptions.Existing.KEEP || target.kept().contains(slot);
+    }
 
     /// {@return the target's database for one of the source, or [#LEFT_OUT]}
     int database(int ofSource) {

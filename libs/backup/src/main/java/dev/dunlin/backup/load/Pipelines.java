@@ -10,6 +10,7 @@ import dev.dunlin.formats.rdb.ValueCommands;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +28,22 @@ final class Pipelines implements Output, Closeable {
     /// Servers close idle clients after a second at the earliest.
     private static final long IDLE_NS = 500_000_000;
 
+    /// A batch of CHANGEFEED APPLY ends at the first transaction that reaches one of these.
+    private static final int BATCH_WORDS = 512;
+
+    private static final int BATCH_BYTES = 64 << 10;
+
     private final Target target;
+    private final Runnable onKept;
     private final List<Pipeline> pipelines;
 
     Pipelines(Target target) {
+        this(target, () -> {});
+    }
+
+    /// @param onKept called for each key that was not written because it exists
+    Pipelines(Target target, Runnable onKept) {
+        this.onKept = onKept;
         this.target = target;
         this.pipelines = target.shards().stream().map(Pipeline::new).toList();
     }
@@ -50,6 +63,25 @@ final class Pipelines implements Output, Closeable {
         send(first.database(), first.slot(), ValueCommands.words("MULTI"));
         Output.super.sendTogether(writes);
         send(writes.getLast().database(), first.slot(), ValueCommands.words("EXEC"));
+    }
+
+    @Override
+    public void rebuild(int database, int slot, List<byte[]> command) throws IOException {
+        if (target.keepsExpired()) {
+            apply(List.of(new Write(database, slot, command)));
+        } else {
+            send(database, slot, command);
+        }
+    }
+
+    @Override
+    public void rebuildTogether(List<Write> writes) throws IOException {
+        sendTogether(writes);
+    }
+
+    @Override
+    public void apply(List<Write> writes) throws IOException {
+        pipelines.get(target.owner(writes.getFirst().slot())).apply(writes);
     }
 
     @Override
@@ -82,6 +114,7 @@ final class Pipelines implements Output, Closeable {
     /// Returns when all commands have been carried out.
     void drain() throws IOException {
         for (Pipeline pipeline : pipelines) {
+            pipeline.sendBatch();
             if (pipeline.link != null) {
                 pipeline.link.flush();
             }
@@ -100,12 +133,22 @@ final class Pipelines implements Output, Closeable {
         }
     }
 
+    /// Each shard of a source deletes the same library, and only the first finds it. A key may expire under its temporary name.
+    private static boolean isHarmless(List<byte[]> command, Link.Refusal refusal) {
+        return refusal.text().equals("ERR Library not found")
+                || (refusal.text().equals("ERR no such key") && KeyWriter.isConditional(command));
+    }
+
     private final class Pipeline {
         private final Shard shard;
 
         /// The first two words of each command.
         private final Queue<List<byte[]>> unanswered = new ArrayDeque<>();
 
+        /// The arguments of the next CHANGEFEED APPLY.
+        private final List<byte[]> batch = new ArrayList<>();
+
+        private long batchBytes;
         private @Nullable Link link;
         private int selected;
         private long answeredNs;
@@ -114,7 +157,30 @@ final class Pipelines implements Output, Closeable {
             this.shard = shard;
         }
 
+        void apply(List<Write> writes) throws IOException {
+            for (Write write : writes) {
+                target.requireDatabase(write.database());
+                batch.addAll(ValueCommands.words(write.database(), write.command().size()));
+                batch.addAll(write.command());
+                write.command().forEach(word -> batchBytes += word.length);
+            }
+            if (batch.size() >= BATCH_WORDS || batchBytes >= BATCH_BYTES) {
+                sendBatch();
+            }
+        }
+
+        void sendBatch() throws IOException {
+            if (!batch.isEmpty()) {
+                List<byte[]> command = ValueCommands.words("CHANGEFEED", "APPLY");
+                command.addAll(batch);
+                batch.clear();
+                batchBytes = 0;
+                send(selected, command);
+            }
+        }
+
         void send(int database, List<byte[]> command) throws IOException {
+            sendBatch();
             if (link == null
                     || (unanswered.isEmpty()
                             && System.nanoTime() - answeredNs > IDLE_NS
@@ -146,9 +212,11 @@ final class Pipelines implements Output, Closeable {
             while (unanswered.size() > count) {
                 List<byte[]> command = unanswered.remove();
                 Object reply = link.reply();
-                // Each shard of a source deletes the same library, and only the first finds it.
-                if (reply instanceof Link.Refusal refusal
-                        && !refusal.text().equals("ERR Library not found")) {
+                if ("0".equals(reply) && KeyWriter.isConditional(command)) {
+                    onKept.run();
+                }
+                if (reply instanceof Link.Refusal refusal && !isHarmless(command, refusal)) {
+
                     throw link.error(CommandText.shown(command), refusal);
                 }
                 if (reply instanceof List<?> results && CommandText.name(command).equals("EXEC")) {

@@ -36,14 +36,13 @@ public final class Replay {
     private final ValueCommands commands = new ValueCommands(this::send);
     private final ValueRebuild values;
 
-    // Of the key that is being written.
-    private int database;
-    private int slot;
+    private final KeyWriter keys;
 
     Replay(Pass pass, Input input, Output out) {
         this.pass = pass;
         this.input = input;
         this.out = out;
+        this.keys = new KeyWriter(out);
         this.log = new LogReplay(pass, input, out);
         this.values =
                 new ValueRebuild(
@@ -78,7 +77,7 @@ public final class Replay {
         while (true) {
             switch (reader.next()) {
                 case RdbRecord.Entry entry -> entry(entry, reader);
-                case RdbRecord.Function _ when pass.options().keys() != null -> {}
+                case RdbRecord.Function _ when !pass.options().takesFunctions() -> {}
                 case RdbRecord.Function(byte[] source) ->
                         out.sendToAll(
                                 0, ValueCommands.words("FUNCTION", "LOAD", "REPLACE", source));
@@ -102,8 +101,8 @@ public final class Replay {
 
     private void entry(RdbRecord.Entry entry, RdbReader reader) throws IOException {
         byte[] key = entry.key();
-        slot = Slot.ofKey(key);
-        database = pass.database(entry.db());
+        int slot = Slot.ofKey(key);
+        int database = pass.database(entry.db());
         boolean expires = entry.expireAtMs() != RdbRecord.Entry.NEVER;
         if (!input.slots().contains(slot) || !pass.target().takesKeys(slot)) {
             return;
@@ -120,21 +119,31 @@ public final class Replay {
                     .add("keys of the module type " + module, CommandText.shown(key));
             return;
         }
-        if (expires && pass.held() == null && entry.expireAtMs() < System.currentTimeMillis()) {
-            if (pass.target().isHeld()) {
-                // An interrupted load may have left a part of it, without its TTL.
-                commands.command("UNLINK", key);
-            }
+        if (expires
+                && pass.log() == Pass.Log.NONE
+                && entry.expireAtMs() < System.currentTimeMillis()) {
             pass.tally().expired().increment();
             return;
         }
-        if (pass.options().existing() == LoadOptions.Existing.MERGE
-                && !(entry.value() instanceof RdbValue.StringBytes)) {
-            commands.command("UNLINK", key);
-        }
-        values.write(key, entry.value(), reader);
-        if (expires) {
-            commands.command("PEXPIREAT", key, entry.expireAtMs());
+        keys.select(database, slot);
+        KeyWriter.Value value =
+                name -> {
+                    values.write(name, entry.value(), reader);
+                    if (expires) {
+                        commands.command("PEXPIREAT", name, entry.expireAtMs());
+                    }
+                };
+        // A module's value is refused, and the error must have its real name.
+        if (pass.keepsExisting(slot) && !(entry.value() instanceof RdbValue.Opaque)) {
+            if (!expires && entry.value() instanceof RdbValue.StringBytes(byte[] bytes)) {
+                commands.command("SETNX", key, bytes);
+            } else {
+                keys.writeIfAbsent(key, value);
+            }
+        } else if (pass.options().merges()) {
+            keys.replace(key, entry.value() instanceof RdbValue.StringBytes, value);
+        } else {
+            value.write(key);
         }
         pass.tally().keys().increment();
     }
@@ -153,6 +162,6 @@ public final class Replay {
                             + ", which the target does not have",
                     "upgrade the target, or delete the key on the source");
         }
-        out.rebuild(database, slot, pass.timed(ValueCommands.arrays(command)));
+        keys.send(pass.timed(ValueCommands.arrays(command)));
     }
 }

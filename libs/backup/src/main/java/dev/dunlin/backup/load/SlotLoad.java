@@ -4,7 +4,6 @@ package dev.dunlin.backup.load;
 import dev.dunlin.backup.configuration.StoredLibraries;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
-import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.base.cluster.HostPort;
@@ -15,10 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Loads the slots that a recovery holds, and then releases them (ADR 58). All other slots stay as they are.
+///
+/// Each attempt first deletes the keys of the slots, but for those of [#keptSlots].
 ///
 /// Thread: the caller's, which waits for those of the inputs.
 public final class SlotLoad {
@@ -31,8 +32,9 @@ public final class SlotLoad {
     private final List<Shard> planned = new ArrayList<>();
     private final SlotHold hold;
 
-    /// Whether the expiry times can be set only after the release.
-    private boolean timesShifted;
+    private final Staging staging;
+    private SlotSet kept = SlotSet.EMPTY;
+    private Load.@Nullable Checked checked;
 
     /// @param serial that of the hold
     /// @param slotsByNode the slots, such as `0-5460`, by the address of the primary that gets them
@@ -41,10 +43,12 @@ public final class SlotLoad {
             long serial,
             Map<String, String> slotsByNode,
             boolean skipMemoryCheck,
+            Staging staging,
             Progress progress) {
+        this.staging = staging;
         this.servers = servers;
         this.progress = progress;
-        options = LoadOptions.ofAll(LoadOptions.Existing.MERGE, skipMemoryCheck);
+        options = LoadOptions.ofAll(LoadOptions.Existing.FLUSH, skipMemoryCheck);
         load = new Load(servers, options, progress);
         slotsByNode.forEach((node, slots) ->
                 planned.add(
@@ -67,55 +71,75 @@ public final class SlotLoad {
         return hold.slots().toString();
     }
 
+    /// {@return after [#check], the slots that have keys from a key-by-key migration, as text} Those keys are newer than the backup, and stay.
+    public String keptSlots() {
+        return kept.toString();
+    }
+
     /// Reads the inputs to their end without writing. The nodes need not own the slots yet, and the cluster may be down.
     ///
     /// @param log none, or one that all inputs precede
     /// @return what would be written
     public LoadCounts check(List<Input> inputs, List<? extends Input> log) throws IOException {
-        var target = new Target(servers, planned, hold);
-        if (!log.isEmpty()) {
-            requireNoImport();
-            ExpiryRestorer.check(target);
-        }
-        return load.check(target, needed(inputs), log).tally();
+        return checked(inputs, log).trial().tally();
     }
 
-    /// The keys that a migration has brought are newer than the log, and its replay would delete them.
-    private void requireNoImport() throws IOException {
-        for (Shard shard : planned) {
-            Matcher importing =
-                    IMPORTING.matcher(
+    private Load.Checked checked(List<Input> inputs, List<? extends Input> log) throws IOException {
+        kept = kept.union(migratedTo(planned));
+        var target = new Target(servers, planned, new Target.Scope(hold.slots(), kept, 0, false));
+        Load.Checked result = load.check(target, inputs, log, log.isEmpty() || hidesLog(), staging);
+        checked = result;
+        return result;
+    }
+
+    /// {@return whether the nodes that get the slots, and their replicas, keep a log from their clients}
+    private boolean hidesLog() throws IOException {
+        return new Hold(new Target(servers, planned, Target.Scope.of(hold.slots())), progress)
+                .hidesLog();
+    }
+
+    /// A node remembers its imports from the first hold on. An earlier release knows them only until the recovery has ended them.
+    private SlotSet migratedTo(List<Shard> shards) throws IOException {
+        var found = SlotSet.builder();
+        for (Shard shard : shards) {
+            var slots =
+                    SlotSet.parse(servers.info(shard).text(SlotHold.KEPT_FIELD).strip())
+                            .toBuilder();
+            IMPORTING
+                    .matcher(
                             servers.ask(shard.address(), link -> link.call("CLUSTER", "NODES"))
-                                    .toString());
-            while (importing.find()) {
-                if (shard.slots().contains(Integer.parseInt(importing.group(1)))) {
-                    throw new BackupException(
-                            BackupException.Kind.PRECONDITION,
-                            shard.address()
-                                    + " was importing the slot "
-                                    + importing.group(1)
-                                    + ", and may have keys that are newer than the archive",
-                            "add --spare HOST:PORT, so that a blank node gets the slots");
-                }
-            }
+                                    .toString())
+                    .results()
+                    .forEach(importing -> slots.add(Integer.parseInt(importing.group(1))));
+            found.addAll(slots.build().intersect(shard.slots()));
         }
+        return found.build().intersect(hold.slots());
     }
 
     /// Writes the keys once the nodes own the slots. {@return what was written}
+    ///
+    /// @param inputs the same as for [#check], like `log`
     public LoadCounts write(List<Input> inputs, List<? extends Input> log) throws IOException {
         List<Shard> shards = servers.withRetries(progress, this::owners);
-        var target = new Target(servers, shards, hold);
-        long evictedBefore = Load.evicted(target);
-        DeferredExpiry expiry = log.isEmpty() ? null : new DeferredExpiry();
-        var pass = new Pass(target, options, false, expiry, new LoadCounts(_ -> {}));
-        if (expiry == null) {
-            load.write(pass, needed(inputs));
-        } else {
-            clear(target);
-            load.write(pass, needed(inputs));
-            load.write(pass, log);
-            setExpiryTimes(target, expiry);
+        SlotSet migrated = migratedTo(shards);
+        Load.Checked data = checked;
+        if (data == null || !kept.containsAll(migrated)) {
+            kept = kept.union(migrated);
+            data = checked(inputs, log);
         }
+        Pass trial = data.trial();
+        var target =
+                new Target(
+                        servers,
+                        shards,
+                        new Target.Scope(
+                                hold.slots(), kept, hold.serial(), trial.log() == Pass.Log.HIDDEN));
+        long evictedBefore = Load.evicted(target);
+        var pass =
+                new Pass(
+                        target, options, trial.alone(), trial.log(), null, new LoadCounts(_ -> {}));
+        target.clear();
+        load.write(pass, data);
         if (!servers.withRetries(progress, this::owners).equals(shards)) {
             throw new BackupException(
                     BackupException.Kind.FAILED,
@@ -130,61 +154,9 @@ public final class SlotLoad {
         return pass.tally();
     }
 
-    private void setExpiryTimes(Target target, DeferredExpiry expiry) throws IOException {
-        try {
-            if (expiry.holdsAny()) {
-                ExpiryRestorer.run(target, expiry.holdsFields(), progress);
-            }
-        } catch (BackupException e) {
-            // A node of an earlier release lets no script use a held slot.
-            if (!String.valueOf(e.getMessage()).contains("loaded from a backup script")) {
-                throw e;
-            }
-            timesShifted = true;
-            progress.note(
-                    "warning: an earlier release gets its TTLs only after the slots are served. If this command then fails, run clusterctl import --release-times");
-        }
-    }
-
-    /// A log must not run twice on the keys of an interrupted load.
-    private void clear(Target target) throws IOException {
-        try (var out = new Pipelines(target)) {
-            out.clear(hold.slots(), Output.ALL_DATABASES);
-            out.drain();
-        }
-    }
-
-    /// Lets clients use the slots. The owners come first, so a node that fails after them only leaves a finding.
+    /// Lets clients use the slots.
     public void release() throws IOException {
-        for (Shard shard : planned) {
-            release(shard.address());
-        }
-        for (HostPort node : servers.members()) {
-            try {
-                release(node);
-            } catch (IOException e) {
-                progress.note(
-                        "warning: "
-                                + node
-                                + " still holds the slots, until you run clusterctl recover: "
-                                + e.getMessage());
-            }
-        }
-        if (timesShifted) {
-            load.releaseTimes();
-        }
-    }
-
-    private void release(HostPort node) throws IOException {
-        if (servers.ask(node, Link::info).fields().containsKey(SlotHold.SERIAL_FIELD)) {
-            servers.ask(
-                    node,
-                    link -> link.call("CLUSTER", "DURABILITY", "HOLD-SLOTS", hold.serial(), ""));
-        }
-    }
-
-    private List<Input> needed(List<Input> inputs) {
-        return inputs.stream().filter(input -> input.slots().intersects(hold.slots())).toList();
+        Hold.release(servers, planned, hold.serial(), progress);
     }
 
     private List<Shard> owners() throws IOException {

@@ -55,12 +55,13 @@ public final class Survey {
                         LoadOptions.Existing.REFUSE,
                         null,
                         null,
+                        ChosenSlots.ALL,
                         true,
                         true,
                         true,
                         newerVersions,
                         _ -> {});
-        this.pass = new Pass(target, options, true, null, new LoadCounts(_ -> {}));
+        this.pass = new Pass(target, options, true, Pass.Log.NONE, null, new LoadCounts(_ -> {}));
     }
 
     /// Reads files to their end, or to the first thing that cannot be read.

@@ -31,24 +31,36 @@ final class Target {
     /// @param movable whether that depends on its arguments
     private record KeyPlaces(int first, int last, int step, boolean movable) {}
 
+    /// What a load changes, and on which terms.
+    ///
+    /// @param slots the only ones to write to
+    /// @param kept those of them whose keys stay as they are
+    /// @param serial that of the hold on the slots; 0 for none
+    /// @param replica whether the nodes expire no key, and get all data through CHANGEFEED APPLY
+    record Scope(SlotSet slots, SlotSet kept, long serial, boolean replica) {
+        static Scope of(SlotSet slots) {
+            return new Scope(slots, SlotSet.EMPTY, 0, false);
+        }
+    }
+
     private final Servers servers;
     private final List<Shard> shards;
-    private final SlotHold hold;
+    private final Scope scope;
     private final boolean cluster;
     private final int[] owners = new int[Slot.COUNT];
     private final Map<String, Optional<KeyPlaces>> commands = new ConcurrentHashMap<>();
     private final Set<Integer> databases = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Boolean crossSlot;
+    private volatile @Nullable Boolean applies;
 
     Target(Servers servers) throws IOException {
-        this(servers, servers.shards(), SlotHold.NONE);
+        this(servers, servers.shards(), Scope.of(SlotSet.ALL));
     }
 
-    /// @param hold the only slots to write to, if it has any
-    Target(Servers servers, List<Shard> shards, SlotHold hold) throws IOException {
+    Target(Servers servers, List<Shard> shards, Scope scope) throws IOException {
         this.servers = servers;
         this.shards = shards;
-        this.hold = hold;
+        this.scope = scope;
         this.cluster = servers.info(shards.getFirst()).number("cluster_enabled") != 0;
         for (int i = 0; i < shards.size(); i++) {
             int owner = i;
@@ -65,31 +77,58 @@ final class Target {
         return shards;
     }
 
-    /// {@return whether only held slots are loaded, while the others keep their data}
-    boolean isHeld() {
-        return !hold.slots().isEmpty();
+    /// {@return whether all keys of the target are replaced or merged, and not only those of some slots}
+    boolean isWhole() {
+        return scope.slots().equals(SlotSet.ALL) && scope.kept().isEmpty();
     }
 
     /// {@return those of the slots that are loaded}
     SlotSet taken(SlotSet slots) {
-        return isHeld() ? slots.intersect(hold.slots()) : slots;
+        return slots.intersect(scope.slots());
     }
 
     boolean takesKeys(int slot) {
-        return !isHeld() || hold.slots().contains(slot);
+        return scope.slots().contains(slot);
+    }
+
+    SlotSet kept() {
+        return scope.kept();
+    }
+
+    long serial() {
+        return scope.serial();
+    }
+
+    boolean keepsExpired() {
+        return scope.replica();
+    }
+
+    /// {@return whether all primaries have CHANGEFEED APPLY, and allow it to this user}
+    boolean appliesLogs() throws IOException {
+        Boolean all = applies;
+        if (all == null) {
+            all = true;
+            for (Shard shard : shards) {
+                all = all && servers.ask(shard.address(), Probes::appliesLogs);
+            }
+            applies = all;
+        }
+        return all;
     }
 
     /// A shard that has survived has newer libraries than the backup.
     boolean takesLibraries(Shard shard) {
-        return !isHeld() || hold.slots().containsAll(shard.slots());
+        return scope.slots().containsAll(shard.slots());
     }
 
     /// {@return a new connection that may write the data, which the caller closes}
     Link connect(Shard shard) throws IOException {
         Link link = servers.connect(shard.address());
         try {
-            if (isHeld() && link.info().fields().containsKey(SlotHold.SERIAL_FIELD)) {
-                link.call("CLUSTER", "DURABILITY", "LOAD-SLOTS", hold.serial());
+            if (scope.serial() != 0 && link.info().fields().containsKey(SlotHold.SERIAL_FIELD)) {
+                link.call("CLUSTER", "DURABILITY", "LOAD-SLOTS", scope.serial());
+            } else if (scope.replica()) {
+                link.call("CLIENT", "IMPORT-SOURCE", "ON");
             }
             return link;
         } catch (IOException e) {
@@ -109,10 +148,9 @@ final class Target {
             allowed =
                     !cluster
                             || (shards.size() == 1
-                                    && !(servers.ask(
-                                                    shards.getFirst().address(),
-                                                    link -> link.attempt("EXISTS", "a", "b"))
-                                            instanceof Link.Refusal));
+                                    && servers.ask(
+                                            shards.getFirst().address(), Probes::allowsCrossSlot));
+
             crossSlot = allowed;
         }
         return allowed;
@@ -153,9 +191,9 @@ final class Target {
         void visit(int database, byte[] key) throws IOException;
     }
 
-    /// Scans the keys of a shard's own slots, in all databases. With a hold, only held slots count.
+    /// Scans the keys of a shard's own slots, in all databases. Only the slots that are loaded count.
     void forEachKey(Shard shard, KeyVisitor visitor) throws IOException {
-        try (Link link = servers.connect(shard.address())) {
+        try (Link link = connect(shard)) {
             for (int database : link.info().databases().keySet()) {
                 link.call("SELECT", database);
                 Object cursor = "0";
@@ -173,7 +211,45 @@ final class Target {
         }
     }
 
+    /// {@return how many keys the slots that are loaded have now}
+    long keys() throws IOException {
+        long keys = 0;
+        for (Shard shard : shards) {
+            keys += keys(shard);
+        }
+        return keys;
+    }
+
+    long keys(Shard shard) throws IOException {
+        ServerInfo info = servers.info(shard);
+        if (isWhole()) {
+            return info.keys();
+        }
+        SlotSet slots = taken(shard.slots()).minus(scope.kept());
+        long keys = 0;
+        try (Link link = servers.connect(shard.address())) {
+            for (int database : info.databases().keySet()) {
+                link.call("SELECT", database);
+                keys += link.countKeys(slots);
+            }
+        }
+        return keys;
+    }
+
+    /// Deletes the keys of the slots that are loaded, but for those that are kept.
+    void clear() throws IOException {
+        try (var out = new Pipelines(this)) {
+            out.clear(scope.slots().minus(scope.kept()), Output.ALL_DATABASES);
+            out.drain();
+        }
+    }
+
+    /// Deletes all keys and functions, or only the keys if some slots stay.
     void flush() throws IOException {
+        if (!isWhole()) {
+            clear();
+            return;
+        }
         for (Shard shard : shards) {
             servers.ask(shard.address(), link -> link.call("FLUSHALL", "SYNC"));
             servers.ask(shard.address(), link -> link.call("FUNCTION", "FLUSH"));

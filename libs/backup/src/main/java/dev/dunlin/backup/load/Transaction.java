@@ -8,12 +8,17 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// Collects the writes of one transaction of the source, and passes them on as one. A target with several shards takes only those of
 /// one slot together.
 ///
 /// Thread: that of its input.
 final class Transaction {
+    /// A log has these only as a client may send them, and CHANGEFEED APPLY refuses them.
+    private static final Set<String> OF_CLIENTS =
+            Set.of("EVAL", "EVALSHA", "FCALL", "FLUSHALL", "FLUSHDB", "SWAPDB");
+
     private final Pass pass;
     private final Output out;
     private final List<Write> writes = new ArrayList<>();
@@ -36,7 +41,7 @@ final class Transaction {
 
     void add(Write write) throws IOException {
         if (depth == 0) {
-            out.send(write.database(), write.slot(), write.command());
+            send(List.of(write));
         } else {
             writes.add(write);
         }
@@ -57,9 +62,9 @@ final class Transaction {
             pass.tally().crossSlot().increment();
         }
         if (bySlot.size() > 1 && pass.target().allowsCrossSlot()) {
-            out.sendTogether(writes);
+            send(writes);
         } else {
-            if (bySlot.size() > 1) {
+            if (bySlot.size() > 1 && pass.log() != Pass.Log.HIDDEN) {
                 pass.tally()
                         .omissions()
                         .add(
@@ -67,9 +72,28 @@ final class Transaction {
                                 CommandText.shown(writes.getFirst().command()));
             }
             for (List<Write> ofSlot : bySlot.values()) {
-                out.sendTogether(ofSlot);
+                send(ofSlot);
             }
         }
         writes.clear();
+    }
+
+    private void send(List<Write> together) throws IOException {
+        if (pass.target().appliesLogs()
+                && together.stream()
+                        .noneMatch(
+                                write -> OF_CLIENTS.contains(CommandText.name(write.command())))) {
+            out.apply(together);
+            return;
+        }
+        List<Write> ofClient = new ArrayList<>();
+        for (Write write : together) {
+            for (List<byte[]> command : LoggedStreamWrites.forClient(write.command())) {
+                ofClient.add(new Write(write.database(), write.slot(), command));
+            }
+        }
+        if (!ofClient.isEmpty()) {
+            out.sendTogether(ofClient);
+        }
     }
 }

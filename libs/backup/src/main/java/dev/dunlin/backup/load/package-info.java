@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Writes data into a running cluster, as a client does. Restore and import differ only in their
-/// [Input]s.
+/// Writes data into a running cluster. A restore hides its work in held slots or in a temporary node, and an import does not.
 ///
-/// Read first: [Load], [Replay], [DeferredExpiry].
+/// Read first: [Load], [Replay], [Hold], [Staging], [DeferredExpiry].
 @NullMarked
 package dev.dunlin.backup.load;
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.ValueCommands;
 import dev.dunlin.formats.resp.MalformedReplyException;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class Link implements Closeable {
     /// An error reply.
     public record Refusal(String text) {}
+
+    /// The next step after an OOM error.
+    public static final String MORE_MEMORY = "raise maxmemory, or add shards";
 
     private final HostPort address;
     private final Wire wire;
@@ -93,6 +97,23 @@ public final class Link implements Closeable {
         return ServerInfo.parse(call("INFO", section).toString());
     }
 
+    /// {@return how many keys the selected database of a cluster's node has in these slots}
+    public long countKeys(SlotSet slots) throws IOException {
+        for (int slot = slots.next(0); slot >= 0; slot = slots.next(slot + 1)) {
+            send(ValueCommands.words("CLUSTER", "COUNTKEYSINSLOT", slot));
+        }
+        flush();
+        long keys = 0;
+        for (int i = 0; i < slots.count(); i++) {
+            Object count = reply();
+            if (count instanceof Refusal refusal) {
+                throw error("CLUSTER COUNTKEYSINSLOT", refusal);
+            }
+            keys += Long.parseLong(count.toString());
+        }
+        return keys;
+    }
+
     /// {@return the error for the user when the server has refused `what`}
     public BackupException error(String what, Refusal refusal) {
         String text = address + " refuses " + what + ": " + refusal.text();
@@ -122,12 +143,14 @@ public final class Link implements Closeable {
             case "CONFLICT" ->
                     new BackupException(
                             BackupException.Kind.UNSETTLED, text, "clusterctl standby status");
-            case "OOM" ->
-                    new BackupException(
-                            BackupException.Kind.FAILED, text, "raise maxmemory, or add shards");
+            case "OOM" -> new BackupException(BackupException.Kind.FAILED, text, MORE_MEMORY);
             case "READONLY" ->
                     new BackupException(
-                            BackupException.Kind.PRECONDITION, text, "name its primary");
+                            BackupException.Kind.PRECONDITION,
+                            text,
+                            refusal.text().contains("standby")
+                                    ? "name the active cluster, whose writes reach the standby; or make this one active first, with clusterctl standby promote"
+                                    : "name its primary");
             default ->
                     new BackupException(
                             BackupException.Kind.FAILED,

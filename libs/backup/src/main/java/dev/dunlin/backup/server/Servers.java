@@ -270,7 +270,12 @@ public final class Servers implements Closeable {
         List<HostPort> all = seeds();
         for (HostPort seed : all.subList(0, all.size() - 1)) {
             try {
-                return ask(seed, _ -> seed);
+                // A node that was declared lost no longer describes its cluster.
+                if (!ask(seed, link -> link.attempt("CLUSTER", "INFO"))
+                        .toString()
+                        .contains("cluster_declared_lost:1")) {
+                    return seed;
+                }
             } catch (IOException _) {
                 // If none answers, the caller gets the error of the last.
             }

@@ -46,7 +46,13 @@ public final class Snapshot {
         ServerInfo before = link.info();
         SlotSet held = SlotHold.of(before.fields()).slots().intersect(shard.slots());
         if (!held.isEmpty()) {
-            throw Servers.unsettled("the slots " + held + " wait for clusterctl recover --from");
+            throw Servers.unsettled(
+                    "the slots "
+                            + held
+                            + " wait for clusterctl "
+                            + (SlotHold.isOfRestore(before.fields())
+                                    ? "restore"
+                                    : "recover --from"));
         }
         keys = before.keys();
         boolean withWrites = content == ClusterSnapshot.Content.DATA_AND_WRITES;

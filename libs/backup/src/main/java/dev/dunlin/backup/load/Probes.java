@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load;
+
+import dev.dunlin.backup.server.Link;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.backup.server.Shard;
+import dev.dunlin.base.cluster.SlotHold;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Finds out what a server would do with a command, without running it. A server checks a command when it is queued in a transaction.
+final class Probes {
+    /// The errors of a server that refuses every write.
+    private static final Set<String> NO_WRITES = Set.of("READONLY", "MISCONF", "NOREPLICAS");
+
+    private Probes() {}
+
+    static boolean appliesLogs(Link link) throws IOException {
+        return link.attempt("COMMAND", "INFO", "changefeed|apply") instanceof List<?> rows
+                && rows.getFirst() instanceof List<?> row
+                && !row.isEmpty()
+                && isPermitted(link, "CHANGEFEED", "APPLY");
+    }
+
+    static boolean mayHoldSlots(Link link) throws IOException {
+        return link.info().fields().containsKey(SlotHold.SERIAL_FIELD)
+                && isPermitted(link, "CLUSTER", "DURABILITY", "STATUS");
+    }
+
+    /// Held slots are refused only after the check for different slots.
+    static boolean allowsCrossSlot(Link link) throws IOException {
+        return !(link.attempt("EXISTS", "a", "b") instanceof Link.Refusal(String why))
+                || why.startsWith("LOADING");
+    }
+
+    /// Throws if a primary accepts no write now.
+    ///
+    /// @param flush whether it must also accept FLUSHALL and FUNCTION FLUSH
+    static void requireWritable(Servers servers, Shard shard, boolean flush) throws IOException {
+        servers.ask(
+                shard.address(),
+                link -> {
+                    // With these arguments, none of the commands could change anything.
+                    if (queued(
+                                                    link,
+                                                    "EXPIRE",
+                                                    KeyWriter.temporaryName(shard.slots().next(0)),
+                                                    "never")
+                                            .orElse("")
+                                    instanceof Link.Refusal refusal
+                            && NO_WRITES.contains(codeOf(refusal))) {
+                        throw link.error("writes", refusal);
+                    }
+                    for (String command :
+                            flush ? List.of("FLUSHALL", "FUNCTION FLUSH") : List.<String>of()) {
+                        if (queued(link, List.of(command.split(" ", -1)), "never").orElse("")
+                                instanceof Link.Refusal refusal) {
+                            throw link.error(command, refusal);
+                        }
+                    }
+                    return link;
+                });
+    }
+
+    private static boolean isPermitted(Link link, Object... words) throws IOException {
+        return queued(link, words).filter(reply -> !codeOf(reply).equals("NOPERM")).isPresent();
+    }
+
+    /// {@return the reply to a command in a transaction that is discarded; empty if the server allows no transaction}
+    private static Optional<Object> queued(Link link, Object... words) throws IOException {
+        if (!link.attempt("MULTI").equals("OK")) {
+            return Optional.empty();
+        }
+        Object reply = link.attempt(words);
+        link.call("DISCARD");
+        return Optional.of(reply);
+    }
+
+    private static String codeOf(Object reply) {
+        return reply instanceof Link.Refusal(String text) ? text.split(" ", 2)[0] : "";
+    }
+}
