@@ -145,6 +145,7 @@ final class AdminCommands {
         }
         myself.clear(NodeFlags.MIGRATE_TO);
         blacklist.clear();
+        core.identity = null;
         boolean hadRecord = core.records.of(myself.shardId()).record() != null;
         myself.shardId(
                 command.hard() || hadRecord ? ShardId.random(core.random) : myself.shardId());

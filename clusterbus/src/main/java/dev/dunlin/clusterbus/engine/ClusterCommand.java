@@ -77,6 +77,9 @@ public sealed interface ClusterCommand {
     /// CLUSTER DURABILITY ACCEPT-LOSS.
     record AcceptLoss() implements ClusterCommand {}
 
+    /// CLUSTER SETNAME. An empty `name` removes the cluster's name.
+    record SetName(String name) implements ClusterCommand {}
+
     /// CLUSTER BUMPEPOCH.
     record BumpEpoch() implements ClusterCommand {}
 

@@ -16,6 +16,7 @@ import dev.dunlin.clusterbus.engine.membership.Blacklist;
 import dev.dunlin.clusterbus.engine.membership.GossipRules;
 import dev.dunlin.clusterbus.engine.membership.HeaderComposer;
 import dev.dunlin.clusterbus.engine.membership.Heartbeats;
+import dev.dunlin.clusterbus.engine.membership.IdentityRules;
 import dev.dunlin.clusterbus.engine.membership.Links;
 import dev.dunlin.clusterbus.engine.membership.Lookups;
 import dev.dunlin.clusterbus.engine.membership.Losses;
@@ -50,6 +51,7 @@ public final class ClusterEngine {
     private final Membership membership;
     private final Losses losses;
     private final Lookups lookups;
+    private final IdentityRules identity;
     private final FailureDetection failures;
     private final WriteLease lease;
     private final ClusterState state;
@@ -108,7 +110,8 @@ public final class ClusterEngine {
                         core, headers, roles, epochs, lease, strayKeys, lossless.exchange);
         failures = new FailureDetection(core, links, heartbeats, headers, lease);
         losses = new Losses(core, links, heartbeats, membership, failures, lease);
-        var gossip = new GossipRules(core, failures, membership);
+        identity = new IdentityRules(core, this.state, heartbeats);
+        var gossip = new GossipRules(core, failures, membership, identity);
         var voting = new Voting(core, headers, grants, lease, ownership, lossless.exchange);
         election =
                 new FailoverElection(
@@ -307,6 +310,7 @@ public final class ClusterEngine {
             case ClusterCommand.ReleaseNode release -> lossless.release(release);
             case ClusterCommand.DeclareLost declare -> losses.declare(declare);
             case ClusterCommand.AcceptLoss _ -> lossless.acceptLoss();
+            case ClusterCommand.SetName name -> identity.rename(name);
             case ClusterCommand.BumpEpoch _ -> adminCommands.bumpEpoch();
             case ClusterCommand.SetConfigEpoch set -> adminCommands.setConfigEpoch(set);
             case ClusterCommand.Forget forget -> adminCommands.forget(forget);
@@ -321,7 +325,7 @@ public final class ClusterEngine {
     }
 
     /// Does what every step ends with: the election, the term, the lease, the recovery, the record, the cluster state,
-    /// and the save and the view if they are due.
+    /// the identity, and the save and the view if they are due.
     private List<Effect> settle() {
         election.step();
         lossless.terms.step();
@@ -334,11 +338,13 @@ public final class ClusterEngine {
         }
         lossless.changeRecord();
         state.evaluateIfNeeded(lease.isAwaited());
+        identity.step();
         core.outbox.saveWhatIsDue(core.nowMs);
         Effect.Persist persist =
                 core.outbox.wantsSave()
                         ? new Effect.Persist(
-                                StateFile.save(core.table, core.records.all(), core.lost.all()),
+                                StateFile.save(core.table, core.records.all(), core.lost.all())
+                                        .withIdentity(core.identity),
                                 core.outbox.wantsSync())
                         : null;
         if (!core.outbox.wantsView()) {

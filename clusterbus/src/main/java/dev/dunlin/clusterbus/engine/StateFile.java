@@ -68,7 +68,7 @@ final class StateFile {
                 (slot, node) -> openSlots.add(new OpenSlot.Importing(slot, node.id())));
         openSlots.sort(java.util.Comparator.comparingInt(OpenSlot::slot));
         return new PersistedState(
-                table.currentEpoch(), table.lastVoteEpoch(), nodes, openSlots, records, lost);
+                table.currentEpoch(), table.lastVoteEpoch(), nodes, openSlots, records, lost, null);
     }
 
     /// Rebuilds the table. All timers restart now, so nothing that was outstanding before counts

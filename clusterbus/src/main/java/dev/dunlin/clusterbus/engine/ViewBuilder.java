@@ -82,7 +82,8 @@ final class ViewBuilder {
                 lease.view(),
                 manualFailover.writesPausedUntilMs(),
                 core.outbox.counts(),
-                lossless.view());
+                lossless.view(),
+                core.identity == null ? null : core.identity.identity());
     }
 
     /// {@return what may be shown of `next` before it is on disk, or null} If this node only loses slots, its clients are redirected at
@@ -109,7 +110,8 @@ final class ViewBuilder {
                 next.lease(),
                 next.writesPausedUntilMs(),
                 next.messages(),
-                next.inSync());
+                next.inSync(),
+                shown.identity());
     }
 
     /// {@return whether `views` has the same nodes as the table, so that all views could be replaced}

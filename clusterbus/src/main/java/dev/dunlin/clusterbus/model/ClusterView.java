@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.model;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param writesPausedUntilMs end of the pause for a manual failover, 0 when there is none
 /// @param messages bus messages counted by type
 /// @param inSync the state of lossless mode in this node's shard
+/// @param identity null until the cluster has an id, and in a blank node
 public record ClusterView(
         long asOfMs,
         NodeId myself,
@@ -38,7 +40,8 @@ public record ClusterView(
         WriteLeaseView lease,
         long writesPausedUntilMs,
         MessageCounts messages,
-        InSyncView inSync) {
+        InSyncView inSync,
+        @Nullable ClusterIdentity identity) {
     /// {@return this node}
     public NodeView me() {
         NodeView me = nodes.get(myself);

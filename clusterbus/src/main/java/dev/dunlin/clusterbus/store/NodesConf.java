@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 /// ```
 /// <id> <ip:port@busPort,[hostname][,name=value]*> <flags> <primary|-> <ping-sent> <pong-received> <epoch> <link> [slot ...]
 /// record shard=<id> promised=4 ...       one for each lossless shard; see KeptRecordText
-/// vars currentEpoch 6 lastVoteEpoch 5 [lost <id>]...   NodesConfFile adds a checksum to this line
+/// vars currentEpoch 6 lastVoteEpoch 5 [lost <id>]... [cluster <identity>]   NodesConfFile adds a checksum to this line
 /// ```
 ///
 /// It is written in the form of Redis 7.2, which Valkey 8 reads too; files of Redis 7.0 are read as
@@ -38,6 +38,7 @@ public final class NodesConf {
     static final String CURRENT_EPOCH = "currentEpoch";
     static final String LAST_VOTE_EPOCH = "lastVoteEpoch";
     static final String LOST = "lost";
+    static final String CLUSTER = "cluster";
 
     static final String NO_PRIMARY = "-";
     static final String CONNECTED = "connected";
@@ -69,6 +70,9 @@ public final class NodesConf {
         text.append(CURRENT_EPOCH).append(' ').append(state.currentEpoch()).append(' ');
         text.append(LAST_VOTE_EPOCH).append(' ').append(state.lastVoteEpoch());
         state.lost().forEach(id -> text.append(' ').append(LOST).append(' ').append(id));
+        if (state.identity() != null) {
+            text.append(' ').append(CLUSTER).append(' ').append(state.identity().text());
+        }
         return text.append('\n').toString();
     }
 

@@ -8,6 +8,7 @@ import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.clusterbus.model.IdentityRecord;
 import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.KeptRecordText;
 import dev.dunlin.clusterbus.model.NodeAddress;
@@ -38,6 +39,7 @@ final class NodesConfReader {
     private long currentEpoch;
     private long lastVoteEpoch;
     private final List<NodeId> lost = new ArrayList<>();
+    private @Nullable IdentityRecord identity;
     private int line;
     private final boolean tls;
 
@@ -77,7 +79,8 @@ final class NodesConfReader {
                 nodes,
                 List.copyOf(openSlots.values()),
                 records,
-                lost);
+                lost,
+                identity);
     }
 
     private void readRecord(String[] fields) throws NodesConfException {
@@ -96,6 +99,7 @@ final class NodesConfReader {
                 case NodesConf.CURRENT_EPOCH -> currentEpoch = number(fields[i + 1]);
                 case NodesConf.LAST_VOTE_EPOCH -> lastVoteEpoch = number(fields[i + 1]);
                 case NodesConf.LOST -> lost.add(id(fields[i + 1]));
+                case NodesConf.CLUSTER -> identity = identity(fields[i + 1]);
                 default -> {
                     // Redis skips names it does not know, so that newer files stay readable.
                 }
@@ -205,6 +209,14 @@ final class NodesConfReader {
             throw error("not a node id: " + text);
         }
         return id;
+    }
+
+    private IdentityRecord identity(String text) throws NodesConfException {
+        IdentityRecord record = IdentityRecord.parse(text);
+        if (record == null) {
+            throw error("not the identity of a cluster: " + text);
+        }
+        return record;
     }
 
     private long number(String text) throws NodesConfException {

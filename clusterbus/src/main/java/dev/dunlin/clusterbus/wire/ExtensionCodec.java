@@ -14,6 +14,7 @@ import dev.dunlin.base.config.ConfigurationStamp;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClientEndpoints.PortPair;
 import dev.dunlin.clusterbus.model.ExternalAddress;
+import dev.dunlin.clusterbus.model.IdentityRecord;
 import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
@@ -24,6 +25,7 @@ import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
 import dev.dunlin.clusterbus.wire.ext.HistoryExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
+import dev.dunlin.clusterbus.wire.ext.IdentityExt;
 import dev.dunlin.clusterbus.wire.ext.InternalSecretExt;
 import dev.dunlin.clusterbus.wire.ext.LocationExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
@@ -50,6 +52,7 @@ final class ExtensionCodec {
     private static final int LOCATION = 0xd002;
     private static final int ENDPOINTS = 0xd003;
     private static final int CONFIGURATION = 0xd004;
+    private static final int IDENTITY = 0xd005;
 
     /// Five ports and the relay key. The external host follows as text.
     private static final int ENDPOINTS_FIXED_BYTES = 5 * Short.BYTES + 2 * Long.BYTES;
@@ -99,6 +102,8 @@ final class ExtensionCodec {
                 out.writeLong(version);
                 out.writeInt(checksum);
             }
+            case IdentityExt(IdentityRecord record) ->
+                    writeText(out, IDENTITY, record == null ? "" : record.text());
             case LocationExt(Location(int zone, int machine)) -> {
                 writeType(out, LOCATION);
                 out.writeInt(zone);
@@ -138,7 +143,7 @@ final class ExtensionCodec {
                 throw new Malformed(DecodeFailure.BAD_EXTENSION);
             }
             int type = frame.getUnsignedShort(at + EXTENSION_TYPE_AT);
-            if (type <= SHARD_ID || (type >= HISTORY && type <= CONFIGURATION)) {
+            if (type <= SHARD_ID || (type >= HISTORY && type <= IDENTITY)) {
                 PingExtension extension = readKnown(frame, at, (int) length, type);
                 if (extension == null) {
                     ignored++;
@@ -188,6 +193,7 @@ final class ExtensionCodec {
                                             frame.getLong(payload),
                                             frame.getInt(payload + Long.BYTES)))
                             : null;
+            case IDENTITY -> identity(Fields.paddedText(frame, payload, payloadBytes));
             default -> length == SHARD_ID_BYTES ? shardId(frame, payload) : null;
         };
     }
@@ -198,6 +204,11 @@ final class ExtensionCodec {
 
     private static @Nullable PingExtension humanNodename(String text) {
         return NodeAddress.validHumanNodename(text) ? new HumanNodenameExt(text) : null;
+    }
+
+    private static @Nullable PingExtension identity(String text) {
+        IdentityRecord record = IdentityRecord.parse(text);
+        return record != null || text.isEmpty() ? new IdentityExt(record) : null;
     }
 
     private static @Nullable PingExtension forgottenNode(ByteBuf frame, int payload) {

@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
@@ -9,6 +10,7 @@ import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.IdentityRecord;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeView;
@@ -36,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 public final class EngineHarness {
     static final long START_MS = 1_700_000_000_000L;
     static final long NODE_TIMEOUT_MS = 1000;
+    static final IdentityRecord IDENTITY =
+            new IdentityRecord(new ClusterIdentity("c".repeat(40), "shop"), START_MS, START_MS);
 
     /// What a peer says of itself.
     static final class Peer {
@@ -174,7 +178,7 @@ public final class EngineHarness {
         engine =
                 new ClusterEngine(
                         config,
-                        new PersistedState(3, 0, lines, List.of()),
+                        new PersistedState(3, 0, lines, List.of()).withIdentity(IDENTITY),
                         new SplittableRandom(1),
                         nowMs);
         view = engine.view();

@@ -480,6 +480,9 @@ final class ClusterInvariants {
     private @Nullable String difference(SimNode reference, SimNode node) {
         ClusterView one = reference.view();
         ClusterView other = node.view();
+        if (other.identity() == null || !other.identity().equals(one.identity())) {
+            return "n" + node.index + " has the identity " + other.identity();
+        }
         for (int slot = 0; slot < Slot.COUNT; slot++) {
             NodeId owner = other.owners().owner(slot);
             if (owner == null) {

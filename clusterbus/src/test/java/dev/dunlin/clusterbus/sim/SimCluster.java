@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.sim;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
@@ -15,6 +16,7 @@ import dev.dunlin.clusterbus.engine.LinkId;
 import dev.dunlin.clusterbus.engine.VoterSet;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.IdentityRecord;
 import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.KeptRecordText;
 import dev.dunlin.clusterbus.model.Location;
@@ -41,6 +43,10 @@ import org.jspecify.annotations.Nullable;
 public final class SimCluster {
     static final int PORT = 7000;
     static final int BUS_PORT = 17_000;
+
+    /// That of a cluster which starts formed.
+    static final IdentityRecord IDENTITY =
+            new IdentityRecord(new ClusterIdentity("c".repeat(40), ""), 1, 0);
 
     final SimClock clock = new SimClock();
     final Trace trace;
@@ -121,11 +127,18 @@ public final class SimCluster {
     /// {@return the same with other settings}
     public static SimCluster start(long seed, int primaries, int replicas, EngineConfig config) {
         var cluster = new SimCluster(seed, config);
-        cluster.form(primaries, replicas);
+        cluster.form(primaries, replicas, IDENTITY);
         cluster.runUntil(
                 () -> cluster.nodes.stream().allMatch(node -> node.view().health().ok()),
                 30,
                 TimeUnit.SECONDS);
+        return cluster;
+    }
+
+    /// {@return three shards of two nodes, which have just started with the files of an earlier release}
+    static SimCluster upgraded(long seed) {
+        var cluster = new SimCluster(seed, config());
+        cluster.form(3, 1, null);
         return cluster;
     }
 
@@ -135,7 +148,7 @@ public final class SimCluster {
         var cluster = new SimCluster(seed, config);
         cluster.checksSteps = checksSteps;
         cluster.network.load = load;
-        cluster.form(primaries, 1);
+        cluster.form(primaries, 1, IDENTITY);
         return cluster;
     }
 
@@ -173,7 +186,7 @@ public final class SimCluster {
         return blank;
     }
 
-    private void form(int primaries, int replicas) {
+    private void form(int primaries, int replicas, @Nullable IdentityRecord identity) {
         int count = primaries * (replicas + 1);
         var ids = new ArrayList<NodeId>();
         for (int i = 0; i < count; i++) {
@@ -206,7 +219,10 @@ public final class SimCluster {
                 PersistedNode line = lines.get(j);
                 mine.add(i == j ? asMyself(line) : line);
             }
-            add(configOf(i), new PersistedState(primaries, 0, mine, List.of()), random.split());
+            add(
+                    configOf(i),
+                    new PersistedState(primaries, 0, mine, List.of()).withIdentity(identity),
+                    random.split());
         }
         nodes.forEach(SimNode::start);
     }

@@ -4,12 +4,14 @@ package dev.dunlin.clusterbus.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.OpenSlot;
 import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.clusterbus.model.IdentityRecord;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.PersistedNode;
 import dev.dunlin.clusterbus.model.PersistedState;
@@ -127,6 +129,17 @@ class NodesConfTest {
         assertThat(NodesConf.read(text, false).myself().address().busPort()).isEqualTo(17_000);
     }
 
+    /// Redis and earlier releases skip a variable that they do not know, but refuse an unknown line or a variable without one value.
+    @Test
+    void givenAnIdentity_whenWritten_thenItIsOneMoreVariable() throws Exception {
+        PersistedState state =
+                NodesConf.read(A + " 10.0.0.1:7000 myself,master - 0 0 9 connected\n", false)
+                        .withIdentity(new IdentityRecord(new ClusterIdentity(C, ""), 5, 0));
+
+        assertThat(NodesConf.write(state, false))
+                .endsWith("\nvars currentEpoch 9 lastVoteEpoch 0 cluster " + C + ",5,0,\n");
+    }
+
     @Test
     void givenState_whenWritten_thenItIsRedis72Text() throws Exception {
         var state =
@@ -176,7 +189,7 @@ class NodesConfTest {
                 2_000,
                 random -> {
                     var text = new StringBuilder(NodesConf.write(randomState(random), false));
-                    for (int i = 1 + random.nextInt(3); i > 0; i--) {
+                    for (int i = 1 + random.nextInt(3); i > 0 && !text.isEmpty(); i--) {
                         int at = random.nextInt(text.length());
                         switch (random.nextInt(3)) {
                             case 0 -> text.deleteCharAt(at);
@@ -280,7 +293,8 @@ class NodesConfTest {
                 Stream.generate(() -> RandomMessages.keptRecord(random))
                         .limit(random.nextInt(3))
                         .toList(),
-                nodes.stream().skip(1).limit(2).map(PersistedNode::id).toList());
+                nodes.stream().skip(1).limit(2).map(PersistedNode::id).toList(),
+                random.nextBoolean() ? null : RandomMessages.identity(random));
     }
 
     private static @Nullable String name(RandomGenerator random) {

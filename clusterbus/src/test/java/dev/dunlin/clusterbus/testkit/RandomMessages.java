@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.testkit;
 
+import dev.dunlin.base.cluster.ClusterIdentity;
+import dev.dunlin.base.cluster.Ids;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
@@ -11,6 +13,7 @@ import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClientEndpoints.PortPair;
 import dev.dunlin.clusterbus.model.ExternalAddress;
+import dev.dunlin.clusterbus.model.IdentityRecord;
 import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.Member;
@@ -41,6 +44,7 @@ import dev.dunlin.clusterbus.wire.ext.EndpointsExt;
 import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
+import dev.dunlin.clusterbus.wire.ext.IdentityExt;
 import dev.dunlin.clusterbus.wire.ext.LocationExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
@@ -146,7 +150,7 @@ public final class RandomMessages {
     }
 
     private static PingExtension extension(RandomGenerator random) {
-        return switch (random.nextInt(7)) {
+        return switch (random.nextInt(8)) {
             case 0 -> new HostnameExt("a".repeat(1 + random.nextInt(255)));
             case 1 -> new HumanNodenameExt("rack/" + random.nextInt(1_000_000));
             case 2 -> new ForgottenNodeExt(NodeId.random(random), random.nextLong(1_000_000));
@@ -168,8 +172,16 @@ public final class RandomMessages {
             case 5 ->
                     new ConfigurationExt(
                             new ConfigurationStamp(random.nextLong(), random.nextInt()));
+            case 6 -> new IdentityExt(random.nextBoolean() ? null : identity(random));
             default -> new ShardIdExt(ShardId.random(random));
         };
+    }
+
+    public static IdentityRecord identity(RandomGenerator random) {
+        return new IdentityRecord(
+                new ClusterIdentity(Ids.random(random), "n".repeat(random.nextInt(64))),
+                random.nextLong(1L << 50),
+                random.nextLong(1L << 50));
     }
 
     /// A header as a sender of extensions writes it.

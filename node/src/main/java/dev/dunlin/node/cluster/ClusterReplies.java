@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.cluster;
 
+import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.SlotRange;
@@ -131,6 +132,12 @@ public final class ClusterReplies {
         }
         line(text, "cluster_stats_messages_received", received);
         line(text, "total_cluster_links_buffer_limit_exceeded", links.sendBufferExceeded());
+        // Some clients read the fields before these by their position.
+        ClusterIdentity identity = view.identity();
+        if (identity != null) {
+            line(text, ClusterIdentity.ID_FIELD, identity.id());
+            line(text, ClusterIdentity.NAME_FIELD, identity.name());
+        }
         return text.toString();
     }
 

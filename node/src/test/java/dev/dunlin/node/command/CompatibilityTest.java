@@ -67,6 +67,9 @@ class CompatibilityTest {
                             "cluster|durability",
                             "only in Dunlin; see [lossless mode](lossless.md)"),
                     Map.entry(
+                            "cluster|setname",
+                            "only in Dunlin, as are `cluster_id` and `cluster_name` in `CLUSTER INFO`; see [identity](identity.md)"),
+                    Map.entry(
                             "cluster|slot-load",
                             "only in Dunlin; see [load](scaling.md#find-hot-slots-and-keys)"),
                     Map.entry(

@@ -64,6 +64,7 @@ public final class ClusterViews {
                 WriteLeaseView.NONE,
                 0,
                 MessageCounts.ZERO,
-                InSyncView.ASYNC);
+                InSyncView.ASYNC,
+                null);
     }
 }

@@ -8,6 +8,7 @@ import dev.dunlin.clusterbus.engine.failover.FailureDetection;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
+import dev.dunlin.clusterbus.model.IdentityRecord;
 import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
@@ -19,6 +20,7 @@ import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
 import dev.dunlin.clusterbus.wire.ext.HistoryExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
+import dev.dunlin.clusterbus.wire.ext.IdentityExt;
 import dev.dunlin.clusterbus.wire.ext.InternalSecretExt;
 import dev.dunlin.clusterbus.wire.ext.LocationExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
@@ -37,11 +39,14 @@ public final class GossipRules {
     private final Core core;
     private final FailureDetection failures;
     private final Membership membership;
+    private final IdentityRules identity;
 
-    public GossipRules(Core core, FailureDetection failures, Membership membership) {
+    public GossipRules(
+            Core core, FailureDetection failures, Membership membership, IdentityRules identity) {
         this.core = core;
         this.failures = failures;
         this.membership = membership;
+        this.identity = identity;
     }
 
     /// {@return whether the sender says that we have failed, in which case its answer does not
@@ -129,6 +134,7 @@ public final class GossipRules {
         InternalSecret secret = null;
         ClientEndpoints endpoints = ClientEndpoints.NONE;
         sender.details.location = Location.UNKNOWN;
+        sender.details.announcesIdentity = false;
         for (PingExtension extension : gossip.extensions()) {
             switch (extension) {
                 case HostnameExt(String name) -> hostname = name;
@@ -139,6 +145,7 @@ public final class GossipRules {
                 case LocationExt(Location location) -> sender.details.location = location;
                 case EndpointsExt(ClientEndpoints announced) -> endpoints = announced;
                 case ConfigurationExt(ConfigurationStamp stamp) -> configuration = stamp;
+                case IdentityExt(IdentityRecord record) -> identity.heard(sender, record);
                 case ForgottenNodeExt forgotten -> forgotten(sender, forgotten);
             }
         }

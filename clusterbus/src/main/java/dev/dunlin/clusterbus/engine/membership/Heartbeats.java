@@ -21,6 +21,7 @@ import dev.dunlin.clusterbus.wire.ext.EndpointsExt;
 import dev.dunlin.clusterbus.wire.ext.HistoryExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
+import dev.dunlin.clusterbus.wire.ext.IdentityExt;
 import dev.dunlin.clusterbus.wire.ext.LocationExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
@@ -300,6 +301,9 @@ public final class Heartbeats {
         }
         if (receiver.header.isKeeperCapable && myself.details.configuration != null) {
             extensions.add(new ConfigurationExt(myself.details.configuration));
+        }
+        if (receiver.header.isKeeperCapable) {
+            extensions.add(new IdentityExt(core.identity));
         }
         return extensions;
     }

@@ -31,6 +31,9 @@ public final class PeerDetails {
 
     long announcedMs;
 
+    /// Whether its last heartbeat showed that it can draw and keep the cluster's id. It is not stored.
+    boolean announcesIdentity;
+
     public void name(@Nullable String name) {
         humanNodename = name;
     }

@@ -8,9 +8,11 @@ import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.engine.InSyncStatus;
+import dev.dunlin.clusterbus.model.IdentityRecord;
 import dev.dunlin.clusterbus.model.Member;
 import dev.dunlin.clusterbus.model.PersistedState;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// What all rules share: the table, the outbox, the time of this step, the settings and the seeded
 /// generator.
@@ -29,6 +31,9 @@ public final class Core {
     public long nowMs;
     public HostStatus status = HostStatus.primary(0);
     public InSyncStatus inSync = InSyncStatus.UNKNOWN;
+
+    /// Null until the cluster has an id, and in a blank node.
+    public @Nullable IdentityRecord identity;
 
     /// Whether this step is a tick.
     public boolean ticking;
@@ -60,6 +65,7 @@ public final class Core {
         this.table = table;
         this.records = new RecordStore(this, saved.records());
         this.lost = new LostNodes(saved.lost());
+        this.identity = saved.identity();
         this.config = config;
         this.random = random;
         this.nowMs = nowMs;

@@ -11,4 +11,5 @@ public sealed interface PingExtension
                 HistoryExt,
                 LocationExt,
                 EndpointsExt,
-                ConfigurationExt {}
+                ConfigurationExt,
+                IdentityExt {}

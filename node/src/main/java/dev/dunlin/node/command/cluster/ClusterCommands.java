@@ -98,6 +98,7 @@ public final class ClusterCommands {
         sub("reset",                 -2, ClusterCommands::reset,               ADMIN, STALE, Flag.NOSCRIPT),
         sub("saveconfig",             2, ClusterCommands::saveConfig,          NO_ASYNC_LOADING, ADMIN, STALE),
         sub("set-config-epoch",       3, ClusterCommands::setConfigEpoch,      NO_ASYNC_LOADING, ADMIN, STALE),
+        sub("setname",                3, ClusterCommands::setName,             NO_ASYNC_LOADING, ADMIN, STALE, Flag.NOSCRIPT),
         sub("setslot",               -4, SetSlotCommand::setSlot,              NO_ASYNC_LOADING, ADMIN, STALE),
         sub("shards",                 2, ClusterCommands::shards,              LOADING, STALE),
         sub("slaves",                 3, ClusterCommands::replicas,            ADMIN, LOADING, STALE),
@@ -413,6 +414,10 @@ public final class ClusterCommands {
                     RespError.of("ERR Invalid config epoch specified: " + epoch));
         }
         execute(ctx, new ClusterCommand.SetConfigEpoch(epoch), reply);
+    }
+
+    private static void setName(CommandContext ctx, Args args, ReplyWriter reply) {
+        execute(ctx, new ClusterCommand.SetName(args.text(2)), reply);
     }
 
     private static void shards(CommandContext ctx, Args args, ReplyWriter reply) {

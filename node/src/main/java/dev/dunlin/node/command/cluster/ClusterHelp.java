@@ -47,6 +47,8 @@ final class ClusterHelp {
                     "    Reset current node (default: soft).",
                     "SET-CONFIG-EPOCH <epoch>",
                     "    Set config epoch of current node.",
+                    "SETNAME <name>",
+                    "    Set the name of the whole cluster, which CLUSTER INFO shows. An empty name removes it.",
                     "SETSLOT <slot> (IMPORTING <node-id>|MIGRATING <node-id>|STABLE|NODE <node-id>) [TIMEOUT <ms>]",
                     "    Set slot state.",
                     "REPLICAS <node-id>",
