@@ -151,6 +151,7 @@ public final class ControlPlane implements AutoCloseable {
                         new ClusterService(
                                 changes,
                                 runner,
+                                events,
                                 () -> reconciler.map(Reconciler::status).orElse("")),
                         new NodeService(
                                 changes,

@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.grpc;
 
 import dev.dunlin.controlplane.access.Role;
 import dev.dunlin.controlplane.v1.ChangeResponse;
+import dev.dunlin.controlplane.v1.ClusterIdentity;
 import dev.dunlin.controlplane.v1.Workflow;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -19,10 +20,12 @@ final class Audit {
     private long windowStartNs = System.nanoTime();
     private long denials;
 
-    /// Logs the workflow in the reply to a changing call. A plan or a dry run has none.
+    /// Logs the workflow or the new name in the reply to a changing call. A plan or a dry run has none.
     void ordered(CallInfo info, Object reply) {
         if (reply instanceof ChangeResponse change && change.hasWorkflow()) {
             ordered(info, change.getWorkflow());
+        } else if (reply instanceof ClusterIdentity cluster) {
+            LOG.info("cluster named name={} {}", cluster.getName(), info);
         } else if (reply instanceof Workflow workflow) {
             LOG.info(
                     "change ordered workflow={} kind={} {}",

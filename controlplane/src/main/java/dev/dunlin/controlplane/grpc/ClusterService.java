@@ -2,16 +2,20 @@
 package dev.dunlin.controlplane.grpc;
 
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.controlplane.events.EventRecorder;
 import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.v1.ChangeResponse;
+import dev.dunlin.controlplane.v1.ClusterIdentity;
 import dev.dunlin.controlplane.v1.ClusterServiceGrpc;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.CreateClusterRequest;
 import dev.dunlin.controlplane.v1.GetStatusRequest;
+import dev.dunlin.controlplane.v1.SetClusterNameRequest;
 import dev.dunlin.controlplane.v1.WatchStatusRequest;
 import dev.dunlin.controlplane.workflow.Changes;
+import dev.dunlin.controlplane.workflow.ClusterNames;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.run.WorkflowRunner;
 import io.grpc.stub.StreamObserver;
@@ -27,13 +31,16 @@ public final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplB
 
     private final Changes changes;
     private final WorkflowRunner runner;
+    private final EventRecorder events;
     private final Supplier<String> upkeep;
 
     /// `upkeep` returns what is being done to keep the cluster in its wanted state; empty text
     /// without a reconciler.
-    public ClusterService(Changes changes, WorkflowRunner runner, Supplier<String> upkeep) {
+    public ClusterService(
+            Changes changes, WorkflowRunner runner, EventRecorder events, Supplier<String> upkeep) {
         this.changes = changes;
         this.runner = runner;
+        this.events = events;
         this.upkeep = upkeep;
     }
 
@@ -52,6 +59,20 @@ public final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplB
                                             request.getReplicasPerShard(),
                                             request.getAcceptNoFailover(),
                                             new Durability(request.getLossless(), 1)));
+                });
+    }
+
+    @Override
+    public void setName(SetClusterNameRequest request, StreamObserver<ClusterIdentity> observer) {
+        Replies.unary(
+                observer,
+                () -> {
+                    var named = new ClusterNames(changes).rename(request.getName());
+                    events.ordered(
+                            "cluster " + named.label(),
+                            named.name().isEmpty() ? "removal of the name" : "new name",
+                            AccessInterceptor.currentCall().who());
+                    return ProtoMapper.identity(named);
                 });
     }
 

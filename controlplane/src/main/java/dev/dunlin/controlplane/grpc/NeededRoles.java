@@ -59,6 +59,7 @@ final class NeededRoles {
                     V1 + "NodeService/Remove" ->
                     Role.ADMIN;
             case V1 + "NodeService/Call",
+                    V1 + "ClusterService/SetName",
                     V1 + "ConfigurationService/Change",
                     V1 + "ConfigurationService/ReadLibrary",
                     V1 + "DurabilityService/Set",

@@ -12,6 +12,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.Holds;
+import dev.dunlin.controlplane.v1.ClusterIdentity;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.Eta;
 import dev.dunlin.controlplane.v1.Finding;
@@ -88,12 +89,17 @@ final class ProtoMapper {
                         .setCurrentEpoch(epoch)
                         .setUpkeep(upkeep)
                         .addAllNodes(nodes(snapshot, drained));
+        snapshot.identity().map(ProtoMapper::identity).ifPresent(status::setCluster);
         DurabilityMapper.of(snapshot).ifPresent(status::setDurability);
         EndpointsMapper.of(snapshot).ifPresent(status::setEndpoints);
         FeedMapper.addTo(status, snapshot);
         findings.forEach(finding -> status.addFindings(finding(finding)));
         running.forEach(workflow -> status.addRunning(workflow(workflow)));
         return status.build();
+    }
+
+    static ClusterIdentity identity(dev.dunlin.base.cluster.ClusterIdentity identity) {
+        return ClusterIdentity.newBuilder().setId(identity.id()).setName(identity.name()).build();
     }
 
     private static int openSlots(ClusterSnapshot snapshot) {
@@ -244,6 +250,9 @@ final class ProtoMapper {
                         .addAllWarnings(plan.warnings())
                         .setSlotsToMove(plan.slotsToMove())
                         .setKeysToMove(plan.keysToMove());
+        if (plan.cluster() != null) {
+            message.setCluster(identity(plan.cluster()));
+        }
         message.addAllMoves(moves(plan))
                 .setBytesToMove(plan.bytesToMove())
                 .setEtaSeconds(plan.etaSeconds())

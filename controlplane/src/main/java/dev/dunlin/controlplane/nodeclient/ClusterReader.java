@@ -122,7 +122,8 @@ public final class ClusterReader {
                 round.ask(
                         members.keySet(),
                         address -> report(address, members.getOrDefault(address, Set.of())));
-        return new ClusterSnapshot(join(first, reports), reports);
+        Map<HostPort, Report> ofMembers = OtherClusters.silenced(first, reports);
+        return new ClusterSnapshot(join(first, ofMembers), ofMembers);
     }
 
     /// A node that lost its volume comes back at its old address with another id, and knows nothing

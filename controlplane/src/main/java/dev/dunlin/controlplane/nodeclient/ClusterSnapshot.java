@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.nodeclient;
 
+import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
@@ -9,6 +10,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.topology.LastPlace;
 import dev.dunlin.controlplane.topology.Place;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -100,6 +102,30 @@ public record ClusterSnapshot(
         return Optional.ofNullable(node.address())
                 .flatMap(this::answered)
                 .filter(answer -> answer.isOf(node.id()));
+    }
+
+    /// {@return the identity that most members name; empty if none that answers has one}
+    public Optional<ClusterIdentity> identity() {
+        Map<ClusterIdentity, Long> counts =
+                topology.nodes().stream()
+                        .flatMap(node -> identityOf(node).stream())
+                        .collect(
+                                Collectors.groupingBy(identity -> identity, Collectors.counting()));
+        return counts.keySet().stream()
+                .max(
+                        Comparator.<ClusterIdentity>comparingLong(
+                                        identity -> counts.getOrDefault(identity, 0L))
+                                .thenComparing(ClusterIdentity::label));
+    }
+
+    /// {@return the identity that a member names; empty if it has none, or did not answer}
+    public Optional<ClusterIdentity> identityOf(ClusterNode node) {
+        return answerOf(node).flatMap(answer -> ClusterIdentity.of(answer.clusterInfo()));
+    }
+
+    /// {@return the identity of this cluster if it is known not to be `expected`}
+    public Optional<ClusterIdentity> otherThan(@Nullable ClusterIdentity expected) {
+        return identity().filter(found -> expected != null && !found.isSameCluster(expected));
     }
 
     /// {@return a member's `INFO`; empty if it did not answer}

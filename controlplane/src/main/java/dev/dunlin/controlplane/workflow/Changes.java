@@ -135,7 +135,7 @@ public final class Changes {
         if (plan.shards().size() == 1 && plan.stepsOf(Step.StoreConfiguration.class).isEmpty()) {
             OneShardPlans.requireVoters(client, nodes, acceptNoFailover);
         }
-        return plans.keep(plan);
+        return keep(plan);
     }
 
     private VoterSetting voterSetting() {
@@ -171,9 +171,10 @@ public final class Changes {
         return runner;
     }
 
-    /// Keeps a plan that needs no checks, so that it can be started. {@return it}
+    /// Keeps a plan that was just made, so that it can be started. {@return it, with the identity of its cluster}
     Plan keep(Plan plan) {
-        return plans.keep(plan);
+        return plans.keep(
+                plan.kind() == Plan.Kind.CREATE_CLUSTER ? plan : plan.madeFor(known.lastSeen()));
     }
 
     /// Plans to let the empty node at `address` join.
@@ -257,7 +258,7 @@ public final class Changes {
     /// Plans a cluster of blank nodes whose shards are given, the primary of each first.
     public Plan createShards(List<List<HostPort>> shards, Durability durability) throws Refused {
         var probes = probe(shards.stream().flatMap(List::stream).toList());
-        return plans.keep(
+        return keep(
                 voterSetting()
                         .atCreation(
                                 CreateCluster.plan(
@@ -274,7 +275,7 @@ public final class Changes {
             places.add(shard.primary());
             places.addAll(shard.replicas());
         }
-        return plans.keep(CreateCluster.finish(snapshot, probe(places), shards, durability));
+        return keep(CreateCluster.finish(snapshot, probe(places), shards, durability));
     }
 
     /// Plans to let a blank node join where `gone` members were, as a replica of `primary` or,
@@ -307,7 +308,7 @@ public final class Changes {
     /// data.
     public Plan takeOver(HostPort place, NodeId lost) throws Refused {
         Topology topology = settled().topology();
-        return plans.keep(
+        return keep(
                 FillPlace.takeOver(topology, NodeProbe.of(client, place), require(topology, lost)));
     }
 
@@ -418,26 +419,24 @@ public final class Changes {
     }
 
     private Plan withDirectives(Plan plan, ClusterSnapshot snapshot) throws Refused {
-        return plans.keep(
-                new LosslessDirectives(new ConfigurationChanges(this), snapshot).stored(plan));
+        return keep(new LosslessDirectives(new ConfigurationChanges(this), snapshot).stored(plan));
     }
 
     /// Plans to make every shard async.
     public Plan async() throws Refused {
-        return plans.keep(SwitchDurability.toAsync(settled()));
+        return keep(SwitchDurability.toAsync(settled()));
     }
 
     /// Plans to start a stopped lossless shard from this node of it.
     public Plan acceptLoss(String name, boolean olderCopy) throws Refused {
         var snapshot = settled();
-        return plans.keep(
-                AcceptLoss.fromMember(snapshot, require(snapshot.topology(), name), olderCopy));
+        return keep(AcceptLoss.fromMember(snapshot, require(snapshot.topology(), name), olderCopy));
     }
 
     /// Plans to start the stopped lossless shard of `lost` on the blank node at `place`.
     public Plan acceptLoss(HostPort place, String lost) throws Refused {
         var snapshot = settled();
-        return plans.keep(
+        return keep(
                 AcceptLoss.fromBlankNode(
                         snapshot, NodeProbe.of(client, place), require(snapshot.topology(), lost)));
     }
@@ -478,11 +477,7 @@ public final class Changes {
                 }
             }
             runner.requireRoomFor(plan.kind());
-            // A change of the configuration checks its own preconditions when it runs.
-            if (plan.kind() != Plan.Kind.CREATE_CLUSTER
-                    && plan.kind() != Plan.Kind.CHANGE_CONFIGURATION) {
-                requireFingerprint(plan.fingerprint());
-            }
+            requireCurrent(plan);
             return runner.start(plan, order);
         } catch (IOException e) {
             throw new Refused(
@@ -492,9 +487,34 @@ public final class Changes {
         }
     }
 
+    private void requireCurrent(Plan plan) throws Refused {
+        // A change of the configuration checks its own preconditions when it runs.
+        boolean needsLayout =
+                plan.kind() != Plan.Kind.CREATE_CLUSTER
+                        && plan.kind() != Plan.Kind.CHANGE_CONFIGURATION;
+        if (!needsLayout && plan.cluster() == null) {
+            return;
+        }
+        ClusterSnapshot now = snapshot();
+        Optional<String> mismatch = plan.otherClusterIn(now);
+        if (mismatch.isPresent()) {
+            throw new Refused(
+                    Refused.Code.STALE_PLAN,
+                    mismatch.get(),
+                    "clusterctl status, to see which cluster this is");
+        }
+        if (needsLayout) {
+            requireFingerprint(now, plan.fingerprint());
+        }
+    }
+
     /// Throws [Refused] unless the cluster has this fingerprint now.
     public void requireFingerprint(String wanted) throws Refused {
-        String have = snapshot().topology().fingerprint();
+        requireFingerprint(snapshot(), wanted);
+    }
+
+    private static void requireFingerprint(ClusterSnapshot snapshot, String wanted) throws Refused {
+        String have = snapshot.topology().fingerprint();
         if (!have.equals(wanted)) {
             throw new Refused(
                     Refused.Code.STALE_PLAN,
@@ -558,7 +578,7 @@ public final class Changes {
                     e.adviceOr("clusterctl check"));
         }
         warnings.addAll(new ConfigurationPlans(known, snapshot).warnings(plan));
-        return plans.keep(withSize(plan.withWarnings(warnings), snapshot));
+        return keep(withSize(plan.withWarnings(warnings), snapshot));
     }
 
     /// {@return a warning for each drained node that gets slots or is promoted}

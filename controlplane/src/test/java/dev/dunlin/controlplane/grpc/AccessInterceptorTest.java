@@ -47,7 +47,7 @@ class AccessInterceptorTest {
     private static final Set<String> FOR_ADMINS =
             Set.of(
                     Words.of(
-                            "Create Add Remove Set AcceptLoss Recover Call Change ReadLibrary Replace Scale"));
+                            "Create Add Remove Set SetName AcceptLoss Recover Call Change ReadLibrary Replace Scale"));
 
     @TempDir Path temp;
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.journal;
 
+import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.file.AtomicFile;
@@ -30,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// a whole.
 ///
 /// Addresses learned from the cluster itself come before the seeds given at start, because seeds
-/// may have left the cluster since. But see [#preferSeeds].
+/// may have left the cluster since. But see [#preferSeeds]. A learned address may belong to another cluster by now, and
+/// then it is passed over.
 ///
 /// Thread: any.
 public final class KnownNodes {
@@ -39,6 +41,7 @@ public final class KnownNodes {
     private final @Nullable Path file;
     private final ClusterReader reader;
     private final KnownPlaces places;
+    private final KnownCluster cluster;
     private List<HostPort> learned;
     private final LinkedHashSet<HostPort> seeds;
 
@@ -48,12 +51,15 @@ public final class KnownNodes {
     /// Whether the next snapshot must be that of the seeds' cluster.
     private volatile boolean seedsDecide;
 
+    private volatile @Nullable ClusterIdentity lastSeen;
+
     /// Reads `file` when it exists; null keeps everything in memory only.
     public KnownNodes(@Nullable Path file, Collection<HostPort> seeds, ClusterReader reader)
             throws IOException {
         this.file = file;
         this.reader = reader;
         this.places = new KnownPlaces(file == null ? null : file.resolveSibling("places"));
+        this.cluster = new KnownCluster(file == null ? null : file.resolveSibling("cluster"));
         this.seeds = new LinkedHashSet<>(seeds);
         this.learned = file != null && Files.exists(file) ? load(file) : List.of();
     }
@@ -85,30 +91,84 @@ public final class KnownNodes {
         return List.copyOf(seeds);
     }
 
-    /// The file counts only if the seeds are down or blank, and only if it leads to nodes that have answered before.
+    /// The file counts only if the seeds are down or blank, and only if it leads to the cluster in which they were last seen.
     private ClusterSnapshot readFromSeeds() throws NodeException {
+        var others = new ArrayList<>(addresses());
+        others.removeAll(seeds());
         ClusterSnapshot ofSeeds;
         try {
             ofSeeds = reader.read(seeds());
         } catch (NodeException e) {
-            return readRemembered().orElseThrow(() -> e);
+            return findKnownCluster(others).orElseThrow(() -> e);
         }
-        boolean blank =
-                ofSeeds.topology().nodes().size() == 1 && ofSeeds.topology().assigned().isEmpty();
-        return blank ? readRemembered().orElse(ofSeeds) : ofSeeds;
+        if (ofSeeds.topology().nodes().size() == 1 && ofSeeds.topology().assigned().isEmpty()) {
+            return findKnownCluster(others).orElse(ofSeeds);
+        }
+        if (!isKnownCluster(ofSeeds)) {
+            forgetCluster();
+        }
+        return ofSeeds;
     }
 
-    private Optional<ClusterSnapshot> readRemembered() {
-        var others = new ArrayList<>(addresses());
-        others.removeAll(seeds());
+    private synchronized void forgetCluster() {
+        remember(List.of());
+        cluster.set(null);
+    }
+
+    /// Another cluster is accepted only if the known one is gone, and then only through a seed, or if it has nodes of the known one. The
+    /// same nodes get a new id after a rollback and a second upgrade.
+    private ClusterSnapshot readFromAny() throws NodeException {
+        List<HostPort> addresses = addresses();
+        ClusterSnapshot found = reader.read(addresses);
+        Optional<ClusterIdentity> other = found.otherThan(cluster.identity());
+        if (other.isEmpty()) {
+            return found;
+        }
+        Optional<ClusterSnapshot> known = findKnownCluster(addresses);
+        if (known.isPresent() || places.knowsAnyOf(found)) {
+            return known.orElse(found);
+        }
+        if (seeds().isEmpty()) {
+            throw new NodeException(
+                    found.answering(_ -> true).getFirst(),
+                    NodeException.Reason.UNREACHABLE,
+                    "it belongs to another cluster now, " + other.get().label());
+        }
+        return reader.read(seeds());
+    }
+
+    private Optional<ClusterSnapshot> findKnownCluster(List<HostPort> addresses) {
+        var left = new ArrayList<>(addresses);
         try {
-            return others.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(reader.read(others)).filter(places::knowsAnyOf);
+            while (!left.isEmpty()) {
+                ClusterSnapshot found = reader.read(left);
+                if (isKnownCluster(found)) {
+                    return Optional.of(found);
+                }
+                // The reader returns a node that is alone only if all that answer are.
+                if (found.topology().nodes().size() == 1
+                        || !left.removeIf(address -> found.answered(address).isPresent())) {
+                    break;
+                }
+            }
         } catch (NodeException _) {
             // The caller reports what the seeds have answered.
-            return Optional.empty();
         }
+        return Optional.empty();
+    }
+
+    /// Node ids decide only without an identity, because a node keeps its id through CLUSTER RESET SOFT.
+    private boolean isKnownCluster(ClusterSnapshot snapshot) {
+        ClusterIdentity known = cluster.identity();
+        Optional<ClusterIdentity> found = snapshot.identity();
+        return known != null && found.isPresent()
+                ? known.isSameCluster(found.get())
+                : places.knowsAnyOf(snapshot);
+    }
+
+    /// {@return the identity in the last snapshot; null if it had none}
+    public @Nullable ClusterIdentity lastSeen() {
+        return lastSeen;
     }
 
     /// {@return every address worth asking, the best first}
@@ -130,7 +190,10 @@ public final class KnownNodes {
     ///
     /// Throws [NodeException] when no known node answers.
     public ClusterSnapshot snapshot() throws NodeException {
-        var snapshot = seedsDecide ? readFromSeeds() : reader.read(addresses());
+        var snapshot = seedsDecide ? readFromSeeds() : readFromAny();
+        Optional<ClusterIdentity> identity = snapshot.identity();
+        identity.ifPresent(cluster::set);
+        lastSeen = identity.orElse(null);
         learn(snapshot);
         return places.learn(snapshot);
     }

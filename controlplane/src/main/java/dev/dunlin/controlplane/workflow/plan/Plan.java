@@ -2,10 +2,12 @@
 package dev.dunlin.controlplane.workflow.plan;
 
 import dev.dunlin.base.Sha256;
+import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.load.Metric;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.workflow.journal.JournalCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param bytesToMove an estimate of the memory that these keys take
 /// @param metric the load that the plan balances; null for none
 /// @param copies what the nodes have of the shards that a recovery starts; null in an older journal
+/// @param cluster the one that it was made for; null for a creation, and if the cluster had no identity
 public record Plan(
         Kind kind,
         String fingerprint,
@@ -34,7 +37,8 @@ public record Plan(
         String hash,
         long bytesToMove,
         @Nullable Metric metric,
-        List<Copy> copies) {
+        List<Copy> copies,
+        @Nullable ClusterIdentity cluster) {
     // Rough rates of atomic slot migration on a small machine. ProgressMeter measures the real
     // ones.
     private static final double SECONDS_PER_MOVE = 0.5;
@@ -109,14 +113,25 @@ public record Plan(
                 kind + "\n" + fingerprint + "\n" + JournalCodec.write(steps.toArray(Step[]::new));
         String hash = Sha256.shortHex(text.getBytes(StandardCharsets.UTF_8));
         return new Plan(
-                kind, fingerprint, steps, shards, warnings, keysToMove, hash, 0, null, List.of());
+                kind,
+                fingerprint,
+                steps,
+                shards,
+                warnings,
+                keysToMove,
+                hash,
+                0,
+                null,
+                List.of(),
+                null);
     }
 
     /// {@return the same plan with other steps, and so with another hash}
     public Plan withSteps(List<Step> changed) {
         return of(kind, fingerprint, changed, shards, warnings, keysToMove)
                 .withLoad(metric, bytesToMove)
-                .withCopies(copies);
+                .withCopies(copies)
+                .madeFor(cluster);
     }
 
     public Plan withWarnings(List<String> more) {
@@ -130,7 +145,8 @@ public record Plan(
                 hash,
                 bytesToMove,
                 metric,
-                copies);
+                copies,
+                cluster);
     }
 
     public Plan withCopies(List<Copy> found) {
@@ -144,7 +160,8 @@ public record Plan(
                 hash,
                 bytesToMove,
                 metric,
-                found);
+                found,
+                cluster);
     }
 
     public Plan withKeys(long keys) {
@@ -158,7 +175,8 @@ public record Plan(
                 hash,
                 bytesToMove,
                 metric,
-                copies);
+                copies,
+                cluster);
     }
 
     public Plan withLoad(@Nullable Metric balanced, long bytes) {
@@ -172,7 +190,35 @@ public record Plan(
                 hash,
                 bytes,
                 balanced,
-                copies);
+                copies,
+                cluster);
+    }
+
+    public Plan madeFor(@Nullable ClusterIdentity identity) {
+        return new Plan(
+                kind,
+                fingerprint,
+                steps,
+                shards,
+                warnings,
+                keysToMove,
+                hash,
+                bytesToMove,
+                metric,
+                copies,
+                identity);
+    }
+
+    /// {@return a sentence that says so, if `now` is another cluster than the one that the plan was made for}
+    public Optional<String> otherClusterIn(ClusterSnapshot now) {
+        return Optional.ofNullable(cluster)
+                .flatMap(own ->
+                        now.otherThan(own)
+                                .map(other ->
+                                        "the plan was made for the cluster "
+                                                + own.label()
+                                                + ", but this is "
+                                                + other.label()));
     }
 
     /// {@return the steps of one type, in order}

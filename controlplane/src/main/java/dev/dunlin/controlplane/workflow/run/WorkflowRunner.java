@@ -142,7 +142,7 @@ public final class WorkflowRunner implements AutoCloseable {
                     id,
                     workflow.status().plan().kind(),
                     workflow.status().stepsDone());
-            run(workflow);
+            run(workflow, true);
         }
     }
 
@@ -190,7 +190,7 @@ public final class WorkflowRunner implements AutoCloseable {
         forgetOldest();
         LOG.info("workflow started id={} kind={} plan={}", id, plan.kind(), plan.id());
         listener.accept(workflow.status());
-        run(workflow);
+        run(workflow, false);
         return workflow;
     }
 
@@ -288,7 +288,7 @@ public final class WorkflowRunner implements AutoCloseable {
         }
         requireRoomFor(workflow.status().plan().kind());
         change(workflow, Workflow.State.RUNNING, null);
-        run(workflow);
+        run(workflow, true);
         return workflow;
     }
 
@@ -371,7 +371,8 @@ public final class WorkflowRunner implements AutoCloseable {
                 failure == null ? "" : " code=" + failure.code() + " text=" + failure.text());
     }
 
-    private void run(Workflow workflow) {
+    /// @param stored whether it was started earlier, so that the nodes may be another cluster by now
+    private void run(Workflow workflow, boolean stored) {
         String id = workflow.status().id();
         if (workflow.status().state() == Workflow.State.CANCELLING) {
             workflow.cancelled().countDown();
@@ -379,7 +380,7 @@ public final class WorkflowRunner implements AutoCloseable {
         var thread =
                 threadFactory.newThread(() -> {
                     try {
-                        runSteps(workflow);
+                        runSteps(workflow, stored);
                     } finally {
                         ended(id);
                     }
@@ -406,7 +407,7 @@ public final class WorkflowRunner implements AutoCloseable {
         return meter;
     }
 
-    private void runSteps(Workflow workflow) {
+    private void runSteps(Workflow workflow, boolean stored) {
         var status = workflow.status();
         var plan = status.plan();
         ProgressMeter meter = meterOf(workflow);
@@ -425,6 +426,9 @@ public final class WorkflowRunner implements AutoCloseable {
         try {
             for (int i = status.stepsDone(); i < plan.steps().size(); i++) {
                 context.awaitResumed();
+                if (stored && i == status.stepsDone()) {
+                    requireSameCluster(context, plan);
+                }
                 Step step = plan.steps().get(i);
                 meter.stepStarted(step.text());
                 StepRunner.run(context, step);
@@ -452,6 +456,26 @@ public final class WorkflowRunner implements AutoCloseable {
                             "unknown; the steps done so far are in the journal",
                             "clusterctl check"));
         }
+    }
+
+    private static void requireSameCluster(StepContext context, Plan plan)
+            throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
+        if (plan.cluster() == null) {
+            return;
+        }
+        context.await(
+                "find the cluster of this workflow",
+                () -> {
+                    Optional<String> mismatch = plan.otherClusterIn(context.snapshot());
+                    if (mismatch.isPresent()) {
+                        throw new Failure.StepFailed(
+                                "OTHER_CLUSTER",
+                                mismatch.get(),
+                                "this cluster was not changed",
+                                "clusterctl check, on the cluster that the plan was made for");
+                    }
+                    return null;
+                });
     }
 
     private synchronized void end(
