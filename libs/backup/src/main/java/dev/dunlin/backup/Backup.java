@@ -37,6 +37,16 @@ public final class Backup {
     /// A backup that was just made.
     public record Made(StoredBackup stored, long keys) {}
 
+    /// What a backup has of its cluster besides the data. It is read before the snapshots begin.
+    private record Source(ClusterTag cluster, Optional<StoredConfiguration> configuration) {
+        static Source read(Servers servers, List<Shard> shards, Progress progress)
+                throws IOException {
+            return new Source(
+                    ClusterTag.of(servers, shards.stream().map(Shard::address).toList()),
+                    ServerConfiguration.forBackup(servers, shards, progress));
+        }
+    }
+
     private final Store store;
     private final String folder;
     private final Map<String, String> sums = new ConcurrentSkipListMap<>();
@@ -60,13 +70,10 @@ public final class Backup {
                     "name its parent directory");
         }
         // A connection that fails from the start is not worth a second attempt.
-        Optional<StoredConfiguration> configuration =
-                servers.withRetries(
-                        progress,
-                        () -> ServerConfiguration.forBackup(servers, shards.run(), progress));
+        Source source =
+                servers.withRetries(progress, () -> Source.read(servers, shards.run(), progress));
         try {
-            return attempt(
-                    servers, shards, ClusterSnapshot.Content.DATA, configuration, store, progress);
+            return attempt(servers, shards, ClusterSnapshot.Content.DATA, source, store, progress);
         } catch (BackupException e) {
             if (e.kind() != BackupException.Kind.LOST) {
                 throw e;
@@ -76,12 +83,7 @@ public final class Backup {
                             + e.getMessage()
                             + "; retrying once, with snapshots that the nodes first save to disk");
             return attempt(
-                    servers,
-                    shards,
-                    ClusterSnapshot.Content.SAVED_DATA,
-                    configuration,
-                    store,
-                    progress);
+                    servers, shards, ClusterSnapshot.Content.SAVED_DATA, source, store, progress);
         }
     }
 
@@ -91,12 +93,11 @@ public final class Backup {
     public static Made takeBase(
             Servers servers, Store store, Progress progress, Consumer<List<LogPosition>> onStart)
             throws IOException {
-        Optional<StoredConfiguration> configuration =
-                ServerConfiguration.forBackup(servers, servers.shards(), progress);
+        Source source = Source.read(servers, servers.shards(), progress);
         try (ClusterSnapshot snapshots =
                 ClusterSnapshot.take(servers, ClusterSnapshot.Content.FOR_FOLLOWER, progress)) {
             onStart.accept(snapshots.snapshots().stream().map(Snapshot::position).toList());
-            return store(snapshots, configuration, store, progress);
+            return store(snapshots, source, store, progress);
         }
     }
 
@@ -104,38 +105,32 @@ public final class Backup {
             Servers servers,
             Servers.Attempt<List<Shard>> shards,
             ClusterSnapshot.Content content,
-            Optional<StoredConfiguration> configuration,
+            Source source,
             Store store,
             Progress progress)
             throws IOException {
         try (ClusterSnapshot clusterSnapshot =
                 ClusterSnapshot.take(servers, shards, content, progress)) {
-            return store(clusterSnapshot, configuration, store, progress);
+            return store(clusterSnapshot, source, store, progress);
         }
     }
 
     private static Made store(
-            ClusterSnapshot snapshots,
-            Optional<StoredConfiguration> configuration,
-            Store store,
-            Progress progress)
+            ClusterSnapshot snapshots, Source source, Store store, Progress progress)
             throws IOException {
         var backup =
                 new Backup(
                         store,
                         Catalog.folderAt(Instant.now(), !snapshots.slots().equals(SlotSet.ALL)));
         try {
-            return backup.write(snapshots, configuration, progress);
+            return backup.write(snapshots, source, progress);
         } catch (IOException e) {
             backup.discard(progress);
             throw e;
         }
     }
 
-    private Made write(
-            ClusterSnapshot clusterSnapshot,
-            Optional<StoredConfiguration> configuration,
-            Progress progress)
+    private Made write(ClusterSnapshot clusterSnapshot, Source source, Progress progress)
             throws IOException {
         var phase = progress.begin("backing up", clusterSnapshot.keys());
         Map<Snapshot, Manifest.ShardFile> files = new LinkedHashMap<>();
@@ -151,10 +146,17 @@ public final class Backup {
         }
         put(
                 StoredBackup.MANIFEST,
-                new Manifest(Manifest.FORMAT, clusterSnapshot.keys(), List.copyOf(files.values()))
+                new Manifest(
+                                Manifest.FORMAT,
+                                source.cluster().id(),
+                                source.cluster().name(),
+                                clusterSnapshot.keys(),
+                                List.copyOf(files.values()))
                         .toBytes());
-        if (configuration.isPresent()) {
-            put(StoredBackup.CONFIGURATION, configuration.get().text().getBytes(ISO_8859_1));
+        if (source.configuration().isPresent()) {
+            put(
+                    StoredBackup.CONFIGURATION,
+                    source.configuration().get().text().getBytes(ISO_8859_1));
         }
         List<Long> keys =
                 Parallel.map(

@@ -4,14 +4,18 @@ package dev.dunlin.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.List;
 
 /// The content of `manifest.json`. Fields may be added; any other change needs a new `format`.
 ///
 /// @param keys how many the cluster had just before the snapshots
-record Manifest(int format, long keys, List<ShardFile> shards) {
+/// @param clusterId empty if the source had no identity, as is `clusterName`; earlier releases wrote neither
+record Manifest(
+        int format, String clusterId, String clusterName, long keys, List<ShardFile> shards) {
     static final int FORMAT = 1;
     private static final ObjectMapper JSON =
             new ObjectMapper()
@@ -25,12 +29,20 @@ record Manifest(int format, long keys, List<ShardFile> shards) {
 
     /// @throws IOException when it is not a manifest of this format
     static Manifest parse(byte[] bytes) throws IOException {
-        int format = JSON.readTree(bytes).path("format").asInt();
-        if (format != FORMAT) {
+        JsonNode tree = JSON.readTree(bytes);
+        int format = tree.path("format").asInt();
+        if (format != FORMAT || !(tree instanceof ObjectNode fields)) {
             throw new IOException(
                     "it has format " + format + ", and this clusterctl reads format " + FORMAT);
         }
-        return JSON.readValue(bytes, Manifest.class);
+        for (String added : List.of("clusterId", "clusterName")) {
+            fields.put(added, fields.path(added).asText(""));
+        }
+        return JSON.treeToValue(fields, Manifest.class);
+    }
+
+    ClusterTag cluster() {
+        return new ClusterTag(clusterId, clusterName);
     }
 
     byte[] toBytes() throws IOException {

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// One backup in a store.
 ///
@@ -56,6 +57,9 @@ public final class StoredBackup {
     private final Store store;
     private final String folder;
     private final Map<String, Long> files;
+
+    /// From the last time that the manifest was read, so that a listing reads it once.
+    private volatile @Nullable ClusterTag cluster;
 
     private StoredBackup(Store store, String folder, Map<String, Long> files) {
         this.store = store;
@@ -139,6 +143,51 @@ public final class StoredBackup {
         }
     }
 
+    /// {@return the cluster that it was made of; [ClusterTag#NONE] if it does not say, or its manifest cannot be used}
+    public ClusterTag cluster() throws IOException {
+        ClusterTag known = cluster;
+        if (known != null) {
+            return known;
+        }
+        byte[] manifest;
+        try {
+            manifest = text(MANIFEST);
+        } catch (BackupException e) {
+            return switch (e.kind()) {
+                // It is missing or archived.
+                case DAMAGED, PRECONDITION -> ClusterTag.NONE;
+                default -> throw e;
+            };
+        }
+        try {
+            return Manifest.parse(manifest).cluster();
+        } catch (IOException _) {
+            // A restore of this backup reports the error.
+            return ClusterTag.NONE;
+        }
+    }
+
+    /// {@return what a plan must say if this backup is not one of `target`} A backup without an identity may be of any cluster.
+    public Optional<String> otherClusterWarning(ClusterTag target) throws IOException {
+        ClusterTag own = cluster();
+        if (!own.isKnown() || own.id().equals(target.id())) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                target.isKnown()
+                        ? "the backup "
+                                + name()
+                                + " is of another cluster, "
+                                + own.label()
+                                + "; this one is "
+                                + target.label()
+                        : "the backup "
+                                + name()
+                                + " is of the cluster "
+                                + own.label()
+                                + "; the target has no id, and may be another one");
+    }
+
     public long shards() {
         return files.keySet().stream().filter(SHARD_FILE).count();
     }
@@ -202,7 +251,9 @@ public final class StoredBackup {
         requireSum(MANIFEST, Digests.sha256().digest(manifest), sums);
         List<ShardInput> inputs = new ArrayList<>();
         try {
-            for (var shard : Manifest.parse(manifest).shards()) {
+            Manifest parsed = Manifest.parse(manifest);
+            cluster = parsed.cluster();
+            for (var shard : parsed.shards()) {
                 inputs.add(new ShardInput(shard.file(), SlotSet.parse(shard.slots()), sums));
             }
         } catch (IOException | IllegalArgumentException e) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// How partial backups are chosen and kept.
 class CatalogTest {
+    private static final ClusterTag SHOP = new ClusterTag("a".repeat(40), "shop");
+
     @TempDir Path place;
 
     private Catalog catalog() {
@@ -31,7 +34,8 @@ class CatalogTest {
                                 Catalog.folderAt(
                                         Instant.EPOCH.plus(Duration.ofHours(hour)), partial)));
         var shard = new Manifest.ShardFile("shard-0.rdb", partial ? "0-99" : "0-16383", "a:1", 0);
-        byte[] manifest = new Manifest(Manifest.FORMAT, 1, List.of(shard)).toBytes();
+        byte[] manifest =
+                new Manifest(Manifest.FORMAT, SHOP.id(), SHOP.name(), 1, List.of(shard)).toBytes();
         Files.write(folder.resolve(StoredBackup.MANIFEST), manifest);
         Files.createFile(folder.resolve(shard.file()));
         Files.writeString(
@@ -40,6 +44,29 @@ class CatalogTest {
                         + "  "
                         + StoredBackup.MANIFEST);
         return folder.toFile().getName();
+    }
+
+    @Test
+    void givenABackup_whenComparedWithATarget_thenOnlyItsOwnIdGivesNoWarning() throws IOException {
+        StoredBackup backup = catalog().named(add(1, false));
+
+        assertThat(backup.otherClusterWarning(new ClusterTag(SHOP.id(), "renamed"))).isEmpty();
+        assertThat(backup.otherClusterWarning(new ClusterTag("b".repeat(40), "shop")).orElseThrow())
+                .endsWith("is of another cluster, shop (aaaaaaaa); this one is shop (bbbbbbbb)");
+        assertThat(backup.otherClusterWarning(ClusterTag.NONE).orElseThrow())
+                .contains("may be another one");
+    }
+
+    @Test
+    void givenAManifestOfAnEarlierReleaseOrWithAnEditedName_whenRead_thenItOpensWithPlainText()
+            throws IOException {
+        String earlier = "{\"format\":1,\"keys\":7,\"shards\":[]";
+        String edited = earlier + ",\"clusterId\":\"" + SHOP.id() + "\",\"clusterName\":\"a\\nb\"";
+
+        assertThat(Manifest.parse((earlier + "}").getBytes(UTF_8)))
+                .isEqualTo(new Manifest(1, "", "", 7, List.of()));
+        assertThat(Manifest.parse((edited + "}").getBytes(UTF_8)).cluster().label())
+                .isEqualTo("aaaaaaaa");
     }
 
     @Test

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup;
+
+import dev.dunlin.backup.server.Link;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.cluster.ClusterIdentity;
+import dev.dunlin.base.cluster.HostPort;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// The identity of the cluster that a backup is from or goes to, if it has one (ADR 70).
+///
+/// Both texts are empty for a single server, for Redis and for earlier releases. Whatever is no valid id or name becomes empty too, so they
+/// are safe to print.
+public record ClusterTag(String id, String name) {
+    public static final ClusterTag NONE = new ClusterTag("", "");
+
+    public ClusterTag {
+        Optional<ClusterIdentity> valid = ClusterIdentity.parse(id, name);
+        id = valid.map(ClusterIdentity::id).orElse("");
+        name = valid.map(ClusterIdentity::name).orElse("");
+    }
+
+    /// {@return what the first member with an identity names}
+    public static ClusterTag of(Servers servers) throws IOException {
+        return of(servers, servers.members());
+    }
+
+    /// {@return the same for these members} It throws only if none of them answers.
+    static ClusterTag of(Servers servers, List<HostPort> members) throws IOException {
+        int failures = 0;
+        for (HostPort member : members) {
+            try {
+                ClusterTag tag = servers.ask(member, ClusterTag::read);
+                if (tag.isKnown()) {
+                    return tag;
+                }
+            } catch (IOException e) {
+                if (++failures == members.size()) {
+                    throw e;
+                }
+            }
+        }
+        return NONE;
+    }
+
+    /// A single server refuses the command.
+    private static ClusterTag read(Link link) throws IOException {
+        Object reply = link.attempt("CLUSTER", "INFO");
+        if (reply instanceof Link.Refusal) {
+            return NONE;
+        }
+        Map<String, String> fields =
+                reply.toString()
+                        .lines()
+                        .map(line -> line.split(":", 2))
+                        .filter(pair -> pair.length == 2)
+                        .collect(
+                                Collectors.toMap(
+                                        pair -> pair[0], pair -> pair[1], (first, _) -> first));
+        return ClusterIdentity.of(fields)
+                .map(found -> new ClusterTag(found.id(), found.name()))
+                .orElse(NONE);
+    }
+
+    public boolean isKnown() {
+        return !id.isEmpty();
+    }
+
+    /// {@return as [ClusterIdentity#label]; empty without an identity}
+    public String label() {
+        return isKnown() ? new ClusterIdentity(id, name).label() : "";
+    }
+}
