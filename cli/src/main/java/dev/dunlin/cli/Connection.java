@@ -156,6 +156,11 @@ public final class Connection implements AutoCloseable {
         }
     }
 
+    /// {@return the address of the control plane, or the first seed}
+    String name() {
+        return name;
+    }
+
     public boolean isInProcess() {
         return inProcess;
     }

@@ -65,6 +65,13 @@ public record Terminal(
     }
 
     /// Asks on stderr. {@return whether the answer was yes; no answer counts as no}
+    ///
+    /// @param cluster the one that a yes would change
+    public boolean confirm(ClusterLabel cluster, String question) {
+        return confirm("Cluster " + cluster + ": " + question);
+    }
+
+    /// The same without a cluster.
     public boolean confirm(String question) {
         err.print(question + " [y/N] ");
         err.flush();

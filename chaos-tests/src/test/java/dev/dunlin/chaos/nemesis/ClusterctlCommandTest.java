@@ -33,6 +33,7 @@ class ClusterctlCommandTest {
                     Map.entry(
                             "down", "it stops a local cluster; the final restart stops all nodes"),
                     Map.entry("create", "the suite forms its cluster before any fault"),
+                    Map.entry("name", "it changes no data, role or slot"),
                     Map.entry("accept-loss", "it gives up acknowledged writes"),
                     Map.entry("recover", "all faults of a mix heal; the drills run it"),
                     Map.entry("restore", "it replaces the keys of the workloads by older ones"),

@@ -3,6 +3,7 @@ package dev.dunlin.cli.command;
 
 import com.google.protobuf.ByteString;
 import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.ClusterLabel;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.options.CommonOptions;
@@ -129,7 +130,7 @@ final class CallCommand implements Callable<Integer> {
                         + " may change or delete something, and cannot be undone. Run it on "
                         + Words.count(nodes.size(), "node")
                         + "?";
-        if (!session.terminal().confirm(prompt)) {
+        if (!session.terminal().confirm(ClusterLabel.of(connection), prompt)) {
             throw new CliException(
                     ExitCode.NEEDS_APPROVAL,
                     "the command was not sent",

@@ -58,6 +58,7 @@ public final class Commands {
                         new UpCommand(session),
                         new DownCommand(session),
                         new CreateCommand(session),
+                        new NameCommand(session),
                         new StatusCommand(session),
                         new CheckCommand(session),
                         new TopCommand(session),

@@ -5,6 +5,7 @@ import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;
+import dev.dunlin.cli.command.options.NameOptions;
 import dev.dunlin.cli.command.options.NodeTlsOptions;
 import dev.dunlin.cli.command.options.OutputOptions;
 import dev.dunlin.cli.command.options.PasswordOptions;
@@ -14,6 +15,7 @@ import dev.dunlin.controlplane.v1.CreateClusterRequest;
 import dev.dunlin.controlplane.v1.Plan;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,7 +35,8 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  clusterctl create 10.0.0.{1..6}:6379 --dry-run      three shards of two nodes",
-            "  clusterctl create 10.0.0.{1..3}:6379 --replicas 2   one shard of three nodes"
+            "  clusterctl create 10.0.0.{1..3}:6379 --replicas 2   one shard of three nodes",
+            "  clusterctl create 10.0.0.{1..6}:6379 --name shop-eu"
         })
 final class CreateCommand implements Callable<Integer> {
     private final Session session;
@@ -56,6 +59,7 @@ final class CreateCommand implements Callable<Integer> {
             description = "Allow one shard with two nodes, which cannot fail over by itself.")
     boolean acceptNoFailover;
 
+    @Mixin NameOptions naming = new NameOptions();
     @Mixin ChangeOptions change = new ChangeOptions();
     @Mixin PasswordOptions password = new PasswordOptions();
     @Mixin NodeTlsOptions nodeTls = new NodeTlsOptions();
@@ -68,6 +72,7 @@ final class CreateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        Optional<String> name = naming.checked();
         var request =
                 CreateClusterRequest.newBuilder()
                         .addAllAddresses(addresses)
@@ -79,7 +84,10 @@ final class CreateCommand implements Callable<Integer> {
         try (Connection connection = session.inProcess(addresses, login)) {
             Plan plan = connection.call(c -> c.cluster().create(request)).getPlan();
             var flow = new ChangeFlow(session, connection, format.output, change);
-            if (flow.run(plan, "the same with --yes") == ChangeFlow.Outcome.DONE) {
+            Plan.Builder shown = plan.toBuilder();
+            name.ifPresent(wanted -> shown.addSteps("name the cluster " + wanted));
+            if (flow.run(shown.build(), "the same with --yes") == ChangeFlow.Outcome.DONE) {
+                name.ifPresent(wanted -> NameOptions.giveToNew(connection, wanted));
                 session.note("next: clusterctl check --seed " + addresses.getFirst());
             }
         }

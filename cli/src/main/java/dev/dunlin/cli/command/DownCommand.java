@@ -2,6 +2,7 @@
 package dev.dunlin.cli.command;
 
 import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.ClusterLabel;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.options.LocalOptions;
 import dev.dunlin.cli.command.session.Session;
@@ -77,7 +78,7 @@ final class DownCommand implements Callable<Integer> {
                                         "clusterctl down --dir DIR"));
         session.requireOurs(common, state);
         if (wipe && !yes) {
-            approveWipe(directory.path());
+            approveWipe(directory);
         }
         try (var _ = directory.lock()) {
             var cluster =
@@ -137,11 +138,16 @@ final class DownCommand implements Callable<Integer> {
                 "clusterctl down, to wait again (--force kills them: what is not saved is lost)");
     }
 
-    private void approveWipe(Path directory) {
+    private void approveWipe(ClusterDirectory directory) {
         boolean agreed =
                 session.terminal().interactive()
                         && session.terminal()
-                                .confirm("Delete " + directory + " with all data of the cluster?");
+                                .confirm(
+                                        ClusterLabel.of(
+                                                directory.cluster(), directory.path().toString()),
+                                        "Delete "
+                                                + directory.path()
+                                                + " with all data of the cluster?");
         if (!agreed) {
             throw new CliException(
                     ExitCode.NEEDS_APPROVAL,

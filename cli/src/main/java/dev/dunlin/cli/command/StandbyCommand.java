@@ -10,6 +10,7 @@ import dev.dunlin.backup.standby.StandbyFollower;
 import dev.dunlin.backup.standby.Switchover;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.ClusterLabel;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.Terminal;
 import dev.dunlin.cli.command.options.DataOptions;
@@ -316,12 +317,13 @@ final class StandbyCommand implements Callable<Integer> {
 
     /// Shows a plan on stderr, and throws unless it is approved.
     private void confirm(DataRun run, String plan, String option) {
-        run.progress().note(plan);
+        ClusterLabel own = cluster.label(session, run);
+        run.progress().note("This cluster: " + own + "\n" + plan);
         if (dryRun) {
             throw new PlanShown();
         }
         Terminal terminal = session.terminal();
-        if (!yes && !(terminal.interactive() && run.ask(() -> terminal.confirm("Go on?")))) {
+        if (!yes && !(terminal.interactive() && run.ask(() -> terminal.confirm(own, "Go on?")))) {
             throw new CliException(
                     ExitCode.NEEDS_APPROVAL,
                     "confirmation is needed",

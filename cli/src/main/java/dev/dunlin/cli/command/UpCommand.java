@@ -4,11 +4,13 @@ package dev.dunlin.cli.command;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ClientCredentials;
+import dev.dunlin.cli.ClusterLabel;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;
 import dev.dunlin.cli.command.options.DirectiveOptions;
 import dev.dunlin.cli.command.options.LocalOptions;
+import dev.dunlin.cli.command.options.NameOptions;
 import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.command.options.PasswordOptions;
 import dev.dunlin.cli.command.session.Session;
@@ -128,6 +130,7 @@ final class UpCommand implements Callable<Integer> {
                     "async, or lossless: no acknowledged write is lost, and the nodes have appendfsync always. Default: async.")
     DurabilityCommand.@Nullable Mode durability;
 
+    @Mixin NameOptions naming = new NameOptions();
     @Mixin DirectiveOptions directives = new DirectiveOptions();
 
     UpCommand(Session session) {
@@ -138,6 +141,7 @@ final class UpCommand implements Callable<Integer> {
     public Integer call() {
         var directory = new ClusterDirectory(session.directory(common));
         Path existing = directory.path();
+        Optional<String> name = naming.checked();
         try (var _ = directory.lock()) {
             var known = directory.load();
             known.ifPresent(state -> session.requireOurs(common, state));
@@ -178,7 +182,9 @@ final class UpCommand implements Callable<Integer> {
                     }
                     state = cluster.created(state);
                 }
-                ClusterStatus status = awaitReady(connection);
+                ClusterStatus ready = awaitReady(connection);
+                ClusterStatus status =
+                        name.map(wanted -> named(connection, ready, wanted)).orElse(ready);
                 requireDurability(status);
                 report(directory, state, status, ConsoleAddress.of(connection));
             }
@@ -338,6 +344,22 @@ final class UpCommand implements Callable<Integer> {
             Workflow workflow = connection.call(c -> c.durability().set(request)).getWorkflow();
             WorkflowWatcher.requireSuccess(watcher.watch(workflow, 0));
         }
+    }
+
+    /// A cluster without a name gets one, because an earlier run may have been interrupted just before that.
+    private static ClusterStatus named(Connection connection, ClusterStatus status, String wanted) {
+        String name = ClusterLabel.tag(status.getCluster()).name();
+        if (name.isEmpty()) {
+            return status.toBuilder().setCluster(NameOptions.giveToNew(connection, wanted)).build();
+        }
+        if (!name.equals(wanted)) {
+            throw new CliException(
+                    ExitCode.PRECONDITION,
+                    "the name of this cluster is " + name,
+                    "all processes run",
+                    "clusterctl name " + wanted);
+        }
+        return status;
     }
 
     /// The mode is stored in the nodes, so it is known only once they run.

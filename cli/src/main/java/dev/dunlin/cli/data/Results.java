@@ -2,6 +2,7 @@
 package dev.dunlin.cli.data;
 
 import dev.dunlin.backup.Backup;
+import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.archive.ArchiveIndex;
 import dev.dunlin.backup.load.Load;
@@ -40,6 +41,9 @@ public final class Results {
                                         Words.bytes(backup.bytes()),
                                         Words.duration(seconds),
                                         backup.address()));
+        if (backup.cluster().isKnown()) {
+            text.append("It is of the cluster ").append(backup.cluster().label()).append('\n');
+        }
         if (backup.isNamedPartial()) {
             text.append("The backup is partial: it lacks the slots ")
                     .append(backup.missingSlots())
@@ -53,22 +57,26 @@ public final class Results {
                         Map.of("keys", made.keys(), "seconds", seconds, "deleted", deleted)));
     }
 
-    public static Result verified(StoredBackup backup) {
+    public static Result verified(StoredBackup backup) throws IOException {
         return new Result(
                 backup.address() + " is intact\n", document(backup, Map.of("verified", true)));
     }
 
-    public static Result list(Map<StoredBackup, StoredBackup.State> backups) {
-        var table = new Table("NAME", "STATE", "SHARDS", "SIZE");
+    public static Result list(Map<StoredBackup, StoredBackup.State> backups) throws IOException {
+        var table = new Table("NAME", "STATE", "SHARDS", "SIZE", "CLUSTER");
         List<Map<String, Object>> documents = new ArrayList<>();
-        backups.forEach((backup, state) -> {
+        for (var entry : backups.entrySet()) {
+            StoredBackup backup = entry.getKey();
+            StoredBackup.State state = entry.getValue();
+            ClusterTag cluster = backup.cluster();
             String word = state.name().toLowerCase(Locale.ROOT);
             boolean partial = state == StoredBackup.State.COMPLETE && backup.isNamedPartial();
             table.row(
                     backup.name(),
                     partial ? "partial" : word,
                     backup.shards(),
-                    Words.bytes(backup.bytes()));
+                    Words.bytes(backup.bytes()),
+                    cluster.isKnown() ? cluster.label() : "-");
             documents.add(
                     document(
                             backup,
@@ -77,7 +85,7 @@ public final class Results {
                                     word,
                                     "complete",
                                     state == StoredBackup.State.COMPLETE)));
-        });
+        }
         return new Result(
                 table.isEmpty() ? "No backups\n" : table.render(),
                 Document.list("BackupList", documents));
@@ -115,7 +123,8 @@ public final class Results {
         return new Result(text + "\n", Document.of(kind));
     }
 
-    private static Map<String, Object> document(StoredBackup backup, Map<String, Object> more) {
+    private static Map<String, Object> document(StoredBackup backup, Map<String, Object> more)
+            throws IOException {
         var status = new TreeMap<String, Object>();
         status.putAll(
                 Map.of(
@@ -131,7 +140,9 @@ public final class Results {
                         backup.bytes()));
         status.putAll(more);
         var document = Document.of("Backup");
-        document.put("metadata", Map.of("name", backup.name()));
+        document.put(
+                "metadata",
+                Document.withCluster(Document.map("name", backup.name()), backup.cluster()));
         document.put("status", status);
         return document;
     }

@@ -4,12 +4,15 @@ package dev.dunlin.cli.local;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ExitCode;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +20,8 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The directory of a local cluster.
@@ -30,6 +35,13 @@ import org.jspecify.annotations.Nullable;
 /// ```
 public final class ClusterDirectory {
     public static final String STATE_FILE = "cluster.json";
+
+    /// The id and the name in the last line of a nodes.conf.
+    private static final Pattern IDENTITY =
+            Pattern.compile("(?m)^vars .*? cluster (\\w+),\\d+,\\d+,([^,\\s]*)");
+
+    /// A process with several nodes has a directory for each.
+    private static final int NODES_CONF_DEPTH = 3;
 
     private final Path path;
     private final ObjectMapper mapper =
@@ -66,6 +78,23 @@ public final class ClusterDirectory {
                     "processes that it named may still run",
                     "move the directory away, and stop them by hand");
         }
+    }
+
+    /// {@return the identity in the nodes' files, which a stopped cluster has too}
+    public ClusterTag cluster() {
+        try (var files =
+                Files.find(path, NODES_CONF_DEPTH, (file, _) -> file.endsWith("nodes.conf"))) {
+            for (Path file : files.sorted().toList()) {
+                Matcher found =
+                        IDENTITY.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+                if (found.find()) {
+                    return new ClusterTag(found.group(1), found.group(2));
+                }
+            }
+        } catch (IOException | UncheckedIOException _) {
+            // The directory names the cluster then.
+        }
+        return ClusterTag.NONE;
     }
 
     /// Writes the state; a crash leaves the old one or the new one.

@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.google.protobuf.ByteString;
+import dev.dunlin.backup.ClusterTag;
+import dev.dunlin.cli.ClusterLabel;
 import dev.dunlin.controlplane.v1.ClusterDurability;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.Finding;
@@ -88,9 +90,22 @@ public final class Document {
         return map;
     }
 
+    /// {@return `metadata` with `clusterId` and `clusterName`, if the cluster has an identity}
+    public static Map<String, Object> withCluster(
+            Map<String, Object> metadata, ClusterTag cluster) {
+        if (cluster.isKnown()) {
+            metadata.putAll(map("clusterId", cluster.id(), "clusterName", cluster.name()));
+        }
+        return metadata;
+    }
+
     public static Map<String, Object> of(ClusterStatus status) {
         var document = of("ClusterStatus");
-        document.put("metadata", map("fingerprint", status.getFingerprint()));
+        document.put(
+                "metadata",
+                withCluster(
+                        map("fingerprint", status.getFingerprint()),
+                        ClusterLabel.tag(status.getCluster())));
         var state =
                 map(
                         "healthy", status.getHealthy(),
@@ -356,10 +371,12 @@ public final class Document {
         var document = of("Plan");
         document.put(
                 "metadata",
-                map(
-                        "id", plan.getId(),
-                        "hash", plan.getHash(),
-                        "fingerprint", plan.getFingerprint()));
+                withCluster(
+                        map(
+                                "id", plan.getId(),
+                                "hash", plan.getHash(),
+                                "fingerprint", plan.getFingerprint()),
+                        ClusterLabel.tag(plan.getCluster())));
         document.put(
                 "spec",
                 map(

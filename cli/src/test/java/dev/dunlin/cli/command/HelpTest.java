@@ -53,6 +53,7 @@ class HelpTest {
                 "up",
                 "down",
                 "create",
+                "name",
                 "status",
                 "check",
                 "top",

@@ -16,9 +16,12 @@ class InProcessClusterTest {
     @Test
     void givenOneProcess_whenItGrowsFailsOverShrinksAndRestarts_thenItIsAClusterLikeAnyOther()
             throws Exception {
-        try (var cluster = new TestCluster(temp, DunlinNode.program(temp), "--in-process")) {
+        try (var cluster =
+                new TestCluster(temp, DunlinNode.program(temp), "--in-process", "--name", "shop")) {
             cluster.up();
             assertThat(cluster.state().nodeProcesses()).hasSize(1);
+            String identity = cluster.ok("name").out();
+            assertThat(identity).startsWith("Name     shop\nId ");
             String primary = cluster.primaries().getFirst();
             try (var load = new WriteLoad(cluster.port(0))) {
                 load.awaitWrites(200);
@@ -36,8 +39,13 @@ class InProcessClusterTest {
             String before = cluster.status().get("nodes").findValuesAsText("id").toString();
 
             cluster.ok("down");
+            assertThat(cluster.cli().runInteractive("n\n", "down", "--wipe").err())
+                    .contains("Cluster shop (");
             cluster.up();
 
+            assertThat(cluster.ok("name").out()).isEqualTo(identity);
+            assertThat(cluster.cli().run("up", "--name", "other").err())
+                    .contains("clusterctl name other");
             assertThat(cluster.status().get("nodes").findValuesAsText("id").toString())
                     .isEqualTo(before);
         }

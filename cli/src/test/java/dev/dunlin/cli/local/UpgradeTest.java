@@ -106,6 +106,7 @@ class UpgradeTest {
                 cluster.ok("restart", "--yes", "--settle", "1");
                 assertThat(versions(cluster)).doesNotContain("dunlin_version:0.1.0");
                 cluster.ok("config", "set", "maxmemory=100mb", "--yes");
+                assertThat(cluster.ok("name", "shop").out()).contains("Name     shop");
 
                 program(FIRST_WITH_LOSSLESS);
                 cluster.ok("restart", "--yes", "--settle", "1");

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.options;
 
+import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.ClusterLabel;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.Environment;
 import dev.dunlin.cli.command.session.Session;
@@ -23,6 +25,8 @@ import picocli.CommandLine.Option;
 /// The cluster of `backup`, `archive`, `restore`, `import` and `standby`. They talk to its nodes themselves, so they work
 /// when no control plane is left.
 public final class DataOptions extends LocalOptions {
+    private static final Duration LABEL_WAIT = Duration.ofSeconds(5);
+
     @Option(
             names = "--seed",
             paramLabel = "HOST:PORT",
@@ -50,6 +54,17 @@ public final class DataOptions extends LocalOptions {
     public Servers servers(Session session, DataRun run) throws IOException {
         Access nodes = access(session, run);
         return servers(nodes.seeds(), nodes.login(), run);
+    }
+
+    /// {@return how a plan or a question names the cluster} If its nodes do not answer, that is by a seed.
+    public ClusterLabel label(Session session, DataRun run) {
+        String first = access(session, run).seeds().getFirst();
+        try (Servers impatient = servers(session, run).impatient(LABEL_WAIT)) {
+            return ClusterLabel.of(ClusterTag.of(impatient), first);
+        } catch (IOException _) {
+            // The command itself reports that.
+            return ClusterLabel.of(ClusterTag.NONE, first);
+        }
     }
 
     /// {@return a control plane in this process, for the same cluster}

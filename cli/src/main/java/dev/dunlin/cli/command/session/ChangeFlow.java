@@ -2,6 +2,7 @@
 package dev.dunlin.cli.command.session;
 
 import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.ClusterLabel;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;
@@ -133,7 +134,7 @@ public final class ChangeFlow {
                     commandWithYes);
         }
         terminal.err().print(PlanView.render(plan, options.slotsPerSecondMax()));
-        if (!terminal.confirm("Carry this out?")) {
+        if (!terminal.confirm(ClusterLabel.of(plan.getCluster(), connection), "Carry this out?")) {
             throw new CliException(
                     ExitCode.NEEDS_APPROVAL,
                     "the plan was not carried out",

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.view;
 
+import dev.dunlin.backup.ClusterTag;
+import dev.dunlin.cli.ClusterLabel;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.LoadMetric;
@@ -30,8 +32,9 @@ public final class PlanView {
                 .append("   hash ")
                 .append(plan.getHash())
                 .append("   topology ")
-                .append(plan.getFingerprint())
-                .append('\n');
+                .append(plan.getFingerprint());
+        ClusterTag cluster = ClusterLabel.tag(plan.getCluster());
+        text.append(cluster.isKnown() ? "   cluster " + cluster.label() : "").append('\n');
         if (plan.getStepsCount() == 0) {
             return text.append(hasLoad(plan) ? shards(plan) : "")
                     .append("Nothing to do.\n")

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.view;
 
+import dev.dunlin.backup.ClusterTag;
+import dev.dunlin.cli.ClusterLabel;
 import dev.dunlin.cli.Terminal;
 import dev.dunlin.cli.command.WorkflowCommand;
 import dev.dunlin.cli.output.Health;
@@ -40,6 +42,7 @@ public final class StatusView {
                 .append("   topology ")
                 .append(status.getFingerprint())
                 .append('\n');
+        text.append(identity(ClusterLabel.tag(status.getCluster())));
         text.append("Slots    ")
                 .append(status.getSlotsAssigned())
                 .append('/')
@@ -85,6 +88,12 @@ public final class StatusView {
             text.append(findings(terminal, status.getFindingsList()));
         }
         return text.toString();
+    }
+
+    /// {@return a line for the name and one for the id, if the cluster has them}
+    public static String identity(ClusterTag cluster) {
+        return (cluster.name().isEmpty() ? "" : "Name     " + cluster.name() + "\n")
+                + (cluster.isKnown() ? "Id       " + cluster.id() + "\n" : "");
     }
 
     private static String standbyAndArchive(ClusterStatus status) {
