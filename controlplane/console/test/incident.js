@@ -107,6 +107,8 @@ const copy = (node, slots) => ({
   chosen: !NODES[node]?.down,
 });
 
+const CLUSTER = { id: '3f9a1c2e'.repeat(5), name: 'payments' };
+
 const PLAN = {
   id: 'plan-1',
   hash: 'hash-1',
@@ -135,7 +137,13 @@ function update(members) {
       error('NODE_UNREACHABLE', `node ${address(n)}`, `${address(n)}: Connection refused; it last ran on machine host-b in zone eu-1b`, []),
     ),
   ];
-  return [{ timeMs: `${NOW}`, status: { healthy: false, slotsOk: 0, nodes: members, findings, running: [] }, samples: list(70, sample) }];
+  return [
+    {
+      timeMs: `${NOW}`,
+      status: { cluster: CLUSTER, healthy: false, slotsOk: 0, nodes: members, findings, running: [] },
+      samples: list(70, sample),
+    },
+  ];
 }
 
 /** @returns {import('./mock.js').Replies} */
@@ -200,6 +208,8 @@ const replies = () => ({
 async function readTheOutage(tab) {
   const { page } = tab;
   for (const text of ['The cluster is down', 'number of keys unknown', 'limit unknown']) await tab.see(text);
+  assert.equal(await page.locator('header .cluster').innerText(), 'payments (3f9a1c2e)');
+  assert.equal(await page.title(), 'payments (3f9a1c2e) · Overview · Dunlin');
   const throughput = page.locator('section', { hasText: 'Throughput' });
   await throughput.locator('.mark').first().waitFor();
   assert.equal(await throughput.locator('.figure strong').innerText(), 'unknown');
@@ -262,6 +272,7 @@ async function approveTheRecovery(tab, requests) {
   assert.deepEqual(requests.get('DurabilityService/Recover'), { options: { dryRun: true } });
   await tab.check('incident-plan');
   await tab.button('Approve…').click();
+  await tab.page.getByRole('dialog').getByText('payments (3f9a1c2e)').waitFor();
   await tab.check('incident-approval');
   assert.equal(await tab.page.locator('dialog form:invalid').count(), 1);
   await tab.page.getByLabel('gone for good').check();

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The dialog that asks before every change.
 import { h, render } from './dom.js';
-import { capital } from './format.js';
-import { load } from './state.js';
+import { capital, clusterLabel } from './format.js';
+import { load, state } from './state.js';
 import { commandLine, failure, form, notice } from './widgets.js';
 
 /** The page behind the dialog has all of them. */
@@ -26,6 +26,7 @@ export function confirmChange({ title, text, verb, warnings, consent, fields, li
   /** @type {Loaded<unknown>} */
   const result = {};
   let busy = false;
+  const cluster = clusterLabel(state.status?.cluster);
   /** @param {string} name */
   const value = (name) => [...dialog.querySelectorAll('input')].find((input) => input.name === name)?.value ?? '';
 
@@ -44,6 +45,7 @@ export function confirmChange({ title, text, verb, warnings, consent, fields, li
       form(
         submit,
         h('h2', { id: 'question' }, title),
+        cluster && h('p', {}, 'Cluster ', h('strong', {}, cluster)),
         h('p', {}, text),
         warnings?.slice(0, WARNINGS_MAX).map((warning) => notice('warn', capital(warning))),
         consent && h('label.consent', {}, h('input', { type: 'checkbox', required: true }), consent),

@@ -66,3 +66,9 @@ export function clusterctl(...args) {
   const quoted = args.map(String).map((arg) => (/^[\w@%+=:,./-]+$/.test(arg) ? arg : `'${arg.replaceAll("'", "'\\''")}'`));
   return ['clusterctl', ...quoted].join(' ');
 }
+
+/** Such as `shop (3f9a1c2e)`; empty without an identity. @param {Api.ClusterIdentity | undefined} cluster */
+export function clusterLabel(cluster) {
+  const id = cluster?.id.slice(0, 8) ?? '';
+  return cluster?.name ? `${cluster.name} (${id})` : id;
+}

@@ -3,7 +3,7 @@
 import { setToken, token } from './api.js';
 import { h, render } from './dom.js';
 import { outageBanner } from './findings.js';
-import { clock, timeZone } from './format.js';
+import { clock, clusterLabel, timeZone } from './format.js';
 import { node } from './pages/node.js';
 import { overview } from './pages/overview.js';
 import { plans } from './pages/plans.js';
@@ -40,7 +40,6 @@ function currentPage() {
   const [name, query] = location.hash.slice(2).split('?');
   const [title, setup] = [...PAGES, ...DETAIL_PAGES].find(([known]) => known.toLowerCase() === name) ?? ['Overview', overview];
   const leave = new AbortController();
-  document.title = `${title} · Dunlin`;
   return (page = { hash: location.hash, title, leave, view: setup({ signal: leave.signal, query: new URLSearchParams(query) }) });
 }
 
@@ -94,6 +93,8 @@ function frame() {
   const shown = state.session && currentPage();
   const running = state.status?.running.length ?? 0;
   const live = state.link === 'live';
+  const cluster = clusterLabel(state.status?.cluster);
+  document.title = [cluster, shown?.title, 'Dunlin'].filter(Boolean).join(' · ');
   return [
     h(
       'aside',
@@ -127,6 +128,7 @@ function frame() {
         'header',
         {},
         h('h1', { tabindex: -1 }, shown?.title ?? 'Dunlin'),
+        cluster && h('strong.cluster', { title: `Cluster id ${state.status?.cluster?.id}` }, cluster),
         live ? badge('plain', `Live · ${clock(state.statusMs)} ${timeZone(state.statusMs)}`) : badge('warn', 'Not live'),
       ),
       lostLink(),
