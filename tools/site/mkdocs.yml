@@ -59,6 +59,7 @@ nav:
       - docs/recipes.md
       - docs/testing.md
   - Operate:
+      - Identity: docs/identity.md
       - docs/settings.md
       - docs/scaling.md
       - docs/maintenance.md
