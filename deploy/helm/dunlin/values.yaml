@@ -302,9 +302,9 @@ topology:
   zoneSpread: preferred
 
 pdb:
-  # -- One PodDisruptionBudget per shard, which lets one pod go at a time.
+  # -- One PodDisruptionBudget for all nodes, which lets one pod go at a time. The control plane and each follower get their own.
   enabled: true
-  # -- IfHealthyBudget protects the last good copy; AlwaysAllow lets unready pods be evicted at any time.
+  # -- For the nodes: IfHealthyBudget protects the last good copy; AlwaysAllow lets unready pods be evicted at any time, although they may vote.
   unhealthyPodEvictionPolicy: IfHealthyBudget
 
 probes:

@@ -136,7 +136,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} sends its whole data set again and again"
-          description: "Raise repl-backlog-size and the client-output-buffer-limit of replicas."
+          description: "Run clusterctl check. It says why a sync has failed, and which limit to raise. If none has failed, raise repl-backlog-size."
       - alert: DunlinMemoryNearlyFull
         expr: |-
           redis_memory_used_bytes{job=~".*dunlin.*"} / (redis_memory_max_bytes{job=~".*dunlin.*"} > 0) > 0.9
@@ -185,6 +185,18 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot write its files"
           description: "See whether the disk is full or read-only. The log has the error."
+      # A count from the start of a node is no increase, because its series may be new.
+      - alert: DunlinFilesDamaged
+        expr: |-
+          dunlin_file_awaiting_repair{job=~".*dunlin.*"} == 1
+          or increase(dunlin_file_damages_total{job=~".*dunlin.*"}[1h]) > 0
+          or (dunlin_file_damages_total{job=~".*dunlin.*"} > 0 and redis_uptime_in_seconds{job=~".*dunlin.*"} < 3600)
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has found a damaged file in the last hour, or waits for its repair"
+          description: "Run clusterctl check. The node's log names the file. Unless somebody has edited it, suspect the disk."
       - alert: DunlinNodeSaturated
         expr: |-
           rate(dunlin_loop_busy_seconds_total{job=~".*dunlin.*"}[5m]) > 0.9

@@ -17,6 +17,9 @@ metadata:
   annotations:
     dunlin.io/update-strategy: {{ include "dunlin.updateStrategy" . }}
     dunlin.io/pods: {{ add1 .Values.cluster.replicas | quote }}
+    {{- if .Values.pdb.enabled }}
+    dunlin.io/budget: release
+    {{- end }}
     {{- if .Values.persistence.enabled }}
     dunlin.io/volume-size: {{ .Values.persistence.size }}
     {{- end }}
@@ -198,31 +201,5 @@ spec:
             # A claim template cannot be changed, so it keeps the first size; the claims themselves grow to persistence.size.
             storage: {{ include "dunlin.templateSize" (dict "root" . "set" $name "size" (.Values.persistence.initialSize | default .Values.persistence.size)) }}
   {{- end }}
-{{- if .Values.pdb.enabled }}
----
-# The only budget for these pods: with a second one, they could not be evicted at all.
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: {{ $name }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "dunlin.labels" . | nindent 4 }}
-    app.kubernetes.io/component: node
-    dunlin.io/shard: {{ $shard | quote }}
-  {{- with include "dunlin.keep" . | trim }}
-  annotations:
-    {{- . | nindent 4 }}
-  {{- end }}
-spec:
-  # This holds even for a single pod: a machine that cannot be drained is worse than a gap, which NOTES.txt warns about.
-  maxUnavailable: 1
-  unhealthyPodEvictionPolicy: {{ .Values.pdb.unhealthyPodEvictionPolicy }}
-  selector:
-    matchLabels:
-      {{- include "dunlin.selector" . | nindent 6 }}
-      app.kubernetes.io/component: node
-      dunlin.io/shard: {{ $shard | quote }}
-{{- end }}
 {{- end }}
 {{- end }}

@@ -141,6 +141,22 @@ tests:
         exp_samples: [{labels: '{alertname="DunlinDiskFailing",instance="bad"}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'dunlin_file_damages_total{job="dunlin",instance="bad"}', values: 0+0x10 1+0x10}
+      - {series: 'dunlin_file_damages_total{job="dunlin",instance="bad-at-start"}', values: 1+0x20}
+      - {series: 'redis_uptime_in_seconds{job="dunlin",instance="bad-at-start"}', values: 5+60x20}
+      - {series: 'dunlin_file_awaiting_repair{job="dunlin",instance="bad-and-waiting"}', values: 1+0x20}
+      - {series: 'dunlin_file_damages_total{job="dunlin",instance="good"}', values: 1+0x20}
+      - {series: 'redis_uptime_in_seconds{job="dunlin",instance="good"}', values: 90000+60x20}
+      - {series: 'dunlin_file_awaiting_repair{job="dunlin",instance="good"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="DunlinFilesDamaged",instance="bad"}', value: 1}
+          - {labels: '{alertname="DunlinFilesDamaged",instance="bad-at-start"}', value: 1}
+          - {labels: '{alertname="DunlinFilesDamaged",instance="bad-and-waiting"}', value: 1}
+  - interval: 1m
+    input_series:
       - {series: 'dunlin_loop_busy_seconds_total{job="dunlin",instance="bad"}', values: 0+58x20}
       - {series: 'dunlin_loop_busy_seconds_total{job="dunlin",instance="good"}', values: 0+40x20}
     promql_expr_test:

@@ -160,31 +160,6 @@ class ChartTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {DEFAULT, PRODUCTION})
-    void givenAShard_whenDisrupted_thenItsOneBudgetKeepsAllButOnePod(String values) {
-        Chart chart = Chart.rendered(values);
-        List<PodDisruptionBudget> budgets = chart.all(PodDisruptionBudget.class);
-
-        assertThat(budgets).hasSameSizeAs(chart.shards());
-        for (int i = 0; i < budgets.size(); i++) {
-            StatefulSet shard = chart.shards().get(i);
-            assertThat(budgets.get(i).getSpec().getMaxUnavailable()).isEqualTo(new IntOrString(1));
-            assertThat(budgets.get(i).getSpec().getSelector().getMatchLabels())
-                    .isEqualTo(shard.getSpec().getSelector().getMatchLabels());
-        }
-    }
-
-    @Test
-    void givenNoReplicas_whenABudgetIsWanted_thenTheMachineCanBeDrained() {
-        Chart chart = Chart.helm(SMALLEST).set("pdb.enabled", true).render();
-
-        assertThat(chart.all(PodDisruptionBudget.class))
-                .hasSize(3)
-                .allMatch(pdb -> pdb.getSpec().getMinAvailable() == null)
-                .allMatch(pdb -> pdb.getSpec().getMaxUnavailable().equals(new IntOrString(1)));
-    }
-
-    @ParameterizedTest
     @ValueSource(strings = {DEFAULT, PRODUCTION, SMALLEST, SECURE})
     void givenAnyPod_whenRendered_thenItPassesTheRestrictedPodSecurityStandard(
             String values, @TempDir Path temp) throws IOException {
@@ -528,7 +503,7 @@ class ChartTest {
                 .extracting(ChartTest::identity)
                 .contains(
                         "StatefulSet orders-db-dunlin-shard-2",
-                        "PodDisruptionBudget orders-db-dunlin-shard-2",
+                        "PodDisruptionBudget orders-db-dunlin-shard-0",
                         "Service orders-db-dunlin-nodes",
                         "Service orders-db-dunlin-shard-2-1",
                         "Role orders-db-dunlin-shard-2",

@@ -14,6 +14,9 @@ import java.util.StringJoiner;
 
 /// The part of the Kubernetes API that is needed to look up objects: the known kinds, and the objects that a test provides.
 final class FakeKubernetes implements AutoCloseable {
+    /// In the place of an object or a list: its path is not found.
+    static final String ABSENT = "";
+
     private static final Map<String, String> KINDS =
             Map.of(
                     "/apis/apps/v1", kinds("apps/v1", "StatefulSet"),
@@ -49,6 +52,7 @@ final class FakeKubernetes implements AutoCloseable {
         if (found == null && path.matches(".*/(persistentvolumeclaims|configmaps)")) {
             found = "{\"kind\":\"List\",\"apiVersion\":\"v1\",\"metadata\":{},\"items\":[]}";
         }
+        found = ABSENT.equals(found) ? null : found;
         String missing =
                 "{\"kind\":\"Status\",\"apiVersion\":\"v1\",\"status\":\"Failure\",\"reason\":\"NotFound\",\"code\":404}";
         byte[] body = (found == null ? missing : found).getBytes(UTF_8);

@@ -61,6 +61,11 @@ final class HelmTemplate {
         return this;
     }
 
+    /// Makes each lookup find nothing, not even an empty list, as with Argo CD.
+    HelmTemplate withoutLookups() {
+        return given(Map.of("/api/v1/namespaces/shop/configmaps", FakeKubernetes.ABSENT));
+    }
+
     /// {@return all objects as YAML, except those of hooks}
     String call() {
         String ours = Path.of("target/kubeconfig").toAbsolutePath().toString();

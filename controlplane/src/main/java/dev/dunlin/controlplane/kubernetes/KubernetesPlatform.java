@@ -232,9 +232,9 @@ public final class KubernetesPlatform implements Platform {
         }
     }
 
-    /// Evicts a pod that is ready, so that its shard's disruption budget applies. Any other pod is
-    /// deleted: the budget does not count it, but would refuse its eviction for as long as no pod of
-    /// the shard can start.
+    /// Evicts a pod that is ready, so that the nodes' disruption budget applies. Any other pod is
+    /// deleted: the budget does not count it, but would refuse its eviction for as long as another
+    /// pod cannot start.
     @Override
     public void restart(HostPort place) throws IOException {
         String name = ShardNames.pod(place);

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// What the disruption budgets let a drain or an autoscaler evict at once.
+class ChartBudgetTest {
+    private static final String SHARD = "dunlin.io/shard";
+
+    private static HelmTemplate helm(int shards, int replicas) {
+        return Chart.helm("default.yaml")
+                .set("cluster.shards", shards)
+                .set("cluster.replicas", replicas)
+                .set("cluster.acceptNoReplica", true)
+                .set("cluster.acceptNoFailover", true);
+    }
+
+    static Stream<Arguments> shapes() {
+        return Stream.of(1, 3, 4, 7)
+                .flatMap(shards ->
+                        Stream.of(0, 1, 2, 5).map(replicas -> Arguments.of(shards, replicas)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("shapes")
+    void givenAnyShape_whenAllMachinesAreDrained_thenAMajorityAndACopyOfEachShardStay(
+            int shards, int replicas) {
+        Chart chart = helm(shards, replicas).render();
+
+        assertSafe(chart.all(PodDisruptionBudget.class), chart.shards());
+    }
+
+    @Test
+    void givenAControlPlaneAndFollowers_whenRendered_thenEachOfTheirPodsIsUnderOneBudget() {
+        Chart chart =
+                helm(3, 1)
+                        .set("backup.existingClaim", "backups")
+                        .set("archive.enabled", true)
+                        .set("archive.pods", 2)
+                        .set("standby.from", "east:6379")
+                        .render();
+
+        assertThat(
+                        Stream.concat(
+                                chart.all(StatefulSet.class).stream()
+                                        .map(set -> set.getSpec().getTemplate()),
+                                chart.all(Deployment.class).stream()
+                                        .map(follower -> follower.getSpec().getTemplate())))
+                .hasSize(6)
+                .allSatisfy(pod ->
+                        assertThat(chart.all(PodDisruptionBudget.class))
+                                .filteredOn(
+                                        budget -> selects(budget, pod.getMetadata().getLabels()))
+                                .map(ChartBudgetTest::released)
+                                .containsExactly(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 3", "3, 5", "5, 3", "1, 3"})
+    void givenABudgetForEachShard_whenUpgradedTwice_thenNoPodHasTwoAndTheOldOnesAreGone(
+            int before, int after) {
+        var kubernetes = new Namespace(helm(before, 2).render());
+
+        for (int upgrade = 0; upgrade < 2; upgrade++) {
+            kubernetes.upgrade(helm(after, 2).given(kubernetes.statefulSets()).render());
+
+            assertSafe(kubernetes.all(PodDisruptionBudget.class), kubernetes.shards());
+        }
+        // The control plane deletes the budget of a removed shard with that shard.
+        assertThat(kubernetes.all(PodDisruptionBudget.class))
+                .hasSize(2 + Math.max(0, before - after));
+    }
+
+    @Test
+    void givenABudgetForEachShard_whenUpgradedByArgoCdAndRolledBack_thenNoPodEverHasTwo() {
+        var kubernetes = new Namespace(helm(3, 1).render());
+        List<HasMetadata> first = kubernetes.release;
+
+        kubernetes.upgrade(helm(3, 1).withoutLookups().render());
+        assertSafe(kubernetes.all(PodDisruptionBudget.class), kubernetes.shards());
+
+        kubernetes.apply(first);
+        assertThat(kubernetes.all(PodDisruptionBudget.class)).hasSize(3).allMatch(first::contains);
+    }
+
+    private static void assertSafe(List<PodDisruptionBudget> budgets, List<StatefulSet> shards) {
+        for (StatefulSet shard : shards) {
+            assertThat(budgets)
+                    .as("budgets of %s", shard.getMetadata().getName())
+                    .filteredOn(budget -> selects(budget, shard))
+                    .singleElement()
+                    .satisfies(budget ->
+                            assertThat(released(budget))
+                                    .isBetween(1, Math.max(1, shard.getSpec().getReplicas() - 1)));
+        }
+        int released =
+                budgets.stream()
+                        .filter(budget -> shards.stream().anyMatch(set -> selects(budget, set)))
+                        .mapToInt(ChartBudgetTest::released)
+                        .sum();
+        // The chart cannot know whether all pods vote, or only the primaries. A shard has three
+        // keepers.
+        int pods = shards.stream().mapToInt(set -> set.getSpec().getReplicas()).sum();
+        for (int voters : List.of(pods, shards.size(), Math.min(3, pods))) {
+            if (voters >= 3) {
+                assertThat(2 * released).isLessThan(voters);
+            }
+        }
+    }
+
+    private static int released(PodDisruptionBudget budget) {
+        assertThat(budget.getSpec().getMinAvailable()).isNull();
+        return budget.getSpec().getMaxUnavailable().getIntVal();
+    }
+
+    private static boolean selects(PodDisruptionBudget budget, StatefulSet set) {
+        return selects(budget, set.getSpec().getTemplate().getMetadata().getLabels());
+    }
+
+    private static boolean selects(PodDisruptionBudget budget, Map<String, String> labels) {
+        assertThat(budget.getSpec().getSelector().getMatchExpressions()).isEmpty();
+        return labels.entrySet()
+                .containsAll(budget.getSpec().getSelector().getMatchLabels().entrySet());
+    }
+
+    /// The objects in Kubernetes, as Helm changes them.
+    private static final class Namespace {
+        private final Map<String, HasMetadata> objects = new HashMap<>();
+        private List<HasMetadata> release = List.of();
+
+        /// Installs the shards as earlier charts did: each with a budget that Helm must keep.
+        Namespace(Chart chart) {
+            var earlier = new ArrayList<HasMetadata>();
+            for (StatefulSet shard : chart.shards()) {
+                shard.getMetadata().getAnnotations().remove("dunlin.io/budget");
+                earlier.add(shard);
+                earlier.add(
+                        new PodDisruptionBudgetBuilder()
+                                .withNewMetadata()
+                                .withName(shard.getMetadata().getName())
+                                .addToAnnotations("helm.sh/resource-policy", "keep")
+                                .endMetadata()
+                                .withNewSpec()
+                                .withNewMaxUnavailable(1)
+                                .withSelector(shard.getSpec().getSelector())
+                                .endSpec()
+                                .build());
+            }
+            apply(earlier);
+        }
+
+        void upgrade(Chart chart) {
+            apply(chart.objects());
+        }
+
+        void apply(Collection<HasMetadata> next) {
+            release.stream()
+                    .filter(object ->
+                            !object.getMetadata()
+                                    .getAnnotations()
+                                    .containsKey("helm.sh/resource-policy"))
+                    .forEach(object -> objects.remove(identity(object)));
+            next.forEach(object -> objects.put(identity(object), object));
+            release = List.copyOf(next);
+        }
+
+        private static String identity(HasMetadata object) {
+            return object.getKind() + " " + object.getMetadata().getName();
+        }
+
+        <T> List<T> all(Class<T> type) {
+            return objects.values().stream().filter(type::isInstance).map(type::cast).toList();
+        }
+
+        List<StatefulSet> shards() {
+            return all(StatefulSet.class).stream()
+                    .filter(set -> set.getMetadata().getLabels().containsKey(SHARD))
+                    .toList();
+        }
+
+        Map<String, String> statefulSets() {
+            var json = new HashMap<String, String>();
+            for (StatefulSet set : shards()) {
+                json.put(
+                        "/apis/apps/v1/namespaces/%s/statefulsets/%s"
+                                .formatted(Chart.NAMESPACE, set.getMetadata().getName()),
+                        Serialization.asJson(set));
+            }
+            return json;
+        }
+    }
+}
