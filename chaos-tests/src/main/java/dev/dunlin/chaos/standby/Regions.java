@@ -94,13 +94,13 @@ public final class Regions implements AutoCloseable {
     }
 
     /// Starts the follower of a region. Only that of the west makes its cluster a standby.
-    Tool follow(Region region) {
-        return start(
-                region.javaOptions(),
-                "follow-" + region.name() + ".log",
+    Tool follow(Region region, String... options) {
+        List<String> words =
                 standby(
                         region,
-                        region.equals(east) ? List.of("follow", "--active") : List.of("follow")));
+                        region.equals(east) ? List.of("follow", "--active") : List.of("follow"));
+        words.addAll(List.of(options));
+        return start(region.javaOptions(), "follow-" + region.name() + ".log", words);
     }
 
     Tool archive(Path place, double baseHours) {

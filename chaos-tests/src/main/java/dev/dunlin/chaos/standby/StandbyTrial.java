@@ -58,6 +58,11 @@ public final class StandbyTrial implements AutoCloseable {
     private Tool follower;
     private Tool archiver;
 
+    /// How many of the follower's questions were answered, and with which options.
+    private long answered;
+
+    private String[] answer = {};
+
     public StandbyTrial(Regions regions, Plan plan, Findings findings) {
         this.regions = regions;
         this.plan = plan;
@@ -162,6 +167,7 @@ public final class StandbyTrial implements AutoCloseable {
     private void breakFollowers(BooleanSupplier goesOn) {
         while (goesOn.getAsBoolean()) {
             Cluster.pass(Duration.ofMillis(random.nextLong(5000, 25_000)));
+            answerFollower();
             Duration outage = Duration.ofMillis(random.nextLong(200, 12_000));
             String name =
                     switch (random.nextInt(4)) {
@@ -171,7 +177,7 @@ public final class StandbyTrial implements AutoCloseable {
                                             follower,
                                             "follower",
                                             outage,
-                                            () -> regions.follow(regions.west));
+                                            () -> regions.follow(regions.west, answer));
                             yield "kill-follower";
                         }
                         case 1 -> {
@@ -194,6 +200,22 @@ public final class StandbyTrial implements AutoCloseable {
         }
     }
 
+    /// A shard whose nodes are all killed may lose writes that the standby has. No other fault may make the follower ask.
+    private void answerFollower() {
+        long asked = regions.count("follow-west.log", "--accept-source-until");
+        if (asked > answered && faults.containsKey("east restart-shard")) {
+            answered = asked;
+            answer = new String[] {"--accept-source-until", Instant.now().toString()};
+            follower =
+                    restart(
+                            follower,
+                            "follower",
+                            Duration.ZERO,
+                            () -> regions.follow(regions.west, answer));
+            faults.merge("accept-source", 1, Integer::sum);
+        }
+    }
+
     private Tool restart(Tool tool, String name, Duration outage, Supplier<Tool> start) {
         if (!tool.isAlive()) {
             findings.late("the " + name + " has ended by itself");
@@ -206,8 +228,12 @@ public final class StandbyTrial implements AutoCloseable {
     // ---- The end ----
 
     private void awaitSync(Regions.Region standby) {
-        if (!Cluster.await(
-                SYNC_TIME_MAX, Duration.ofMillis(100), () -> Regions.isInSync(standby))) {
+        BooleanSupplier inSync =
+                () -> {
+                    answerFollower();
+                    return Regions.isInSync(standby);
+                };
+        if (!Cluster.await(SYNC_TIME_MAX, Duration.ofMillis(100), inSync)) {
             findings.late(
                     standby.name()
                             + " does not get in sync; see follow-"

@@ -22,6 +22,8 @@ import dev.dunlin.cli.data.Results;
 import dev.dunlin.cli.data.StandbyResults;
 import dev.dunlin.cli.output.Words;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +58,9 @@ import picocli.CommandLine.Parameters;
             "  clusterctl standby rejoin --seed east:6379 --from west:6379 --save backups"
         })
 final class StandbyCommand implements Callable<Integer> {
+    /// A follower counts no write as further ahead of its own clock.
+    private static final Duration CLOCK_AHEAD_MAX = Duration.ofMinutes(1);
+
     private final Session session;
 
     /// What to do.
@@ -98,8 +103,15 @@ final class StandbyCommand implements Callable<Integer> {
     @Option(
             names = "--accept-source",
             description =
-                    "For follow: copy the source even if it is another cluster, or has lost its data.")
+                    "For follow: copy the source even if it is another cluster, or lacks writes that the standby has now. If the option stays, it covers no later loss.")
     boolean acceptSource;
+
+    @Option(
+            names = "--accept-source-until",
+            paramLabel = "TIME",
+            description =
+                    "For follow: the same, for slots that have no write after this time. The follower and status print it, such as 2026-03-01T10:15:00.250Z.")
+    @Nullable Instant acceptSourceUntil;
 
     @Option(
             names = "--undo",
@@ -136,6 +148,14 @@ final class StandbyCommand implements Callable<Integer> {
                 flush || active || acceptSource,
                 "--flush, --active and --accept-source",
                 Verb.follow);
+        requireFor(acceptSourceUntil != null, "--accept-source-until", Verb.follow);
+        if (acceptSourceUntil != null
+                && (acceptSourceUntil.isBefore(Instant.EPOCH)
+                        || acceptSourceUntil.isAfter(Instant.now().plus(CLOCK_AHEAD_MAX)))) {
+            throw CliException.usage(
+                    "--accept-source-until must be a time of the past, so that it covers no later loss",
+                    "clusterctl standby status prints the time");
+        }
         requireFor(undo, "--undo", Verb.switchover);
         requireFor(acceptIncomplete, "--accept-incomplete", Verb.promote);
         requireFor(save != null || store.isGiven(), "--save and the --s3 options", Verb.rejoin);
@@ -180,7 +200,11 @@ final class StandbyCommand implements Callable<Integer> {
     private Results.Result follow(DataRun run) throws IOException {
         Servers other = partner.servers(session, cluster, run);
         var options =
-                new StandbyFollower.Options(!active, acceptSource, keys -> approveFlush(run, keys));
+                new StandbyFollower.Options(
+                        !active,
+                        acceptSource,
+                        acceptSourceUntil == null ? -1 : acceptSourceUntil.toEpochMilli(),
+                        keys -> approveFlush(run, keys));
         var follower =
                 new StandbyFollower(
                         cluster.servers(session, run),

@@ -10,6 +10,7 @@ import dev.dunlin.cli.output.Words;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// What `clusterctl standby` prints.
 public final class StandbyResults {
@@ -61,7 +62,23 @@ public final class StandbyResults {
                 + (status.isStandby()
                                 ? table
                                 : table.without("HAS WRITES UP TO", "LAG", "INCOMPLETE SLOTS"))
-                        .render();
+                        .render()
+                + kept(status.kept());
+    }
+
+    private static String kept(PairStatus.@Nullable Kept kept) {
+        return kept == null
+                ? ""
+                : """
+                The slots %s get no writes, because the source may lack writes that they have.
+                They keep %s, with the writes up to %s.
+                Next: %s
+                """
+                        .formatted(
+                                kept.slots(),
+                                Words.count(kept.keys(), "key"),
+                                time(kept.untilMs()),
+                                kept.advice());
     }
 
     private static String time(long unixMs) {
@@ -83,6 +100,18 @@ public final class StandbyResults {
                         status.incompleteSlots());
         if (status.lagMs() >= 0) {
             map.put("lagSeconds", status.lagMs() / 1e3);
+        }
+        PairStatus.Kept kept = status.kept();
+        if (kept != null) {
+            map.put(
+                    "kept",
+                    Document.map(
+                            "slots",
+                            kept.slots(),
+                            "keys",
+                            kept.keys(),
+                            "until",
+                            time(kept.untilMs())));
         }
         map.put("shards", status.shards().stream().map(StandbyResults::document).toList());
         return map;

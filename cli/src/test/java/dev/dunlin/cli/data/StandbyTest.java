@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.testkit.Authority;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Checkout;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.SystemTest;
@@ -185,6 +186,48 @@ class StandbyTest {
                                 "standby", "follow", "--from", empty.address(), "--accept-source")),
                 west,
                 empty);
+    }
+
+    @Test
+    void givenASourceThatRecoversOlderValues_whenFollowed_thenOnlyThisLossCanBeAccepted()
+            throws Exception {
+        TestServers east = open.add(TestServers.ofDunlins(temp, 2));
+        TestServers west = open.add(TestServers.ofOneShard(temp, "--cluster-databases", 2));
+        Object[] service = {"standby", "follow", "--from", east.address(), "--accept-source"};
+        east.run("SET a 150", "SET b 1");
+        Background follower = open.add(west.start(service));
+        awaitEqual(follower, west, east);
+        follower.await(
+                "the source knows its standby",
+                () -> east.at(0, "INFO", "cluster").contains("standby_address:" + west.address()));
+        follower.close();
+
+        // The shard of "a" is lost, and the other one gets its slots from an old backup.
+        east.at(0, "CLUSTER", "FORGET", east.at(1, "CLUSTER", "MYID"));
+        east.at(1, "FLUSHALL");
+        east.at(1, "CLUSTER", "RESET", "HARD");
+        east.at(0, "CLUSTER", "ADDSLOTSRANGE", 8192, 16383);
+        Await.until("the source serves", () -> east.at(0, "SET", "a", 100).equals("OK"));
+        east.at(0, "SET", "b", 2);
+        follower = open.add(west.start(service)).awaitOutput("--accept-source-until");
+
+        assertThat(follower.output())
+                .contains("may lack writes of the slots 8192-16383", "is an earlier one");
+        follower.await("other slots go on", () -> west.run("GET b").equals("2"));
+        follower.await(
+                "the status asks too",
+                () -> west.clusterctl(0, "standby", "status").contains("They keep 1 key"));
+        assertThat(west.run("GET a")).isEqualTo("150");
+
+        String time =
+                west.clusterctl(0, "standby", "status")
+                        .replaceFirst("(?s).*--accept-source-until (\\S+).*", "$1");
+        Object[] accepting = {
+            "standby", "follow", "--from", east.address(), "--accept-source-until"
+        };
+        west.clusterctl(2, accepting, "2999-01-01T00:00:00Z");
+        open.add(west.start(accepting, time))
+                .await("it is copied", () -> west.run("GET a").equals("100"));
     }
 
     @Test

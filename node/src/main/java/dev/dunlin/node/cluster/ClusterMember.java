@@ -68,6 +68,9 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
         /// This replica was told to take over, and waits until it has everything that its primary wrote.
         void takingOver(ClusterCommand.FailoverMode mode);
 
+        /// An operator has told this node to lead its lossless shard, whatever it lacks.
+        void acceptingLoss();
+
         void pauseWrites(long untilMs);
 
         void resumeWrites();
@@ -240,6 +243,8 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
         }
         if (command instanceof ClusterCommand.Failover(var mode)) {
             orders.takingOver(mode);
+        } else if (command instanceof ClusterCommand.AcceptLoss) {
+            orders.acceptingLoss();
         } else if (command instanceof ClusterCommand.LeaveShard && wasReplica) {
             orders.leftShard();
         } else if (command instanceof ClusterCommand.SetSlotMigrating(int slot, String _)) {

@@ -51,6 +51,7 @@ final class AuditedCommands {
             // The first part stands for the whole file.
             case "setaside|read" -> !args.is(4, "0");
             case "cluster|syncslots" -> !args.is(2, "import") && !args.is(2, "sync");
+            case "standby|pair" -> args.count() > 3;
             default -> false;
         };
     }

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import dev.dunlin.base.cluster.Ids;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedMarks;
+import dev.dunlin.base.feed.FeedNotes;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.Handover;
 import dev.dunlin.base.feed.LogPosition;
@@ -22,7 +23,10 @@ import dev.dunlin.node.replication.ReplicationHistory;
 import dev.dunlin.node.replication.ReplicationLog;
 import dev.dunlin.store.keyspace.FeedData;
 import dev.dunlin.store.keyspace.Keyspace;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,6 +63,9 @@ public final class ChangeFeed {
         long unixMs();
     }
 
+    /// A history that this node has begun as a primary.
+    private record Begun(ReplicationHistory history, boolean automatically) {}
+
     private final Keyspace keyspace;
     private final FeedData data;
     private final Replication replication;
@@ -74,6 +81,9 @@ public final class ChangeFeed {
     private @Nullable ClusterView seenView;
 
     private @Nullable ReplicationHistory seenHistory;
+
+    /// The histories that no mark names yet, the oldest first. There are several if the log could not grow between them.
+    private final List<Begun> begun = new ArrayList<>();
 
     /// Whether the state has changed without a mark.
     private boolean unlogged;
@@ -118,6 +128,20 @@ public final class ChangeFeed {
             writtenAtMs = unixMs;
             log.propagate(database, mark(FeedMarks.TIME, unixMs));
         }
+    }
+
+    /// The node has begun a history as a primary.
+    ///
+    /// @param automatically whether it has won an automatic failover, or was the running primary already
+    public void historyBegun(boolean automatically) {
+        ReplicationHistory history = replication.history();
+        if (!begun.isEmpty() && !begun.getLast().history().id().equals(history.previous())) {
+            begun.clear();
+        }
+        if (begun.size() == FeedState.ANCESTORS_MAX) {
+            begun.removeFirst();
+        }
+        begun.add(new Begun(history, automatically));
     }
 
     /// Called at each tick.
@@ -183,6 +207,7 @@ public final class ChangeFeed {
             next = inPresentHistory(state.owning(ownedIn(member), keyspace.moving().slots()));
             forgetPositions(next.owned().minus(state.owned()).minus(next.handedOver()));
         }
+        begun.clear();
         seenHistory = replication.history();
         if (unlogged || !next.equals(state)) {
             store(next);
@@ -205,11 +230,24 @@ public final class ChangeFeed {
         if (state.history().equals(history.id().hex())) {
             return state;
         }
+        if (begun.isEmpty() || !begun.getLast().history().equals(history)) {
+            return continued(state, history, false);
+        }
+        FeedState next = state;
+        for (Begun each : begun) {
+            next = continued(next, each.history(), each.automatically());
+        }
+        return next;
+    }
+
+    private static FeedState continued(
+            FeedState state, ReplicationHistory history, boolean automatically) {
         return state.continued(
                 history.id().hex(),
                 history.forkOffset() < 0
                         ? null
-                        : new LogPosition(history.previous().hex(), history.forkOffset() - 1));
+                        : new LogPosition(history.previous().hex(), history.forkOffset() - 1),
+                automatically);
     }
 
     /// These slots have come without their keys, so what a standby once knew of them is void.
@@ -250,6 +288,7 @@ public final class ChangeFeed {
     public void switchOn() {
         if (!data.isOn()) {
             replication.asPrimary().startBacklog();
+            begun.clear();
             store(FeedState.of(Ids.random(random), here().history()));
             replication.keepForFollowers(backlogBytes());
             LOG.info("change feed switched on id={}", data.state().id());
@@ -269,6 +308,10 @@ public final class ChangeFeed {
 
     public void archived(long untilMs) {
         store(data.state().archived(untilMs));
+    }
+
+    public void note(UnaryOperator<FeedNotes> change) {
+        store(data.state().noting(change.apply(data.state().notes())));
     }
 
     /// Gives the shard another role.

@@ -43,7 +43,8 @@ public final class Promotions {
     ///
     /// @param primaryFailed whether the cluster counts the former primary as failed
     /// @param contactMs when the former primary was last heard; negative if never
-    public void promoted(NodeId former, boolean primaryFailed, long contactMs, long steadyMs) {
+    /// @return why it has
+    public Cause promoted(NodeId former, boolean primaryFailed, long contactMs, long steadyMs) {
         Cause wanted =
                 requested != null && steadyMs - requestedMs <= REQUEST_LASTS_MS
                         ? requested
@@ -56,6 +57,7 @@ public final class Promotions {
         promotedMs = steadyMs;
         requested = null;
         count++;
+        return cause;
     }
 
     /// {@return the fields of INFO; none before the first promotion}

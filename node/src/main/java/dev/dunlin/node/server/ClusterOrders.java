@@ -70,6 +70,9 @@ final class ClusterOrders implements ClusterMember.Orders {
     /// Whether the node has been a primary since it last replicated, also before its start.
     private boolean hasOwnWrites;
 
+    /// Whether an operator has accepted a loss here, and the node has neither begun a history nor got another primary since.
+    private boolean lossAccepted;
+
     /// @param flush deletes all keys as FLUSHALL does
     /// @param retryHeld runs the commands that waited for another state of the cluster
     /// @param stop ends the node
@@ -264,6 +267,7 @@ final class ClusterOrders implements ClusterMember.Orders {
             // The new primary may not know these marks, and would never close them.
             keyspace.openSlots().clear();
         }
+        lossAccepted &= newPrimary.equals(primary);
         primary = newPrimary;
         guards.pauseForRecovery(false);
         replication.follow(newPrimary, ip, port, !fullSync);
@@ -274,33 +278,42 @@ final class ClusterOrders implements ClusterMember.Orders {
     @Override
     public void becomePrimary(HistoryStamp stamp) {
         LOG.info("promoted by the cluster offset={}", replication.log().offset());
-        notePromotion();
+        boolean automatic = notePromotion();
         slotMigrator.inheritOpenSlots();
-        beginHistory(stamp);
+        lead(stamp, automatic);
     }
 
-    private void notePromotion() {
+    /// {@return whether it is an automatic failover: nobody has forced it, and the data is that of a running replica, not of its files}
+    private boolean notePromotion() {
         ClusterMember joined = member;
         // CLUSTER RESET also makes a primary of a replica, but it forgets the other nodes.
         NodeView former =
                 joined == null || primary == null ? null : joined.bus().view().nodes().get(primary);
-        if (former != null) {
-            observation
-                    .promotions()
-                    .promoted(
-                            former.id(),
-                            former.flags().isFailed(),
-                            switch (link()) {
-                                case UP -> replication.asReplica().linkHeardMs();
-                                case DOWN -> replication.asReplica().linkDownSinceMs();
-                                case NO_DATA, NEVER_SYNCED -> -1;
-                            },
-                            loop.steadyMs());
+        if (former == null) {
+            return false;
         }
+        long contactMs =
+                switch (link()) {
+                    case UP -> replication.asReplica().linkHeardMs();
+                    case DOWN -> replication.asReplica().linkDownSinceMs();
+                    case NO_DATA, NEVER_SYNCED -> -1;
+                };
+        Promotions.Cause cause =
+                observation
+                        .promotions()
+                        .promoted(
+                                former.id(), former.flags().isFailed(), contactMs, loop.steadyMs());
+        return cause != Promotions.Cause.FORCED
+                && !lossAccepted
+                && (link() == HostStatus.Link.UP || link() == HostStatus.Link.DOWN);
     }
 
     @Override
     public void beginHistory(HistoryStamp stamp) {
+        lead(stamp, hasLed && primary == null);
+    }
+
+    private void lead(HistoryStamp stamp, boolean automatically) {
         if (!repair.mayLead()) {
             return;
         }
@@ -308,7 +321,9 @@ final class ClusterOrders implements ClusterMember.Orders {
         keysToReport = true;
         hasLed = true;
         hasOwnWrites = true;
+        lossAccepted = false;
         replication.lead(stamp);
+        feed.historyBegun(automatically);
         guards.pauseForRecovery(false);
         report();
         retryHeld.run();
@@ -335,6 +350,11 @@ final class ClusterOrders implements ClusterMember.Orders {
                                 ? Promotions.Cause.PLANNED
                                 : Promotions.Cause.FORCED,
                         loop.steadyMs());
+    }
+
+    @Override
+    public void acceptingLoss() {
+        lossAccepted = true;
     }
 
     @Override

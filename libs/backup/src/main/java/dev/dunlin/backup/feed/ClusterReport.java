@@ -71,6 +71,15 @@ public record ClusterReport(List<NodeReport> primaries, @Nullable BackupExceptio
                 .collect(Collectors.toMap(node -> node.state().id(), node -> node));
     }
 
+    /// {@return the rules that continue where this standby has stopped}
+    public FeedRules rules() throws BackupException {
+        List<Cursor> cursors = new ArrayList<>();
+        for (NodeReport shard : owners()) {
+            cursors.addAll(shard.cursors());
+        }
+        return new FeedRules(cursors);
+    }
+
     /// {@return why it is not whole}
     public BackupException notWhole() {
         return problem != null

@@ -7,6 +7,7 @@ import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.Fields;
 import dev.dunlin.base.feed.Handover;
 import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.feed.SlotOrigin;
 import dev.dunlin.base.feed.StandbyPosition;
 import java.util.List;
 import java.util.SortedMap;
@@ -20,11 +21,24 @@ import java.util.stream.Stream;
 ///
 /// @param positions by feed. They cover all feeds, because any of them may take one of the slots over
 /// @param following by feed, the slots that have all of its writes up to its position
+/// @param origins where the stopped slots have stopped. Earlier releases have stored none
+/// @param kept the stopped slots that are not copied, because they may have writes that the source lacks
 public record Cursor(
         SlotSet slots,
         SortedMap<String, FeedPosition> positions,
         SortedMap<String, SlotSet> following,
-        List<StoppedSlots> stopped) {
+        List<StoppedSlots> stopped,
+        List<SlotOrigin> origins,
+        SlotSet kept) {
+    /// A cursor that does not say where its stopped slots have stopped.
+    public Cursor(
+            SlotSet slots,
+            SortedMap<String, FeedPosition> positions,
+            SortedMap<String, SlotSet> following,
+            List<StoppedSlots> stopped) {
+        this(slots, positions, following, stopped, List.of(), SlotSet.EMPTY);
+    }
+
     /// {@return the cursor of a demoted cluster, whose data equals that of the other at its promotion}
     public static Cursor ofSwitchover(Pairing promoted, long timeMs) {
         String token = Handover.ofSwitchover(SlotSet.ALL, promoted).token();
@@ -57,7 +71,12 @@ public record Cursor(
                 stopped.stream()
                         .map(stop -> stop.within(wanted))
                         .filter(stop -> !stop.slots().isEmpty())
-                        .toList());
+                        .toList(),
+                origins.stream()
+                        .map(origin -> origin.within(wanted))
+                        .filter(origin -> !origin.slots().isEmpty())
+                        .toList(),
+                kept.intersect(wanted));
     }
 
     /// {@return whether its slots have all writes of a log that gets no more}
@@ -91,7 +110,9 @@ public record Cursor(
                 fields.slots("slots"),
                 positions,
                 following,
-                fields.all("stopped", StoppedSlots::parse));
+                fields.all("stopped", StoppedSlots::parse),
+                fields.all("origin", SlotOrigin::parse),
+                fields.all("kept", SlotSet::parse).stream().reduce(SlotSet.EMPTY, SlotSet::union));
     }
 
     public static String text(List<Cursor> cursors) {
@@ -105,6 +126,7 @@ public record Cursor(
                 fields.add(
                         "feed",
                         feed + "/" + position + "/" + following.getOrDefault(feed, SlotSet.EMPTY)));
-        return fields.addAll("stopped", stopped).toString();
+        fields.addAll("stopped", stopped).addAll("origin", origins);
+        return (kept.isEmpty() ? fields : fields.add("kept", kept)).toString();
     }
 }

@@ -2,6 +2,8 @@
 package dev.dunlin.backup.feed;
 
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.LogPosition;
+import dev.dunlin.base.feed.SlotOrigin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -44,6 +46,22 @@ final class Feed {
                 .map(Ahead::position)
                 .findAny()
                 .orElseGet(this::position);
+    }
+
+    /// {@return which writes these slots have, if they follow this feed}
+    List<SlotOrigin> originsOf(String id, SlotSet slots) {
+        List<SlotOrigin> origins = new ArrayList<>();
+        for (Ahead each : ahead) {
+            FeedPosition at = each.position();
+            origins.add(
+                    new SlotOrigin(
+                            each.slots().intersect(slots),
+                            id,
+                            new LogPosition(at.history(), at.written())));
+        }
+        origins.add(new SlotOrigin(slots.minus(skipped), id, new LogPosition(history, written)));
+        origins.removeIf(origin -> origin.slots().isEmpty());
+        return origins;
     }
 
     List<Ahead> ahead() {

@@ -148,7 +148,7 @@ final class FeedInput implements Closeable {
             notices.info(
                     "warning: "
                             + primary.address()
-                            + " may lack writes of its shard's former primary, so its slots are copied again");
+                            + " may lack writes of its shard's former primary, so its slots need a new copy");
         }
         tail =
                 new LogTail(
@@ -212,8 +212,8 @@ final class FeedInput implements Closeable {
     }
 
     private void copyIfStale(NodeReport primary) throws IOException {
-        SlotSet stale = mayBeStale ? rules.stale(id) : SlotSet.EMPTY;
-        mayBeStale = !stale.isEmpty();
+        mayBeStale = mayBeStale && !rules.stale(id).isEmpty();
+        SlotSet stale = mayBeStale ? replaceable() : SlotSet.EMPTY;
         if (stale.isEmpty()) {
             return;
         }
@@ -226,6 +226,10 @@ final class FeedInput implements Closeable {
             notices.info("copying the slots " + stale + " from " + primary.address());
             copy = new SlotCopy(follower.servers(), primary.address(), follower.scratch(), notices);
         }
+    }
+
+    private SlotSet replaceable() throws IOException {
+        return sink.replaceable(rules, id, follower.source());
     }
 
     /// {@return where the snapshot was taken; null while it is downloaded, and if it is given up}
@@ -249,7 +253,7 @@ final class FeedInput implements Closeable {
         if (follower.isLoading()) {
             return false;
         }
-        SlotSet stale = rules.stale(id);
+        SlotSet stale = replaceable();
         String refusal =
                 stale.isEmpty() ? null : sink.refusesCopy(rules, stale, open.keysIn(stale));
         if (refusal != null) {

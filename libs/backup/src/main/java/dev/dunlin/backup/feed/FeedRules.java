@@ -8,6 +8,7 @@ import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.Handover;
 import dev.dunlin.base.feed.LogPosition;
+import dev.dunlin.base.feed.SlotOrigin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -46,6 +47,13 @@ public final class FeedRules {
 
     private final SortedMap<String, Feed> feeds = new TreeMap<>();
     private final List<StoppedSlots> stopped = new ArrayList<>();
+    private final List<SlotOrigin> stoppedAt = new ArrayList<>();
+
+    /// See [Cursor#kept].
+    private SlotSet kept = SlotSet.EMPTY;
+
+    /// The slots that another feed has taken over from theirs, whose mark of release was never read.
+    private SlotSet releasedUnseen = SlotSet.EMPTY;
 
     /// Counts the times that slots have stopped or begun to follow a feed, and that a feed has got another history.
     private long changes;
@@ -69,6 +77,8 @@ public final class FeedRules {
                                     position,
                                     cursor.following().getOrDefault(id, SlotSet.EMPTY)));
             stopped.addAll(cursor.stopped());
+            stoppedAt.addAll(cursor.origins());
+            kept = kept.union(cursor.kept());
         }
     }
 
@@ -124,7 +134,7 @@ public final class FeedRules {
                         ? Restart.NEW
                         : contained ? Restart.GAP : Restart.FORK;
         if (feed != null) {
-            stop(feed, feed.following, StoppedSlots.INTERRUPTED);
+            stop(log.id(), feed.following, StoppedSlots.INTERRUPTED);
         }
         long timeMs = Math.max(primary.timeMs(), feed == null ? 0 : feed.timeMs);
         feeds.put(
@@ -152,7 +162,7 @@ public final class FeedRules {
             return null;
         }
         boolean forks = feed.following.intersects(lost);
-        stop(feed, feed.following.intersect(lost), StoppedSlots.INTERRUPTED);
+        stop(log.id(), feed.following.intersect(lost), StoppedSlots.INTERRUPTED);
         feed.offset = Math.min(feed.offset, log.endOf(feed.history));
         feed.removeAhead(forked.or(each -> each.position().written() <= feed.offset));
         changes += feed.history.equals(log.history()) ? 0 : 1;
@@ -200,15 +210,29 @@ public final class FeedRules {
         SlotSet lost = feed.following.minus(feed.skipped()).minus(mark.owned());
         for (Handover handover : mark.handovers()) {
             if (handover.feed().equals(id)) {
-                stop(feed, lost.intersect(handover.slots()), handover.token());
+                stop(id, lost.intersect(handover.slots()), handover.token());
+            } else {
+                noteRelease(handover, gained);
             }
             follow(feed, gained.intersect(handover.slots()).intersect(released(handover)));
         }
-        stop(feed, lost.intersect(feed.following), StoppedSlots.NO_HANDOVER);
-        changes += mark.owned().equals(feed.claimed) ? 0 : 1;
+        stop(id, lost.intersect(feed.following), StoppedSlots.NO_HANDOVER);
+        boolean same = mark.owned().equals(feed.claimed);
+        changes += same ? 0 : 1;
         feed.claimed = mark.owned();
         feed.database = 0;
-        feed.advance(endOffset, true);
+        // A log that has lost only the reports of followers lacks no write.
+        feed.advance(endOffset, !same || !mark.handovers().isEmpty());
+    }
+
+    private void noteRelease(Handover handover, SlotSet gained) {
+        Feed source = feeds.get(handover.feed());
+        if (source != null) {
+            SlotSet slots = gained.intersect(handover.slots()).intersect(source.following);
+            source.originsOf(handover.feed(), slots).stream()
+                    .filter(origin -> origin.position().offset() <= handover.offset())
+                    .forEach(origin -> releasedUnseen = releasedUnseen.union(origin.slots()));
+        }
     }
 
     /// @param kept whether files keep the mark
@@ -258,7 +282,34 @@ public final class FeedRules {
 
     /// {@return whether the former owners of these slots have given them away, and have not just ended}
     public boolean wereReleased(SlotSet slots) {
-        return slotsOf(stop -> !stop.token().equals(StoppedSlots.INTERRUPTED)).containsAll(slots);
+        return released().containsAll(slots);
+    }
+
+    /// {@return which writes the complete slots have}
+    public List<SlotOrigin> origins() {
+        List<SlotOrigin> origins = new ArrayList<>(stoppedAt);
+        feeds.forEach((id, feed) -> origins.addAll(feed.originsOf(id, feed.following)));
+        return origins;
+    }
+
+    /// {@return the slots that their feed has given away after it had all their writes}
+    SlotSet released() {
+        return slotsOf(stop -> !stop.token().equals(StoppedSlots.INTERRUPTED));
+    }
+
+    SlotSet releasedUnseen() {
+        return releasedUnseen;
+    }
+
+    /// These slots keep their keys, and get no writes until they are copied after all.
+    public void keep(SlotSet slots) {
+        feeds.forEach(
+                (id, feed) -> stop(id, feed.following.intersect(slots), StoppedSlots.INTERRUPTED));
+        kept = kept.union(slots.intersect(complete()));
+    }
+
+    public SlotSet kept() {
+        return kept;
     }
 
     /// The keys of these slots are about to be replaced by those of a snapshot at the feed's position.
@@ -285,8 +336,10 @@ public final class FeedRules {
         }
     }
 
-    private void stop(Feed feed, SlotSet slots, String token) {
+    private void stop(String id, SlotSet slots, String token) {
         if (!slots.isEmpty()) {
+            Feed feed = feed(id);
+            stoppedAt.addAll(feed.originsOf(id, slots));
             feed.following = feed.following.minus(slots);
             stopped.add(new StoppedSlots(slots, feed.timeMs, token, true));
             changes++;
@@ -296,6 +349,10 @@ public final class FeedRules {
     private void unstop(SlotSet slots) {
         stopped.replaceAll(stop -> stop.within(slots.complement()));
         stopped.removeIf(stop -> stop.slots().isEmpty());
+        stoppedAt.replaceAll(origin -> origin.within(slots.complement()));
+        stoppedAt.removeIf(origin -> origin.slots().isEmpty());
+        kept = kept.minus(slots);
+        releasedUnseen = releasedUnseen.minus(slots);
     }
 
     // ---- What a sink stores and shows ----
@@ -332,6 +389,11 @@ public final class FeedRules {
     /// {@return up to which Unix time all of these slots have had every write} Those that were never complete do not count.
     public long timeMs(SlotSet slots) {
         return times(slots).min().orElse(0);
+    }
+
+    /// {@return the Unix time after which none of these slots has a write}
+    public long newestTimeMs(SlotSet slots) {
+        return times(slots).max().orElse(0);
     }
 
     private LongStream times(SlotSet slots) {
@@ -378,6 +440,6 @@ public final class FeedRules {
             positions.put(entry.getKey(), feed.positionOf(first));
             following.put(entry.getKey(), feed.following);
         }
-        return new Cursor(slots, positions, following, stopped).within(same);
+        return new Cursor(slots, positions, following, stopped, stoppedAt, kept).within(same);
     }
 }

@@ -6,6 +6,7 @@ import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.feed.FeedState;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -118,6 +119,19 @@ public final class Follower implements Closeable {
 
     private boolean isSteady() {
         return System.nanoTime() - steadyNs > ABSENCE_MAX.toNanos();
+    }
+
+    LossRules.Source source() {
+        Map<String, FeedState> logs = new HashMap<>();
+        primaries.forEach((id, primary) -> {
+            if (primary.feed().serves()) {
+                logs.put(id, primary.state());
+            }
+        });
+        // The reports may be older than the last call that has held this thread.
+        return new LossRules.Source(
+                logs,
+                reportNs - steadyNs > ABSENCE_MAX.toNanos() && logs.size() == primaries.size());
     }
 
     /// {@return whether it is worth waiting for a feed any longer}

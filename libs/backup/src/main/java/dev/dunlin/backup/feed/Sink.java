@@ -27,6 +27,12 @@ public interface Sink {
         return true;
     }
 
+    /// {@return the stale slots of a feed that may be copied now}
+    default SlotSet replaceable(FeedRules rules, String feed, LossRules.Source source)
+            throws IOException {
+        return rules.stale(feed);
+    }
+
     /// {@return why these slots must not be replaced by a snapshot with so many keys, or null}
     default @Nullable String refusesCopy(FeedRules rules, SlotSet slots, long keys)
             throws IOException {

@@ -4,18 +4,26 @@ package dev.dunlin.backup.standby;
 import dev.dunlin.backup.configuration.UserCopy;
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.ClusterWatch;
+import dev.dunlin.backup.feed.NodeReport;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.feed.FollowerNote;
+import dev.dunlin.base.feed.Pairing;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// The two clusters that a command is about: its own, and the one of `--from`.
 ///
 /// Thread: any.
 final class ClusterPair implements Closeable {
+    /// So many of the standby's seeds are stored on the source.
+    private static final int ADDRESSES_MAX = 3;
+
     private final ClusterWatch own;
     private final ClusterWatch other;
 
@@ -58,6 +66,33 @@ final class ClusterPair implements Closeable {
                                         : shard.report();
                             }
                         });
+    }
+
+    /// Tells the active shards where the standby is, and up to when it has their writes. {@return false while it lacks slots}
+    boolean tellSource(PairRules.Side standby) throws IOException {
+        ClusterReport report = at(standby).report();
+        PairStatus status = PairStatus.of(report);
+        if (!report.isWhole() || status.incompleteSlots() > 0) {
+            return false;
+        }
+        long untilMs =
+                status.shards().stream().mapToLong(PairStatus.Shard::appliedMs).min().orElse(0);
+        String address =
+                at(standby).servers().seeds().stream()
+                        .limit(ADDRESSES_MAX)
+                        .map(HostPort::toString)
+                        .collect(Collectors.joining(","));
+        ClusterWatch source = at(standby.opposite());
+        for (NodeReport shard : source.report().owners()) {
+            if (shard.feed().serves() && shard.pairing().role() == Pairing.Role.ACTIVE) {
+                Object[] command = {
+                    "STANDBY", "PAIR", shard.pairing(), untilMs, FollowerNote.encode(address)
+                };
+                // An earlier release refuses it, and so does a shard that takes no writes now.
+                Object _ = source.servers().ask(shard.address(), link -> link.attempt(command));
+            }
+        }
+        return true;
     }
 
     /// Copies users and stored libraries to one side. {@return what has changed}

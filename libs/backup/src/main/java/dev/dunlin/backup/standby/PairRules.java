@@ -41,7 +41,12 @@ public final class PairRules {
         /// Make the own cluster the standby, if it is empty.
         record Enroll(Pairing pairing) implements Decision {}
 
-        record Wait(String reason) implements Decision {}
+        /// @param asks whether the standby's data is at stake, so that an operator must decide
+        record Wait(String reason, boolean asks) implements Decision {
+            Wait(String reason) {
+                this(reason, false);
+            }
+        }
     }
 
     /// @param enrolls whether a cluster without a role may become the standby
@@ -155,8 +160,8 @@ public final class PairRules {
                 && !options.acceptsSource()
                 && (hasData(standby) || !ofSource.equals(Pairing.NONE))) {
             return new Decision.Wait(
-                    "the source is not the cluster that this standby has followed, or it has lost all its data. The standby keeps its data."
-                            + " Next: clusterctl standby promote to use that, or standby follow --accept-source to replace it");
+                    "the source is not the cluster that this standby has followed, or it has lost all its data. The standby keeps its data.",
+                    true);
         }
         if (!ofSource.id().equals(pairing.id()) && !ofSource.equals(Pairing.NONE)) {
             return new Decision.Change(

@@ -3,8 +3,10 @@ package dev.dunlin.backup.standby;
 
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.ClusterWatch;
+import dev.dunlin.backup.feed.FeedRules;
 import dev.dunlin.backup.feed.NodeReport;
 import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedReport;
@@ -12,12 +14,24 @@ import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.base.feed.Pairing;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The role of one cluster, and what a standby has of its source.
 ///
 /// @param uniform whether all shards have that role
 /// @param whole whether each slot has a primary that answers and serves
-public record PairStatus(Pairing pairing, boolean uniform, boolean whole, List<Shard> shards) {
+/// @param kept null unless [#read] has found such slots
+public record PairStatus(
+        Pairing pairing, boolean uniform, boolean whole, List<Shard> shards, @Nullable Kept kept) {
+    /// Slots of a standby that get no writes until an operator decides, because the source may lack some that they have.
+    ///
+    /// @param untilMs the Unix time up to which they have writes
+    public record Kept(String slots, long keys, long untilMs) {
+        public String advice() {
+            return Acceptance.advice(untilMs);
+        }
+    }
+
     /// @param appliedMs the Unix time up to which its complete slots have all writes of the source; 0 if it has none
     /// @param lagMs how long ago that was by its own clock; -1 unless it is a standby with complete slots
     public record Shard(
@@ -30,18 +44,24 @@ public record PairStatus(Pairing pairing, boolean uniform, boolean whole, List<S
             int incompleteCount) {}
 
     static PairStatus of(ClusterReport cluster) {
+        return of(cluster, null);
+    }
+
+    private static PairStatus of(ClusterReport cluster, @Nullable Kept kept) {
         return new PairStatus(
                 PairRules.roleOf(cluster),
                 PairRules.isUniform(cluster),
                 cluster.isWhole(),
-                cluster.owners().stream().map(PairStatus::shard).toList());
+                cluster.owners().stream().map(PairStatus::shard).toList(),
+                kept);
     }
 
     /// Asks the nodes. A cluster that is down is shown as far as it answers.
     public static PairStatus read(Servers servers) throws IOException {
         try (var cluster = new ClusterWatch(servers)) {
             try {
-                return of(cluster.awaitWholeBriefly());
+                ClusterReport report = cluster.awaitWholeBriefly();
+                return of(report, keptOf(cluster.servers(), report));
             } catch (BackupException e) {
                 if (!e.mayPass() || cluster.report().owners().isEmpty()) {
                     throw e;
@@ -49,6 +69,25 @@ public record PairStatus(Pairing pairing, boolean uniform, boolean whole, List<S
                 return of(cluster.report());
             }
         }
+    }
+
+    private static @Nullable Kept keptOf(Servers servers, ClusterReport cluster)
+            throws IOException {
+        if (PairRules.roleOf(cluster).role() != Pairing.Role.STANDBY) {
+            return null;
+        }
+        FeedRules rules = cluster.rules();
+        SlotSet slots = rules.kept();
+        if (slots.isEmpty()) {
+            return null;
+        }
+        long keys = 0;
+        for (NodeReport shard : cluster.owners()) {
+            try (Link link = servers.connect(shard.address())) {
+                keys += StandbySink.countKeys(link, slots.intersect(shard.feed().slots()));
+            }
+        }
+        return new Kept(slots.toString(), keys, rules.newestTimeMs(slots));
     }
 
     private static Shard shard(NodeReport node) {

@@ -4,7 +4,6 @@ package dev.dunlin.backup.standby;
 import dev.dunlin.backup.Backup;
 import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.ClusterWatch;
-import dev.dunlin.backup.feed.Cursor;
 import dev.dunlin.backup.feed.FeedRules;
 import dev.dunlin.backup.feed.Follower;
 import dev.dunlin.backup.feed.NodeReport;
@@ -20,7 +19,6 @@ import dev.dunlin.base.feed.StandbyPosition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -124,11 +122,7 @@ public final class Rejoin {
     private Outcome export(Backup.Made backup, ClusterReport active, List<NodeReport> ends)
             throws IOException {
         progress.begin("saving the unshipped writes", 0);
-        List<Cursor> cursors = new ArrayList<>();
-        for (NodeReport shard : active.owners()) {
-            cursors.addAll(shard.cursors());
-        }
-        var rules = new FeedRules(cursors);
+        FeedRules rules = active.rules();
         String path = backup.stored().name() + "/" + UNSHIPPED;
         try (Store.Upload file = store.write(path)) {
             var sink = new UnshippedWrites(file);

@@ -11,6 +11,7 @@ import dev.dunlin.backup.run.Task;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.cluster.Ids;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.feed.Pairing;
 import java.io.Closeable;
@@ -35,11 +36,17 @@ public final class StandbyFollower {
     private static final Duration CHANGE_PAUSE = Duration.ofMillis(700);
 
     private static final Duration USERS_PERIOD = Duration.ofSeconds(3);
+    private static final Duration NOTE_PERIOD = Duration.ofSeconds(5);
 
     /// @param enrolls whether a cluster without a role becomes the standby
-    /// @param acceptsSource whether a source replaces the standby's data although it seems to have lost its own
+    /// @param acceptsSource whether a source replaces the writes that the standby has now, although it lacks them; see [Acceptance]
+    /// @param acceptsUntilMs the same for slots that have no write after this Unix time; -1 for none
     /// @param approveFlush is told how many keys a cluster has that is about to become a standby, and throws to prevent that
-    public record Options(boolean enrolls, boolean acceptsSource, LongConsumer approveFlush) {}
+    public record Options(
+            boolean enrolls,
+            boolean acceptsSource,
+            long acceptsUntilMs,
+            LongConsumer approveFlush) {}
 
     private final Servers own;
     private final Servers other;
@@ -52,6 +59,9 @@ public final class StandbyFollower {
     private @Nullable StandbySession session;
     private @Nullable Task<List<ConfigItem>> users;
     private long usersNs = System.nanoTime() - USERS_PERIOD.toNanos();
+    private @Nullable Task<Boolean> note;
+    private long noteNs = System.nanoTime() - NOTE_PERIOD.toNanos();
+    private Acceptance acceptance = Acceptance.NONE;
     private volatile boolean stopping;
 
     /// @param scratch the directory for temporary files
@@ -75,9 +85,7 @@ public final class StandbyFollower {
                 Closeable _ = this::endSession) {
             requireUsable(clusters);
             progress.begin("following", 0);
-            var context =
-                    new StandbySession.Context(
-                            clusters, id, options.acceptsSource(), scratch, notices);
+            var context = new StandbySession.Context(clusters, id, scratch, notices);
             while (!stopping) {
                 try {
                     attend(context);
@@ -95,6 +103,9 @@ public final class StandbyFollower {
     private void requireUsable(ClusterPair clusters) throws IOException {
         Optional<ClusterReport> mine =
                 clusters.at(PairRules.Side.OWN).awaitWholeUnless(() -> stopping, progress, notices);
+        if (mine.isPresent()) {
+            acceptance = Acceptance.of(options, mine.get());
+        }
         if (mine.isEmpty()
                 || !PairRules.roleOf(mine.get()).equals(Pairing.NONE)
                 || !options.enrolls()) {
@@ -117,10 +128,9 @@ public final class StandbyFollower {
                 .filter(cluster -> !cluster.isWhole())
                 .flatMap(cluster -> Stream.ofNullable(cluster.problem()))
                 .forEach(notices::warn);
+        boolean accepts = acceptance.untilMs() >= 0 && acceptance.covers(newestWriteMs(mine));
         switch (PairRules.decide(
-                mine,
-                theirs,
-                new PairRules.Options(options.enrolls(), options.acceptsSource(), id))) {
+                mine, theirs, new PairRules.Options(options.enrolls(), accepts, id))) {
             case PairRules.Decision.Follow follow ->
                     follow(
                             context,
@@ -130,8 +140,16 @@ public final class StandbyFollower {
             case PairRules.Decision.Change(List<PairRules.RoleChange> changes) ->
                     change(clusters, changes);
             case PairRules.Decision.Enroll(Pairing pairing) -> enroll(clusters, mine, pairing);
-            case PairRules.Decision.Wait(String reason) -> await(reason);
+            case PairRules.Decision.Wait(String reason, boolean asks) ->
+                    await(
+                            asks
+                                    ? reason + " Next: " + Acceptance.advice(newestWriteMs(mine))
+                                    : reason);
         }
+    }
+
+    private static long newestWriteMs(ClusterReport standby) throws BackupException {
+        return standby.rules().newestTimeMs(SlotSet.ALL);
     }
 
     private void await(String reason) {
@@ -192,7 +210,7 @@ public final class StandbyFollower {
             endSession();
         }
         if (session == null && standby.isWhole()) {
-            session = new StandbySession(context, order, standby);
+            session = new StandbySession(context, order, acceptance, standby);
         }
         progress.detail(PairStatus.of(standby).summary());
         if (session != null) {
@@ -203,10 +221,24 @@ public final class StandbyFollower {
                 throw BackupException.of(e);
             }
             if (session.isFollowing() && order.changes().isEmpty()) {
+                tellSource(context.clusters(), order.standby());
                 copyUsers(context.clusters(), order.standby());
             }
         }
         change(context.clusters(), order.changes());
+    }
+
+    private void tellSource(ClusterPair clusters, PairRules.Side standby) throws IOException {
+        Task<Boolean> last = note;
+        if (last == null && System.nanoTime() - noteNs >= NOTE_PERIOD.toNanos()) {
+            note = new Task<>(() -> clusters.tellSource(standby));
+        } else if (last != null && last.isDone()) {
+            note = null;
+            long triedNs = noteNs;
+            // Also after a failure.
+            noteNs = System.nanoTime();
+            noteNs = last.result() ? noteNs : triedNs;
+        }
     }
 
     private void copyUsers(ClusterPair clusters, PairRules.Side standby) throws IOException {
@@ -231,6 +263,10 @@ public final class StandbyFollower {
         if (users != null) {
             users.close();
             users = null;
+        }
+        if (note != null) {
+            note.close();
+            note = null;
         }
     }
 }

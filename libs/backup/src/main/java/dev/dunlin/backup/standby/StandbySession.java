@@ -2,7 +2,6 @@
 package dev.dunlin.backup.standby;
 
 import dev.dunlin.backup.feed.ClusterReport;
-import dev.dunlin.backup.feed.Cursor;
 import dev.dunlin.backup.feed.FeedRules;
 import dev.dunlin.backup.feed.Follower;
 import dev.dunlin.backup.feed.NodeReport;
@@ -16,7 +15,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,22 +34,23 @@ final class StandbySession implements Closeable {
     ///
     /// @param id names the process in the versions of positions
     /// @param scratch the directory for temporary files
-    record Context(
-            ClusterPair clusters,
-            String id,
-            boolean acceptsSource,
-            Path scratch,
-            Notices notices) {}
+    record Context(ClusterPair clusters, String id, Path scratch, Notices notices) {}
 
     private final Context context;
     private final PairRules.Decision.Follow order;
+    private final Acceptance acceptance;
     private final Map<HostPort, SlotSet> layout;
     private final Task<Boolean> task;
     private volatile boolean following;
 
-    StandbySession(Context context, PairRules.Decision.Follow order, ClusterReport standby) {
+    StandbySession(
+            Context context,
+            PairRules.Decision.Follow order,
+            Acceptance acceptance,
+            ClusterReport standby) {
         this.context = context;
         this.order = order;
+        this.acceptance = acceptance;
         this.layout = layoutOf(standby);
         this.task = new Task<>(() -> follow(standby));
     }
@@ -83,30 +82,42 @@ final class StandbySession implements Closeable {
             List<ShardLink> shards =
                     ShardLink.openAll(
                             context.clusters().at(order.standby()).servers(), standby, open);
-            awaitOnlyFollower(shards);
-            List<Cursor> cursors = new ArrayList<>();
-            for (ShardLink shard : shards) {
-                cursors.addAll(shard.report().cursors());
+            if (!endsAWait(reportOf(shards))) {
+                awaitOnlyFollower(shards);
             }
-            boolean accepts = context.acceptsSource() && order.standby() == PairRules.Side.OWN;
+            ClusterReport stored = reportOf(shards);
             var sink =
                     new StandbySink(
                             shards,
                             order.pairing(),
                             context.id() + "-" + Long.toHexString(System.nanoTime()),
-                            accepts,
+                            order.standby() == PairRules.Side.OWN
+                                    ? acceptance
+                                    : Acceptance.ofRemote(stored),
                             context.notices());
             following = true;
             open.add(
                             new Follower(
                                     context.clusters().at(order.standby().opposite()),
-                                    new FeedRules(cursors),
+                                    stored.rules(),
                                     sink,
                                     context.scratch(),
                                     context.notices()))
                     .run();
             return true;
         }
+    }
+
+    private static ClusterReport reportOf(List<ShardLink> shards) {
+        return ClusterReport.of(shards.stream().map(ShardLink::report).toList(), null);
+    }
+
+    /// {@return whether this follower may replace slots that the working one keeps} It then takes over at once.
+    private boolean endsAWait(ClusterReport standby) throws IOException {
+        FeedRules rules = standby.rules();
+        return order.standby() == PairRules.Side.OWN
+                && !rules.kept().isEmpty()
+                && acceptance.covers(rules.newestTimeMs(rules.kept()));
     }
 
     /// Two followers would do no harm, but each would make the other start over.

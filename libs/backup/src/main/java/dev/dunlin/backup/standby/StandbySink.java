@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import dev.dunlin.backup.feed.Change;
 import dev.dunlin.backup.feed.Cursor;
 import dev.dunlin.backup.feed.FeedRules;
+import dev.dunlin.backup.feed.LossRules;
 import dev.dunlin.backup.feed.Sink;
 import dev.dunlin.backup.feed.Write;
 import dev.dunlin.backup.run.BackupException;
@@ -20,6 +21,7 @@ import dev.dunlin.base.feed.StandbyPosition;
 import dev.dunlin.formats.rdb.ValueCommands;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,21 +65,24 @@ final class StandbySink implements Sink {
     private final Shard[] owners = new Shard[Slot.COUNT];
     private final Pairing pairing;
     private final String versionPrefix;
-    private final boolean acceptsSource;
+    private final Acceptance acceptance;
     private final Notices notices;
     private long batches;
+
+    /// By feed, the slots that are kept and what was said about them. Their keys are counted only once.
+    private final Map<String, Map.Entry<SlotSet, String>> refusals = new LinkedHashMap<>();
 
     /// @param versionPrefix differs from that of any other sink
     StandbySink(
             List<ShardLink> links,
             Pairing pairing,
             String versionPrefix,
-            boolean acceptsSource,
+            Acceptance acceptance,
             Notices notices) {
         this.shards = links.stream().map(Shard::new).toList();
         this.pairing = pairing;
         this.versionPrefix = versionPrefix;
-        this.acceptsSource = acceptsSource;
+        this.acceptance = acceptance;
         this.notices = notices;
         shards.forEach(shard -> shard.slots.forEach(slot -> owners[slot] = shard));
     }
@@ -150,7 +155,8 @@ final class StandbySink implements Sink {
                                         shard.slots,
                                         rules.timeMs(complete),
                                         shard.slots.minus(complete),
-                                        Cursor.text(rules.cursors(shard.slots)))));
+                                        acceptance.addTo(
+                                                Cursor.text(rules.cursors(shard.slots))))));
         List<byte[]> batch =
                 ValueCommands.words(
                         "STANDBY", "APPLY", pairing, shard.version, shard.slots, position);
@@ -176,29 +182,71 @@ final class StandbySink implements Sink {
     }
 
     @Override
-    public @Nullable String refusesCopy(FeedRules rules, SlotSet slots, long keys)
+    public SlotSet replaceable(FeedRules rules, String feed, LossRules.Source source)
             throws IOException {
-        if (acceptsSource) {
-            return null;
+        LossRules.Verdict verdict = LossRules.judge(rules, feed, source);
+        SlotSet lacking = verdict.lacking();
+        if (lacking.isEmpty() || acceptance.covers(rules.newestTimeMs(lacking))) {
+            refusals.remove(feed);
+            return verdict.harmless().union(lacking);
         }
-        SlotSet copied = slots.intersect(rules.everComplete());
-        long present = 0;
-        for (Shard shard : shards) {
-            present += countKeys(shard.link, copied.intersect(shard.slots));
+        var refusal = refusals.get(feed);
+        if (refusal == null || !refusal.getKey().equals(lacking)) {
+            String reason =
+                    "the source may lack writes of the slots "
+                            + lacking
+                            + ", and no automatic failover explains that. The standby has "
+                            + countKeys(lacking)
+                            + " keys there, with the writes up to "
+                            + Instant.ofEpochMilli(rules.newestTimeMs(lacking));
+            refusal = Map.entry(lacking, keep(rules, lacking, reason));
+            refusals.put(feed, refusal);
         }
-        return !PairRules.looksEmptied(keys, present, rules.wereReleased(slots))
-                ? null
-                : "the source has "
-                        + keys
-                        + " keys in the slots "
-                        + slots
-                        + ", and the standby has "
-                        + present
-                        + ". The source may have lost its data, so these slots keep their keys"
-                        + " and get no more writes. Next: clusterctl standby promote to use them, or standby follow --accept-source to replace them";
+        notices.repeated("warning: " + refusal.getValue());
+        return verdict.harmless();
     }
 
-    private static long countKeys(Link link, SlotSet slots) throws IOException {
+    /// The logs cannot show every loss, so the number of keys is checked too.
+    @Override
+    public @Nullable String refusesCopy(FeedRules rules, SlotSet slots, long keys)
+            throws IOException {
+        if (acceptance.covers(rules.newestTimeMs(slots))) {
+            return null;
+        }
+        long present = countKeys(slots.intersect(rules.everComplete()));
+        return !PairRules.looksEmptied(keys, present, rules.wereReleased(slots))
+                ? null
+                : keep(
+                        rules,
+                        slots,
+                        "the source has "
+                                + keys
+                                + " keys in the slots "
+                                + slots
+                                + ", and the standby has "
+                                + present
+                                + ". The source may have lost its data");
+    }
+
+    /// {@return what the operator must know}
+    private String keep(FeedRules rules, SlotSet slots, String reason) {
+        rules.keep(slots);
+        return reason
+                + ". These slots keep their keys, and get no more writes."
+                + (acceptance.untilMs() < 0 ? "" : " The loss that was accepted is an earlier one.")
+                + " Next: "
+                + Acceptance.advice(rules.newestTimeMs(slots));
+    }
+
+    private long countKeys(SlotSet slots) throws IOException {
+        long keys = 0;
+        for (Shard shard : shards) {
+            keys += countKeys(shard.link, slots.intersect(shard.slots));
+        }
+        return keys;
+    }
+
+    static long countKeys(Link link, SlotSet slots) throws IOException {
         long keys = 0;
         for (int database :
                 slots.isEmpty() ? Set.<Integer>of() : link.info().databases().keySet()) {

@@ -21,6 +21,7 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -56,6 +57,11 @@ class FeedSimulationTest {
         private final Map<String, SlotSet> loading = new HashMap<>();
         private final List<Write.OnKeys> pending = new ArrayList<>();
         private int copies;
+
+        /// Whether a copy needs no proof, as after `--accept-source`.
+        private boolean trustsSource;
+
+        private boolean afterDisaster;
 
         World(RandomGenerator random, Mode mode) {
             this.random = random;
@@ -93,6 +99,89 @@ class FeedSimulationTest {
                                         .isEqualTo(source.owners.get(slot).data(slot)));
             }
             return copies;
+        }
+
+        /// Loses writes of a shard other than by an automatic failover, while the follower runs or is away.
+        ///
+        /// @return whether the standby has kept slots
+        boolean runIntoDisaster() {
+            settle();
+            IntStream.range(0, 20).forEach(_ -> step(random.nextInt(32)));
+            source.endMigration();
+            settle();
+            for (int write = 0; write < 20; write++) {
+                source.write();
+                if (random.nextBoolean()) {
+                    follow(source.anyShard());
+                }
+            }
+            if (random.nextBoolean()) {
+                settle();
+            }
+            breakStandby(2);
+            Map<Integer, List<Integer>> before = standbyData();
+            SimulatedSource.Shard lost = source.anyShard();
+            int records = random.nextInt(6);
+            int kind = random.nextInt(3);
+            if (kind == 0) {
+                source.fork(lost, records, false);
+            } else {
+                source.recover(lost, records, kind == 1);
+            }
+            afterDisaster = true;
+            Map<Integer, List<Integer>> left = sourceData();
+            boolean migrates = random.nextBoolean();
+            for (int step = random.nextInt(20); step > 0; step--) {
+                // Later events must not hide the loss.
+                switch (random.nextInt(6)) {
+                    case 0 -> source.failOver(source.anyShard(), 0);
+                    case 1, 2 -> source.write();
+                    default -> {
+                        if (migrates) {
+                            source.migrate();
+                        }
+                    }
+                }
+            }
+            source.endMigration();
+            settle();
+            breakStandby(2);
+            settle();
+
+            before.forEach((slot, had) -> {
+                assertThat(standbyData().get(slot))
+                        .as("writes of slot %d are destroyed", slot)
+                        .containsAll(had);
+                if (!rules.kept().contains(slot)) {
+                    assertThat(left.get(slot)).containsAll(had);
+                    assertThat(standbyData().get(slot)).isEqualTo(sourceData().get(slot));
+                }
+            });
+            if (records == 0 && (kind == 0 || (kind == 1 && !migrates))) {
+                assertThat(rules.kept()).as("nothing was lost").isEqualTo(SlotSet.EMPTY);
+            }
+            boolean kept = !rules.kept().isEmpty();
+            trustsSource = true;
+            settle();
+            assertThat(standbyData()).isEqualTo(sourceData());
+            assertThat(rules.kept()).isEqualTo(SlotSet.EMPTY);
+            return kept;
+        }
+
+        private Map<Integer, List<Integer>> standbyData() {
+            Map<Integer, List<Integer>> data = new HashMap<>();
+            standby.stream()
+                    .map(List::getLast)
+                    .forEach(shard ->
+                            shard.slots().forEach(slot -> data.put(slot, dataOf(shard, slot))));
+            return data;
+        }
+
+        private Map<Integer, List<Integer>> sourceData() {
+            Map<Integer, List<Integer>> data = new HashMap<>();
+            IntStream.range(0, SimulatedSource.SLOTS)
+                    .forEach(slot -> data.put(slot, source.owners.get(slot).data(slot)));
+            return data;
         }
 
         private void step(int dice) {
@@ -189,6 +278,11 @@ class FeedSimulationTest {
                 return true;
             }
             SlotSet stale = rules.stale(shard.id);
+            if (!stale.isEmpty() && !trustsSource) {
+                LossRules.Verdict verdict = LossRules.judge(rules, shard.id, source.reports());
+                stale = verdict.harmless();
+                rules.keep(verdict.lacking());
+            }
             if (!stale.isEmpty() && loading.isEmpty()) {
                 copies++;
                 rules.beginCopy(shard.id, stale);
@@ -216,10 +310,24 @@ class FeedSimulationTest {
                 if (change != null) {
                     change.writes().forEach(write -> pending.add((Write.OnKeys) write));
                 }
-            } else if (rules.awaitedFeed(feed, mark) == null
+            } else if (!mayProgress(rules.awaitedFeed(feed, mark))
                     || (mode == Mode.LOSSY && random.nextInt(20) == 0)) {
                 rules.onState(feed, endOffset, FeedState.parse(mark.toString()));
             }
+        }
+
+        /// A wait for a shard that is gone, or for a mark that it has lost, ends.
+        private boolean mayProgress(@Nullable String awaited) {
+            return awaited != null
+                    && !(afterDisaster
+                            && source.shards.stream()
+                                    .noneMatch(shard ->
+                                            shard.id.equals(awaited) && !isReadToItsEnd(shard)));
+        }
+
+        private boolean isReadToItsEnd(SimulatedSource.Shard shard) {
+            return connected.contains(shard.id)
+                    && requireNonNull(rules.position(shard.id)).offset() >= shard.log.size();
         }
 
         /// The number of the write stands in the place of the database.
@@ -284,6 +392,32 @@ class FeedSimulationTest {
         Seeds.forEach(SEEDS, random -> copies.addAndGet(new World(random, Mode.LOSSY).run()));
 
         assertThat(copies).hasPositiveValue();
+    }
+
+    @Test
+    void givenASourceThatLosesWritesOtherwise_whenFollowed_thenTheStandbyKeepsThemUntilTold() {
+        var questions = new AtomicInteger();
+
+        Seeds.forEach(
+                SEEDS,
+                random ->
+                        questions.addAndGet(
+                                new World(random, Mode.LOSSLESS).runIntoDisaster() ? 1 : 0));
+
+        assertThat(questions).hasValueBetween(1, SEEDS - 1);
+    }
+
+    @Test
+    void givenAStandbyThatCopiesUnasked_whenSimulated_thenTheLossIsFound() {
+        assertThatThrownBy(() ->
+                        IntStream.range(0, 20)
+                                .forEach(seed -> {
+                                    var world =
+                                            new World(new SplittableRandom(seed), Mode.LOSSLESS);
+                                    world.trustsSource = true;
+                                    world.runIntoDisaster();
+                                }))
+                .hasMessageContaining("are destroyed");
     }
 
     @ParameterizedTest

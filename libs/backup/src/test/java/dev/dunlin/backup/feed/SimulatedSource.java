@@ -6,12 +6,14 @@ import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.Handover;
 import dev.dunlin.base.feed.LogPosition;
+import dev.dunlin.base.feed.SlotOrigin;
 import dev.dunlin.base.feed.StandbyPosition;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -216,8 +218,41 @@ final class SimulatedSource {
         }
     }
 
+    LossRules.Source reports() {
+        return new LossRules.Source(
+                shards.stream().collect(Collectors.toMap(shard -> shard.id, shard -> shard.state)),
+                true);
+    }
+
+    /// The shard is gone, and a new one gets its slots with the data of one of its earlier records.
+    ///
+    /// @param fromArchive whether the new shard is told how far that data goes
+    void recover(Shard lost, int records, boolean fromArchive) {
+        endMigration();
+        SlotSet slots = slotsOf(lost);
+        int offset = Math.max(lost.replicated, lost.log.size() - records);
+        var spare = new Shard(name());
+        shards.set(shards.indexOf(lost), spare);
+        slots.forEach(slot -> {
+            owners.set(slot, spare);
+            lost.data(slot, offset).forEach(write -> spare.log.add(new Entry(slot, write, null)));
+        });
+        if (fromArchive) {
+            var loaded =
+                    new SlotOrigin(slots, lost.id, new LogPosition(lost.state.history(), offset));
+            spare.store(spare.state.noting(spare.state.notes().recovering(List.of(loaded))));
+        }
+        spare.refresh();
+        spare.replicated = spare.log.size();
+    }
+
     /// @param lost how many records the new primary may lack
     void failOver(Shard shard, int lost) {
+        fork(shard, lost, true);
+    }
+
+    /// @param automatic false for a restart from old files, or a forced takeover
+    void fork(Shard shard, int lost, boolean automatic) {
         shard.log
                 .subList(Math.max(shard.replicated, shard.log.size() - lost), shard.log.size())
                 .clear();
@@ -232,7 +267,9 @@ final class SimulatedSource {
                 shard.state
                         .owning(slotsOf(shard), moving)
                         .continued(
-                                name(), new LogPosition(shard.state.history(), shard.log.size())));
+                                name(),
+                                new LogPosition(shard.state.history(), shard.log.size()),
+                                automatic));
         shard.replicated = shard.log.size();
         endMigration();
         shard.refresh();

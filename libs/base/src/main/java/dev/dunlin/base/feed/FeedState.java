@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.feed;
 
+import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.SlotSet;
 import java.util.List;
 import java.util.stream.Stream;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param since the mark before which the log has owned no slot, or had its promotion. A follower that does not know the feed begins there
 /// @param history the replication id under which this state was logged
 /// @param ancestors where earlier histories of this log have ended, the newest first
+/// @param automatic the histories among these that an automatic failover has ended, or a running primary, which loses nothing
 /// @param archivedMs up to which Unix time an archive has the writes; 0 without an archive
 public record FeedState(
         String id,
@@ -24,12 +26,14 @@ public record FeedState(
         LogPosition since,
         String history,
         List<LogPosition> ancestors,
+        List<String> automatic,
         Pairing pairing,
-        long archivedMs) {
+        long archivedMs,
+        FeedNotes notes) {
     public static final FeedState OFF = of("", "");
 
     /// A follower can continue after so many failovers and restarts that it has not seen.
-    private static final int ANCESTORS_MAX = 8;
+    public static final int ANCESTORS_MAX = 8;
 
     /// {@return the state of a new feed}
     public static FeedState of(String id, String history) {
@@ -40,8 +44,10 @@ public record FeedState(
                 new LogPosition(history, 0),
                 history,
                 List.of(),
+                List.of(),
                 Pairing.NONE,
-                0);
+                0,
+                FeedNotes.NONE);
     }
 
     public boolean isOn() {
@@ -82,29 +88,82 @@ public record FeedState(
         return handovers.stream().map(Handover::slots).reduce(SlotSet.EMPTY, SlotSet::union);
     }
 
-    /// {@return the state under a new replication id}
+    /// {@return the state under a new replication id, after a restart or an operator's order}
     ///
     /// @param fork where the history before it has ended; null if the new one continues none
     public FeedState continued(String newHistory, @Nullable LogPosition fork) {
+        return continued(newHistory, fork, false);
+    }
+
+    /// @param automatically whether an automatic failover or a running primary has begun the new history
+    public FeedState continued(
+            String newHistory, @Nullable LogPosition fork, boolean automatically) {
         List<LogPosition> known =
                 fork == null
                         ? List.of()
                         : Stream.concat(Stream.of(fork), ancestors.stream())
                                 .limit(ANCESTORS_MAX)
                                 .toList();
-        return new FeedState(id, owned, handovers, since, newHistory, known, pairing, archivedMs);
+        List<String> ended =
+                known.stream()
+                        .filter(end ->
+                                end.equals(fork)
+                                        ? automatically
+                                        : automatic.contains(end.history()))
+                        .map(LogPosition::history)
+                        .toList();
+        return new FeedState(
+                id, owned, handovers, since, newHistory, known, ended, pairing, archivedMs, notes);
     }
 
     public FeedState beginningAt(LogPosition mark) {
-        return new FeedState(id, owned, handovers, mark, history, ancestors, pairing, archivedMs);
+        return new FeedState(
+                id,
+                owned,
+                handovers,
+                mark,
+                history,
+                ancestors,
+                automatic,
+                pairing,
+                archivedMs,
+                notes);
     }
 
+    /// With another role or generation, what was noted about the standby is void.
     public FeedState paired(Pairing next) {
-        return new FeedState(id, owned, handovers, since, history, ancestors, next, archivedMs);
+        FeedNotes valid = next.equals(pairing) ? notes : notes.withStandby(FollowerNote.NONE);
+        return new FeedState(
+                id,
+                owned,
+                handovers,
+                since,
+                history,
+                ancestors,
+                automatic,
+                next,
+                archivedMs,
+                valid);
     }
 
     public FeedState archived(long untilMs) {
-        return new FeedState(id, owned, handovers, since, history, ancestors, pairing, untilMs);
+        return new FeedState(
+                id, owned, handovers, since, history, ancestors, automatic, pairing, untilMs,
+                notes);
+    }
+
+    public FeedState noting(FeedNotes next) {
+        return new FeedState(
+                id,
+                owned,
+                handovers,
+                since,
+                history,
+                ancestors,
+                automatic,
+                pairing,
+                archivedMs,
+                next);
     }
 
     /// {@return up to which offset this log contains a history; -1 if it is not known to contain any of it}
@@ -118,12 +177,32 @@ public record FeedState(
                         .orElse(-1);
     }
 
+    /// {@return whether only automatic failovers can have lost writes of a history}
+    ///
+    /// A history that is no ancestor had not reached the replica that was elected. Then each fork since its epoch must be automatic.
+    public boolean hasLeftAutomatically(String other) {
+        if (endOf(other) >= 0) {
+            return automatic.contains(other);
+        }
+        long epoch = HistoryStamp.ofReplicationId(other).epoch();
+        for (LogPosition end : ancestors) {
+            if (!automatic.contains(end.history())) {
+                return false;
+            }
+            if (HistoryStamp.ofReplicationId(end.history()).epoch() < epoch) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private List<Handover> adding(Handover handover) {
         return Stream.concat(handovers.stream(), Stream.of(handover)).toList();
     }
 
     private FeedState with(SlotSet slots, List<Handover> valid) {
-        return new FeedState(id, slots, valid, since, history, ancestors, pairing, archivedMs);
+        return new FeedState(
+                id, slots, valid, since, history, ancestors, automatic, pairing, archivedMs, notes);
     }
 
     /// @throws IllegalArgumentException if it is not a text of [#toString]
@@ -139,23 +218,28 @@ public record FeedState(
                 LogPosition.parse(fields.text("since")),
                 fields.text("history"),
                 fields.all("ancestor", LogPosition::parse),
+                fields.all("automatic", String::valueOf),
                 Pairing.parse(fields.text("pairing")),
-                fields.number("archived"));
+                fields.number("archived"),
+                FeedNotes.of(fields));
     }
 
     @Override
     public String toString() {
-        return !isOn()
-                ? ""
-                : new Fields()
+        if (!isOn()) {
+            return "";
+        }
+        Fields fields =
+                new Fields()
                         .add("id", id)
                         .add("owned", owned)
                         .addAll("handover", handovers)
                         .add("since", since)
                         .add("history", history)
                         .addAll("ancestor", ancestors)
+                        .addAll("automatic", automatic)
                         .add("pairing", pairing)
-                        .add("archived", archivedMs)
-                        .toString();
+                        .add("archived", archivedMs);
+        return notes.addTo(fields).toString();
     }
 }

@@ -11,9 +11,16 @@ import java.util.stream.Stream;
 /// @param lagMs how old the newest write of the source is that a standby is sure to have; -1 on another role, or without a complete slot
 /// @param incompleteSlots how many slots of a standby lack keys
 /// @param archiveLagMs the same as `lagMs` for the archive; -1 without one
+/// @param standby what an active shard was told about its standby
 public record FeedStatus(
-        Pairing.Role role, long generation, long lagMs, int incompleteSlots, long archiveLagMs) {
-    public static final FeedStatus NONE = new FeedStatus(Pairing.Role.NONE, 0, -1, 0, -1);
+        Pairing.Role role,
+        long generation,
+        long lagMs,
+        int incompleteSlots,
+        long archiveLagMs,
+        FollowerNote standby) {
+    public static final FeedStatus NONE =
+            new FeedStatus(Pairing.Role.NONE, 0, -1, 0, -1, FollowerNote.NONE);
 
     private static final String ROLE = "standby_role";
     private static final String GENERATION = "standby_generation";
@@ -29,14 +36,15 @@ public record FeedStatus(
                 state.pairing().generation(),
                 age(standby ? position.timeMs(state.owned()) : 0, unixMs),
                 standby ? position.incomplete(state.owned()).count() : 0,
-                age(state.owned().isEmpty() ? 0 : state.archivedMs(), unixMs));
+                age(state.owned().isEmpty() ? 0 : state.archivedMs(), unixMs),
+                state.notes().standby());
     }
 
     private static long age(long timeMs, long unixMs) {
         return timeMs == 0 ? -1 : Math.max(0, unixMs - timeMs);
     }
 
-    /// {@return the status that a node's INFO reports}
+    /// {@return the status that a node's INFO reports, without its [#standby]} See [FollowerNote#standbyOf].
     public static FeedStatus of(Map<String, String> info) {
         Pairing.Role role =
                 Stream.of(Pairing.Role.values())
@@ -48,7 +56,8 @@ public record FeedStatus(
                 Info.number(info, GENERATION, 0),
                 Info.number(info, LAG, -1),
                 (int) Info.number(info, INCOMPLETE, 0),
-                Info.number(info, ARCHIVE_LAG, -1));
+                Info.number(info, ARCHIVE_LAG, -1),
+                FollowerNote.NONE);
     }
 
     /// {@return the fields of INFO; none without a standby and an archive}
@@ -65,6 +74,7 @@ public record FeedStatus(
         if (archiveLagMs >= 0) {
             fields.put(ARCHIVE_LAG, Long.toString(archiveLagMs));
         }
+        fields.putAll(standby.fields());
         return fields;
     }
 }

@@ -11,8 +11,11 @@ import static dev.dunlin.node.command.args.Flag.NO_MULTI;
 import static dev.dunlin.node.command.args.Flag.SKIP_SLOWLOG;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
+import dev.dunlin.base.feed.FeedNotes;
 import dev.dunlin.base.feed.FeedReport;
+import dev.dunlin.base.feed.FollowerNote;
 import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.feed.SlotOrigin;
 import dev.dunlin.base.feed.StandbyPosition;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Command;
@@ -29,6 +32,7 @@ import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.FeedData;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /// CHANGEFEED and STANDBY, which `clusterctl archive` and `clusterctl standby` send (ADR 63).
 ///
@@ -54,14 +58,14 @@ public final class FeedCommands {
                 command("changefeed|archived",   3,    FeedCommands::archived, "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE),
                 command("changefeed|help",       2,    FeedCommands::feedHelp, "",       LOADING, STALE),
                 command("changefeed|off",        2,    FeedCommands::off,      "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts(),
-                command("changefeed|on",         2,    FeedCommands::on,       "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts(),
+                command("changefeed|on",        -2,    FeedCommands::on,       "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts(),
                 command("changefeed|state",      2,    FeedCommands::state,    "",       ADMIN, NOSCRIPT, NO_MULTI, STALE))),
             container("standby", -2, "", List.of(
                 command("standby|apply",        -6,    StandbyBatch::apply,    "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE, SKIP_SLOWLOG).runningScripts(),
                 command("standby|clear",         4,    StandbyBatch::clear,    "",       ADMIN, NOSCRIPT, MAY_REPLICATE),
                 command("standby|demote",        3,    FeedCommands::demote,   "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts(),
                 command("standby|help",          2,    FeedCommands::standbyHelp, "",    LOADING, STALE),
-                command("standby|pair",          3,    FeedCommands::pair,     "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts(),
+                command("standby|pair",         -3,    FeedCommands::pair,     "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts(),
                 command("standby|role",         -4,    FeedCommands::role,     "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts())));
     }
     // spotless:on
@@ -131,7 +135,21 @@ public final class FeedCommands {
     }
 
     private static void on(CommandContext ctx, Args args, ReplyWriter reply) {
-        changeable(ctx).switchOn();
+        CommandException.check(
+                args.count() == 2
+                        || (args.is(2, "recovered")
+                                && args.count() > 3
+                                && args.count() <= 3 + FeedNotes.RECOVERED_MAX),
+                RespError.SYNTAX);
+        List<SlotOrigin> recovered =
+                IntStream.range(3, args.count())
+                        .mapToObj(argument -> parsed(args, argument, SlotOrigin::parse))
+                        .toList();
+        ChangeFeed feed = changeable(ctx);
+        feed.switchOn();
+        if (!recovered.isEmpty()) {
+            feed.note(notes -> notes.recovering(recovered));
+        }
         changed(ctx, reply);
     }
 
@@ -155,7 +173,22 @@ public final class FeedCommands {
     private static void pair(CommandContext ctx, Args args, ReplyWriter reply) {
         Pairing next = parsed(args, 2, Pairing::parse);
         CommandException.check(next.role() == Pairing.Role.ACTIVE, RespError.SYNTAX);
-        changeRole(ctx, pairing(ctx).equals(Pairing.NONE), next, StandbyPosition.NONE, reply);
+        if (args.count() > 3) {
+            noteStandby(ctx, args, next, reply);
+        } else {
+            changeRole(ctx, pairing(ctx).equals(Pairing.NONE), next, StandbyPosition.NONE, reply);
+        }
+    }
+
+    /// It is a form of PAIR, so that the rights of an existing link user allow it.
+    private static void noteStandby(
+            CommandContext ctx, Args args, Pairing expected, ReplyWriter reply) {
+        CommandException.check(args.count() == 5, RespError.SYNTAX);
+        var standby = new FollowerNote(parsed(args, 4, FollowerNote::decode), args.longAt(3));
+        ChangeFeed feed = changeable(ctx);
+        CommandException.check(pairing(ctx).equals(expected), OTHER_ROLE);
+        feed.note(notes -> notes.withStandby(standby));
+        reply.ok();
     }
 
     /// Stops the writes of an active shard, for a switchover or because the other cluster has a later generation.
@@ -211,8 +244,8 @@ public final class FeedCommands {
                 List.of(
                         "STATE",
                         "    Return the state of this shard's change feed. clusterctl archive and clusterctl standby read it.",
-                        "ON",
-                        "    Log times and the owners of slots, and keep a longer backlog.",
+                        "ON [RECOVERED <origin> ...]",
+                        "    Log times and the owners of slots, and keep a longer backlog. RECOVERED records which writes of a lost shard were loaded.",
                         "OFF",
                         "    Stop that. The shard must have no role in a pair of clusters.",
                         "ARCHIVED <unix-time-milliseconds>",
@@ -226,8 +259,8 @@ public final class FeedCommands {
                 reply,
                 "STANDBY",
                 List.of(
-                        "PAIR <pairing>",
-                                "    Make a shard without a role a part of an active cluster. clusterctl standby sends these subcommands.",
+                        "PAIR <pairing> [<unix-time-milliseconds> <address>]",
+                                "    Make a shard without a role a part of an active cluster, or record how far its standby is. clusterctl standby sends these subcommands.",
                         "DEMOTE <pairing>", "    Stop the writes of an active shard.",
                         "ROLE <expected-pairing> <pairing> [<position>]",
                                 "    Give the shard any other role.",
