@@ -35,6 +35,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Exit status: 1 if a node replied with an error or did not answer.",
+            "A replica's READONLY is no failure, unless you name only --replicas.",
             "",
             "Examples:",
             "  clusterctl call --primaries DBSIZE",
@@ -95,7 +96,11 @@ final class CallCommand implements Callable<Integer> {
             List<NodeReply> nodes =
                     connection.call(c -> c.nodes().call(request.build())).getNodesList();
             session.print(common.output, ReplyView.text(nodes), ReplyView.document(nodes));
-            long failed = nodes.stream().filter(node -> node.getReply().hasError()).count();
+            long failed =
+                    nodes.stream()
+                            .filter(node ->
+                                    node.getReply().hasError() && !getsItFromItsPrimary(node))
+                            .count();
             if (failed > 0) {
                 throw new CliException(
                         ExitCode.FAILED,
@@ -137,6 +142,13 @@ final class CallCommand implements Callable<Integer> {
                     "nothing was changed",
                     "the same with --yes");
         }
+    }
+
+    /// A write for all nodes reaches the replicas by replication.
+    private boolean getsItFromItsPrimary(NodeReply node) {
+        return primaries == replicas
+                && node.getRole() == NodeRole.NODE_ROLE_REPLICA
+                && node.getReply().getError().startsWith("READONLY");
     }
 
     private String readStdin() {

@@ -460,6 +460,9 @@ abstract class LocalClusterContract {
                 .isTrue();
         assertThat(failed.status()).isEqualTo(ExitCode.FAILED.status());
         assertThat(failed.err()).contains("failed on 6 of 6 nodes");
+        assertThat(cluster.ok("call", "FUNCTION", "FLUSH").out()).contains("READONLY");
+        assertThat(cluster.cli().run("call", "--replicas", "FUNCTION", "FLUSH").status())
+                .isEqualTo(ExitCode.FAILED.status());
         assertThat(cluster.ok("call", "--dry-run", "--replicas", "SHUTDOWN").out()).hasLineCount(3);
     }
 
