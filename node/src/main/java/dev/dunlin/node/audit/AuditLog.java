@@ -21,17 +21,22 @@ public final class AuditLog {
     private final @Nullable AuditWriter writer;
     private final InstantSource clock;
     private final RepeatRules repeats = new RepeatRules();
+
+    /// Null unless logins are recorded. They have a limit of their own, so that they crowd out no failure.
+    private final @Nullable RepeatRules logins;
+
     private long droppedAtWarning;
     private long nextWarningMs = Long.MIN_VALUE;
 
-    private AuditLog(@Nullable AuditWriter writer, InstantSource clock) {
+    private AuditLog(@Nullable AuditWriter writer, InstantSource clock, boolean recordsLogins) {
+        this.logins = recordsLogins ? new RepeatRules() : null;
         this.writer = writer;
         this.clock = clock;
     }
 
     /// {@return a log that records nothing}
     public static AuditLog off() {
-        return new AuditLog(null, InstantSource.system());
+        return new AuditLog(null, InstantSource.system(), false);
     }
 
     /// {@return the log that `audit-logfile` names}
@@ -46,7 +51,7 @@ public final class AuditLog {
                 new AuditWriter(
                         AuditOutput.open(name, Path.of(settings.get(Directives.DIR))), clock);
         writer.start();
-        return new AuditLog(writer, clock);
+        return new AuditLog(writer, clock, settings.get(ProcessDirectives.AUDIT_LOGINS));
     }
 
     /// {@return whether records are written} If not, callers need not build them.
@@ -65,6 +70,15 @@ public final class AuditLog {
         return repeats.admit(source, steadyMs);
     }
 
+    public boolean recordsLogins() {
+        return logins != null;
+    }
+
+    /// Same as [#admit] for a successful login.
+    public boolean admitLogin(FailureSource source, long steadyMs) {
+        return logins != null && logins.admit(source, steadyMs);
+    }
+
     /// {@return how many records were lost since the start, because the output was too slow or has failed}
     public long dropped() {
         return writer == null ? 0 : writer.dropped();
@@ -72,7 +86,10 @@ public final class AuditLog {
 
     public void tick(long steadyMs) {
         if (repeats.isPeriodOver(steadyMs)) {
-            addSuppressed();
+            addSuppressed(repeats);
+        }
+        if (logins != null && logins.isPeriodOver(steadyMs)) {
+            addSuppressed(logins);
         }
         if (dropped() > droppedAtWarning && steadyMs >= nextWarningMs) {
             droppedAtWarning = dropped();
@@ -83,9 +100,16 @@ public final class AuditLog {
         }
     }
 
-    /// Adds a record for each source whose failures were only counted.
+    /// Adds a record for each source whose failures or logins were only counted.
     public void addSuppressed() {
-        repeats.endPeriod()
+        addSuppressed(repeats);
+        if (logins != null) {
+            addSuppressed(logins);
+        }
+    }
+
+    private void addSuppressed(RepeatRules counted) {
+        counted.endPeriod()
                 .forEach((source, count) ->
                         add(
                                 new AuditRecord("suppressed")

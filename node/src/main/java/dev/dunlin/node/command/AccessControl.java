@@ -127,6 +127,7 @@ public final class AccessControl {
         }
         if (!password.isEmpty()) {
             ctx.client().logIn(users.defaultUser());
+            ctx.audit().loggedIn(ctx.client(), command);
         }
     }
 
@@ -145,6 +146,7 @@ public final class AccessControl {
         boolean internal = userName.equals(InternalSecret.USER) && ctx.services().clusterEnabled();
         if (internal && isInternalSecret(secret)) {
             ctx.client().logInInternally();
+            ctx.audit().loggedIn(ctx.client(), command);
             return;
         }
         User user = internal ? null : users.authenticate(userName, secret);
@@ -160,6 +162,7 @@ public final class AccessControl {
             throw new CommandException(internal ? WRONG_SECRET : RespError.WRONG_PASS);
         }
         ctx.client().logIn(user);
+        ctx.audit().loggedIn(ctx.client(), command);
     }
 
     /// The name of a user that does not exist is left out, because it may be a password in the wrong place.
@@ -187,7 +190,10 @@ public final class AccessControl {
                 .filter(user -> user != null && user.rights().isEnabled())
                 .findFirst()
                 .ifPresentOrElse(
-                        client::logIn,
+                        user -> {
+                            client.logIn(user);
+                            ctx.audit().loggedIn(client, "");
+                        },
                         () ->
                                 ctx.audit()
                                         .loginFailed(

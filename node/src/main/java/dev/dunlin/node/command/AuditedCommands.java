@@ -3,8 +3,12 @@ package dev.dunlin.node.command;
 
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.config.Directives;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Says which commands the audit log records, and which of their arguments it shows.
 ///
@@ -34,7 +38,23 @@ final class AuditedCommands {
             "replicaof", "sentinel|failover", "setaside|delete", "setaside|read", "setaside|save", "shutdown", "slaveof", "standby|demote", "standby|pair");
     // spotless:on
 
+    private static final Set<String> PLAIN_DIRECTIVES =
+            Directives.all().stream()
+                    .filter(setting -> !setting.type().acceptsText())
+                    .flatMap(setting ->
+                            Stream.of(setting.name(), setting.alias()).filter(Objects::nonNull))
+                    .collect(Collectors.toUnmodifiableSet());
+
     private AuditedCommands() {}
+
+    static boolean showsValueOf(String directive) {
+        return PLAIN_DIRECTIVES.contains(directive);
+    }
+
+    /// `ACL SETUSER >secret` succeeds, and takes the rule for the name of a user.
+    static boolean mayBePassword(Command command, String argument) {
+        return command.name().startsWith("acl|") && argument.matches("(?s)[><#!].*");
+    }
 
     /// {@return whether any call of a command is recorded}
     static boolean includes(String name, Set<Flag> flags) {

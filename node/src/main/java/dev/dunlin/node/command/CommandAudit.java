@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/// Turns failed logins, denials and administrative commands into records of the audit log (ADR 56). It also notes flushes for INFO.
+/// Turns logins, denials and administrative commands into records of the audit log (ADR 56). It also notes flushes for INFO.
 ///
 /// Thread: owned by the node's loop.
 public final class CommandAudit {
@@ -26,6 +26,7 @@ public final class CommandAudit {
     private static final int ARGUMENTS_BYTES_MAX = 512;
 
     private static final String CUT = "...";
+    private static final String HIDDEN = "(redacted)";
 
     private final CommandContext ctx;
 
@@ -57,10 +58,13 @@ public final class CommandAudit {
         if (log().isOn()) {
             // A flush that waits has already deleted the data, and only waits for the save.
             boolean waits = client.blocked() != null && !flush;
-            log().add(
-                            record("command", client, user, command.name())
-                                    .texts("arguments", shownArguments(command, args))
-                                    .text("result", waits ? "started" : "ok"));
+            AuditRecord record =
+                    record("command", client, user, command.name())
+                            .texts("arguments", shownArguments(command, args));
+            if (command.name().equals("config|set")) {
+                record.texts("values", shownValues(args));
+            }
+            log().add(record.text("result", waits ? "started" : "ok"));
         }
     }
 
@@ -84,15 +88,32 @@ public final class CommandAudit {
         addFailure("login-failed", client, user, command, line -> line.text("reason", reason));
     }
 
+    /// @param command empty if the client's certificate has named the user
+    void loggedIn(Client client, String command) {
+        if (log().recordsLogins()) {
+            String user = userOf(client);
+            var source = new FailureSource("login", shownName(user), hostOf(client), command);
+            if (log().admitLogin(source, ctx.steadyMs())) {
+                log().add(record("login", client, user, command));
+            }
+        }
+    }
+
     /// Records a TLS handshake that has failed, for example because the client's certificate is missing or not trusted.
     public void handshakeFailed(Client client) {
         loginFailed(client, "", "", "tls-handshake");
     }
 
-    /// Records a command of a client that has not logged in.
+    /// Records a command of a client that has not logged in. PING is left out, because every replica sends it before its password.
     void unauthenticated(Client client, Command command) {
-        addFailure(
-                "denied", client, "", command.name(), line -> line.text("reason", "not-logged-in"));
+        if (!command.name().equals("ping")) {
+            addFailure(
+                    "denied",
+                    client,
+                    "",
+                    command.name(),
+                    line -> line.text("reason", "not-logged-in"));
+        }
     }
 
     void denied(Client client, Command command, Args args, Denial denial) {
@@ -121,13 +142,18 @@ public final class CommandAudit {
         if (!log().isOn()) {
             return;
         }
-        String address = client.sender().link().peerAddress();
-        String host = address.substring(0, Math.max(0, address.lastIndexOf(':')));
-        if (log().admit(new FailureSource(event, shownName(user), host, command), ctx.steadyMs())) {
+        if (log().admit(
+                        new FailureSource(event, shownName(user), hostOf(client), command),
+                        ctx.steadyMs())) {
             AuditRecord record = record(event, client, user, command);
             details.accept(record);
             log().add(record);
         }
+    }
+
+    private static String hostOf(Client client) {
+        String address = client.sender().link().peerAddress();
+        return address.substring(0, Math.max(0, address.lastIndexOf(':')));
     }
 
     private static AuditRecord record(String event, Client client, String user, String command) {
@@ -146,13 +172,26 @@ public final class CommandAudit {
         int bytes = 0;
         var positions = AuditedCommands.shownArguments(command, args).iterator();
         while (positions.hasNext() && bytes < ARGUMENTS_BYTES_MAX) {
-            shown.add(shown(args, positions.nextInt()));
+            String argument = shown(args, positions.nextInt());
+            shown.add(AuditedCommands.mayBePassword(command, argument) ? HIDDEN : argument);
             bytes += shown.getLast().length() + 1;
         }
         if (positions.hasNext()) {
             shown.add(CUT);
         }
         return shown;
+    }
+
+    /// {@return `name=value` for the directives of CONFIG SET that accept no text, and so no password} None can be set twice.
+    private static List<String> shownValues(Args args) {
+        List<String> values = new ArrayList<>();
+        for (int name = 2; name + 1 < args.count(); name += 2) {
+            String directive = shown(args, name).toLowerCase(Locale.ROOT);
+            if (AuditedCommands.showsValueOf(directive)) {
+                values.add(directive + "=" + shown(args, name + 1));
+            }
+        }
+        return values;
     }
 
     /// [Args#text] would throw when the heap is full, although the command has run.

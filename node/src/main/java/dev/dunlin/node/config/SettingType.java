@@ -36,6 +36,11 @@ public interface SettingType<T> {
         return false;
     }
 
+    /// {@return false if only numbers and fixed words are accepted, so that the audit log may show a value}
+    default boolean acceptsText() {
+        return true;
+    }
+
     /// {@return whether CONFIG SET splits the value into words}
     default boolean splitsWords() {
         return false;

@@ -34,7 +34,7 @@ final class SettingTypes {
 
     /// One of some words, in any case.
     static SettingType<String> oneOf(String... allowed) {
-        return new Single<>(
+        return new Plain<>(
                 "`" + String.join("`, `", allowed) + "`",
                 word -> {
                     String lower = word.toLowerCase(Locale.ROOT);
@@ -83,7 +83,7 @@ final class SettingTypes {
     }
 
     static SettingType<Boolean> yesNo() {
-        return new Single<>(
+        return new Plain<>(
                 "`yes`, `no`",
                 word ->
                         switch (word.toLowerCase(Locale.ROOT)) {
@@ -97,14 +97,14 @@ final class SettingTypes {
     }
 
     static SettingType<Integer> integer(int min, int max) {
-        return new Single<>(
+        return new Plain<>(
                 ConfigNumbers.range(min, max, Integer.MAX_VALUE),
                 word -> (int) ConfigNumbers.integer(word, min, max),
                 value -> Integer.toString(value));
     }
 
     static SettingType<Long> longInteger(long min, long max) {
-        return new Single<>(
+        return new Plain<>(
                 ConfigNumbers.range(min, max, Long.MAX_VALUE),
                 word -> ConfigNumbers.integer(word, min, max),
                 value -> Long.toString(value));
@@ -121,7 +121,7 @@ final class SettingTypes {
     }
 
     private static SettingType<Long> memory(long min, boolean huge) {
-        return new Single<>(
+        return new Plain<>(
                 min == 0 ? "bytes" : "bytes, at least " + ConfigNumbers.bytesText(min),
                 word -> {
                     long bytes = ConfigNumbers.bytes(word);
@@ -146,7 +146,7 @@ final class SettingTypes {
 
     /// File permissions in octal.
     static SettingType<Integer> octal(int max) {
-        return new Single<>(
+        return new Plain<>(
                 "octal number up to " + Integer.toOctalString(max),
                 word -> {
                     try {
@@ -189,6 +189,18 @@ final class SettingTypes {
         @Override
         public String format(T value) {
             return format.apply(value);
+        }
+    }
+
+    /// A number, or one of some words.
+    private static class Plain<T> extends Single<T> {
+        Plain(String allowed, Function<String, T> parse, Function<T, String> format) {
+            super(allowed, parse, format);
+        }
+
+        @Override
+        public boolean acceptsText() {
+            return false;
         }
     }
 

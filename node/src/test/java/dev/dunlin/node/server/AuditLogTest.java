@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -114,6 +115,44 @@ class AuditLogTest {
                         "command default debug failed",
                         "command default flushdb ok");
         assertThat(Files.readString(dir.resolve(FILE))).doesNotContain("planted");
+    }
+
+    @Test
+    void givenDirectivesAndAUserWithoutAName_whenRecorded_thenOnlyPlainValuesAreShown()
+            throws Exception {
+        Node node = start();
+
+        run(
+                node,
+                "CONFIG SET APPENDFSYNC always masterauth planted-1 availability-zone planted-2 maxmemory 1gb",
+                "ACL SETUSER >planted-3",
+                "ACL DELUSER >planted-3");
+        node.close();
+
+        assertThat(records(dir, "command", "values"))
+                .containsExactly(
+                        "config|set [\"appendfsync=always\",\"maxmemory=1gb\"]",
+                        "acl|setuser",
+                        "acl|deluser");
+        assertThat(Files.readString(dir.resolve(FILE))).doesNotContain("planted");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(dir.resolve(FILE))))
+                .endsWith("---");
+    }
+
+    @Test
+    void givenLoginsAreRecorded_whenAReplicaConnectsInALoop_thenItIsCountedAndNeverDenied()
+            throws Exception {
+        Node node = start("requirepass secret", "audit-logins yes");
+
+        for (int i = 0; i < 7; i++) {
+            run(node, "PING", "AUTH secret");
+        }
+        node.close();
+
+        assertThat(records(dir, "event", "of", "user", "command", "count"))
+                .hasSize(6)
+                .startsWith("login default auth")
+                .endsWith("suppressed login default auth 2");
     }
 
     @Test
