@@ -27,6 +27,12 @@ public record Voting(ClusterSnapshot snapshot) {
                 && (shards < VOTERS_MIN || (nodes > shards && nodes <= VOTERS_MAX));
     }
 
+    /// {@return the same for a new cluster} One of two machines has half of the nodes, so either loss would stop the cluster. If only the
+    /// primaries vote, it survives the loss of the machine that has fewer of them.
+    public static boolean suitsAll(int shards, int nodes, long machines) {
+        return suitsAll(shards, nodes) && (shards < VOTERS_MIN || machines != 2);
+    }
+
     /// {@return whether a node with this `INFO` is known to vote as a replica, if it is told to}
     public static boolean canVoteAsReplica(Map<String, String> info) {
         return info.containsKey("cluster_voters");

@@ -19,8 +19,9 @@ final class DirectiveRules {
     ///
     /// @param nodes each directive as every member reports it; without the directives that a member does not report
     /// @param ownVersions the versions of the stored configuration that the reconciler has made
-    record Facts(Map<String, List<DirectiveSource>> nodes, Set<Long> ownVersions) {
-        static final Facts NONE = new Facts(Map.of(), Set.of());
+    /// @param machines on how many the members run
+    record Facts(Map<String, List<DirectiveSource>> nodes, Set<Long> ownVersions, long machines) {
+        static final Facts NONE = new Facts(Map.of(), Set.of(), 0);
 
         /// {@return the directive on every member; empty unless all report it from the same version}
         List<DirectiveSource> settled(String name) {

@@ -57,7 +57,14 @@ final class Observer {
             members = members(snapshot);
             agreed = snapshot.agreed();
             durability = ShardDurability.all(snapshot);
-            directives = new DirectiveRules.Facts(directives(snapshot), ownVersions);
+            directives =
+                    new DirectiveRules.Facts(
+                            directives(snapshot),
+                            ownVersions,
+                            members.nodes().stream()
+                                    .map(node -> snapshot.placeOf(node).host())
+                                    .distinct()
+                                    .count());
             inSync = inSync(snapshot);
             outage = RecoveryRules.Outage.of(new Survivors(snapshot));
         } catch (NodeException _) {

@@ -18,6 +18,7 @@ final class VoterRules {
         if (nodes.isEmpty()) {
             return null;
         }
+        int shards = layout.shards().size();
         int size = layout.places().size();
         if (observation.directives().isOurs(nodes.getFirst())) {
             // The stored value would win over the one that the nodes are started with.
@@ -36,11 +37,12 @@ final class VoterRules {
         // Only the pods of a single shard are started with `all`.
         boolean growing =
                 owners < Voting.VOTERS_MIN
-                        && layout.shards().size() >= Voting.VOTERS_MIN
+                        && shards >= Voting.VOTERS_MIN
                         && nodes.stream().allMatch(node -> node.now().equals(Voting.ALL));
         return nodes.getFirst().stored() == null
-                        && (forming || growing)
-                        && Voting.suitsAll(layout.shards().size(), size)
+                        && (forming
+                                ? Voting.suitsAll(shards, size, observation.directives().machines())
+                                : growing && Voting.suitsAll(shards, size))
                 ? new Decision.StoreDirectives(Map.of(Voting.DIRECTIVE, Voting.ALL))
                 : null;
     }

@@ -18,9 +18,10 @@ import java.util.Optional;
 ///
 /// Thread: the caller's; it asks the nodes and blocks.
 record VoterSetting(ConfigurationChanges configuration) {
-    /// {@return the plan of a new cluster, in which all nodes vote unless somebody has chosen the setting or a node cannot vote}
+    /// {@return the plan of a new cluster, in which all nodes vote unless that does not suit it, somebody has chosen the setting, or a node cannot vote}
     Plan atCreation(Plan plan, List<NodeProbe> nodes) throws Refused {
-        if (!Voting.suitsAll(plan.shards().size(), nodes.size())
+        long machines = nodes.stream().map(node -> node.place().host()).distinct().count();
+        if (!Voting.suitsAll(plan.shards().size(), nodes.size(), machines)
                 || !nodes.stream().allMatch(VoterSetting::leavesTheChoice)) {
             return plan;
         }

@@ -83,6 +83,9 @@ class VotersTest {
     @CsvSource({
         "'', ab bc ca, all",
         "'', abc, all",
+        "'', ab ba ab, primaries",
+        "'', aa aa aa, all",
+        "'', aab, all",
         "'', a b c, primaries",
         "'', ab, primaries",
         "primaries, ab bc ca, primaries",

@@ -134,7 +134,7 @@ public record NodeProbe(
         return new Step.Member(id, address, busPort);
     }
 
-    Place place() {
+    public Place place() {
         return Place.of(address, info);
     }
 
