@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.local;
 
+import dev.dunlin.base.cluster.LocalNode;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ExitCode;
@@ -284,7 +285,7 @@ public final class LocalCluster {
             command.addAll(List.of("--appendonly", "yes", "--appendfsync", state.appendfsync()));
         }
         command.addAll(secrets.nodeOptions());
-        return processes.start(process, command, log(process), Map.of());
+        return processes.start(process, command, log(process), Map.of(LocalNode.VARIABLE, "1"));
     }
 
     private ManagedProcess startControlPlane(ClusterState state, ManagedProcess process) {

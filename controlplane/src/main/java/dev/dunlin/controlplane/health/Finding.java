@@ -71,6 +71,8 @@ public record Finding(
         ARCHIVE_LAGGING,
         SYNC_FAILED,
         WRITES_PAUSED,
+        FAILOVER_AT_RISK,
+        DISK_NEAR_LIMIT,
         MASTERAUTH_MISSING,
         MAJORITY_AT_RISK;
 

@@ -287,7 +287,7 @@ public final class HealthChecks {
         for (ClusterNode primary : topology.primaries()) {
             var replicas = topology.replicasOf(primary.id());
             if (primary.slots().isEmpty()) {
-                if (primary.isUsable()) {
+                if (primary.isUsable() && !isBlank()) {
                     add(
                             Check.PRIMARY_WITHOUT_SLOTS,
                             Severity.INFO,
@@ -307,7 +307,7 @@ public final class HealthChecks {
                                 .findFirst()
                                 .or(this::down)
                                 .map(remedies::forNode)
-                                .orElse(OutageRemedies.addReplica(primary)));
+                                .orElse(OutageRemedies.addReplica(snapshot, primary)));
             }
 
             for (ClusterNode replica : replicas) {
@@ -399,9 +399,19 @@ public final class HealthChecks {
 
     /// Lossless shards refuse the commands that redis-cli repairs a cluster with.
     private Remedy fix() {
+        if (isBlank()) {
+            return Remedy.clusterctl("create", someAddress(), "HOST:PORT...")
+                    .noting("it is a blank node; name all nodes of the new cluster");
+        }
         return ShardDurability.anyHasRecord(snapshot)
                 ? Remedy.clusterctl("durability")
                 : Remedy.of("redis-cli --cluster fix", someAddress());
+    }
+
+    private boolean isBlank() {
+        return topology.nodes().size() == 1
+                && topology.assigned().isEmpty()
+                && Info.keys(snapshot.infoOf(topology.nodes().getFirst())) == 0;
     }
 
     private String someAddress() {

@@ -4,9 +4,12 @@ package dev.dunlin.controlplane.health;
 import dev.dunlin.base.cluster.BackupStatus;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.LocalNode;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Survivors;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The advice about nodes that are down and shards that are stopped. All findings of one outage name the same command, with the options that its plan
 /// needs.
@@ -32,7 +35,7 @@ final class OutageRemedies {
 
     /// {@return how to get a node back, or to go on without it} `remove-node` refuses a node that is down and has slots.
     Remedy forNode(ClusterNode node) {
-        if (isLocal(node) && !survivors.isDeclaredLost(node)) {
+        if (isLocal(survivors.snapshot(), node) && !survivors.isDeclaredLost(node)) {
             return Remedy.clusterctl("up").noting("this starts the local nodes that are down");
         }
         if (node.slots().isEmpty()) {
@@ -48,9 +51,9 @@ final class OutageRemedies {
     }
 
     /// Without an address, `add-node` starts a node of the local cluster.
-    static Remedy addReplica(ClusterNode primary) {
+    static Remedy addReplica(ClusterSnapshot snapshot, ClusterNode primary) {
         String words = "add-node --replica --primary";
-        return isLocal(primary)
+        return isLocal(snapshot, primary)
                 ? Remedy.clusterctl(words, primary.name())
                 : Remedy.clusterctl(words, primary.name(), "HOST:PORT")
                         .noting("HOST:PORT is a blank node");
@@ -93,9 +96,16 @@ final class OutageRemedies {
                         + (spares == 0 ? "" : "; HOST:PORT is a blank node"));
     }
 
-    private static boolean isLocal(ClusterNode node) {
+    /// {@return whether `clusterctl up` has started the cluster of a node} Redis and earlier releases do not say, so there the address decides.
+    private static boolean isLocal(ClusterSnapshot snapshot, ClusterNode node) {
+        List<String> said =
+                snapshot.topology().nodes().stream()
+                        .flatMap(each ->
+                                Stream.ofNullable(snapshot.infoOf(each).get(LocalNode.FIELD)))
+                        .toList();
         HostPort address = node.address();
         return address != null
+                && (said.isEmpty() || said.contains("1"))
                 && (address.host().startsWith("127.")
                         || address.host().equals("localhost")
                         || address.host().equals("::1"));

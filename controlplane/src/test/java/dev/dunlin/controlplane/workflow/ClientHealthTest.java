@@ -7,12 +7,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.HealthChecks;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Recover;
 import dev.dunlin.controlplane.workflow.plan.Refused;
+import dev.dunlin.controlplane.workflow.plan.RollingRestart;
 import dev.dunlin.controlplane.workflow.plan.Step;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +62,7 @@ class ClientHealthTest {
         "client_pause_left_ms=600000, WARN WRITES_PAUSED, CLIENT PAUSE",
         "used_memory=950 maxmemory=1000, WARN MEMORY_NEAR_LIMIT, 90%",
         "used_memory=950 maxmemory=1000 maxmemory_policy=volatile-ttl, WARN MEMORY_NEAR_LIMIT, 90%",
+        "used_memory=5000000 save_points=3 dir_free_bytes=0, WARN DISK_NEAR_LIMIT, save may need",
         "held_slots_serial=1 held_slots=5-9, ERROR SLOTS_HELD, LOADING",
         "standby_role=demoted, ERROR CLUSTER_DEMOTED, refuse writes",
         "standby_role=standby standby_lag_ms=12000, WARN STANDBY_LAGGING, 12 seconds",
@@ -83,6 +88,11 @@ class ClientHealthTest {
     @CsvSource({
         "7001, used_memory=900 maxmemory=1000",
         "7001, used_memory=1001 maxmemory=1000 maxmemory_policy=allkeys-lru",
+        "7001, used_memory=5000000 save_points=3 dir_free_bytes=5000000",
+        "7001, used_memory=5000000 save_points=3 dir_free_bytes=-1",
+        "7001, used_memory=5000000 save_points=3 dir_free_bytes=0 rdb_bgsave_in_progress=1",
+        "7001, used_memory=5000000 save_points=0 dir_free_bytes=0",
+        "7001, masterauth_set=1 masterauth_accepted=0",
         "7001, client_pause_left_ms=10000",
         "7001, durability_commit_wait_ms=999",
         "7001, standby_role=standby standby_lag_ms=10000 archive_lag_ms=60000",
@@ -99,6 +109,57 @@ class ClientHealthTest {
         info(port, fields);
 
         assertThat(problems()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "masterauth_set=0, login_required=1 masterauth_set=1, MASTERAUTH_MISSING, no masterauth",
+        "masterauth_set=1 masterauth_accepted=0, login_required=1 masterauth_set=1 masterauth_accepted=1, FAILOVER_AT_RISK, wrong masteruser",
+        "used_memory=2000, used_memory=2000 maxmemory=1000, FAILOVER_AT_RISK, its maxmemory",
+        "used_memory=2000, aof_last_write_status=err, FAILOVER_AT_RISK, cannot write its files"
+    })
+    void givenAFailoverThatWouldNotWork_whenCheckedOrRestarted_thenBothWarn(
+            String ofPrimary, String ofReplica, Finding.Check check, String cause)
+            throws Exception {
+        info(7001, ofPrimary);
+        info(7004, ofReplica);
+
+        assertThat(problems())
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.check()).isEqualTo(check);
+                    assertThat(finding.evidence()).contains(cause);
+                });
+        try (var harness = new Harness(temp, cluster)) {
+            ClusterSnapshot snapshot = harness.changes.snapshot();
+            Plan restart =
+                    new RollingRestart(
+                                    snapshot, Map.of(), new RollingRestart.Options(0, false, false))
+                            .plan(snapshot.topology().nodes(), Set.of());
+            assertThat(restart.warnings()).singleElement().asString().contains(cause);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, clusterctl up", "0, clusterctl remove-node 127.0.0.1:7004"})
+    void givenALoopbackNodeThatIsDown_whenChecked_thenUpIsAdvisedOnlyInALocalCluster(
+            String local, String advice) throws Exception {
+        info(7001, "local_cluster=" + local);
+        cluster.at(WorkflowFaultTest.at(7004)).up = false;
+
+        assertThat(problems()).map(finding -> finding.remedy().line()).containsOnly(advice);
+    }
+
+    @Test
+    void givenAReplicaWithAnAofOnASmallDisk_whenChecked_thenItsNextRewriteIsInDoubt()
+            throws Exception {
+        cluster.at(WorkflowFaultTest.at(7004)).appendonly = true;
+        info(7004, "used_memory=5000000 dir_free_bytes=2000000");
+
+        assertThat(problems())
+                .map(Finding::evidence)
+                .containsExactly(
+                        "its next AOF rewrite may need 5 MiB, and its disk has 1 MiB free");
     }
 
     @Test

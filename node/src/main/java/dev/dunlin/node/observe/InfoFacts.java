@@ -77,12 +77,19 @@ public interface InfoFacts {
             String writeRefusal,
             long clientPauseLeftMs,
             Logins logins,
+            Home home,
             Backups backups,
             FeedStatus feed) {}
 
     /// @param required whether a client or replica must log in
     /// @param hasMasterauth whether this node can log in to a primary
-    record Logins(boolean required, boolean hasMasterauth) {}
+    /// @param acceptsMasterauth whether it would let a replica in that has its own `masteruser` and `masterauth`
+    record Logins(boolean required, boolean hasMasterauth, boolean acceptsMasterauth) {}
+
+    /// @param freeBytes on the disk of `dir`; -1 if that is not known
+    /// @param savePoints how many the directive `save` has
+    /// @param local whether `clusterctl up` has started the node
+    record Home(long freeBytes, int savePoints, boolean local) {}
 
     /// @param ageMaxSeconds `cluster-backup-max-age`
     record Backups(BackupStatus last, int ageMaxSeconds, HoldState held) {

@@ -3,6 +3,7 @@ package dev.dunlin.node.observe;
 
 import dev.dunlin.base.build.Build;
 import dev.dunlin.base.cluster.BackupStatus;
+import dev.dunlin.base.cluster.LocalNode;
 import dev.dunlin.base.cluster.SlotHold;
 import java.util.List;
 import java.util.Set;
@@ -92,7 +93,11 @@ public final class InfoSections {
                     .field("write_refusal", membership.writeRefusal())
                     .field("client_pause_left_ms", membership.clientPauseLeftMs())
                     .field("login_required", membership.logins().required())
-                    .field("masterauth_set", membership.logins().hasMasterauth());
+                    .field("masterauth_set", membership.logins().hasMasterauth())
+                    .field("masterauth_accepted", membership.logins().acceptsMasterauth())
+                    .field("dir_free_bytes", membership.home().freeBytes())
+                    .field("save_points", membership.home().savePoints())
+                    .field(LocalNode.FIELD, membership.home().local());
             backups(text, membership.backups());
             membership.feed().fields().forEach(text::field);
             membership.directiveSources().forEach(text::field);

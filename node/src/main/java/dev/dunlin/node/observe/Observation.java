@@ -30,6 +30,7 @@ public final class Observation {
     private final SlotCounters slotCounters = new SlotCounters();
     private final Promotions promotions = new Promotions();
     private final Flushes flushes = new Flushes();
+    private final FreeDisk freeDisk = new FreeDisk();
     private @Nullable HotKeySession hotKeys;
     private long peakBytes;
     private long startupBytes;
@@ -45,6 +46,10 @@ public final class Observation {
         for (CommandLog.Kind kind : CommandLog.Kind.values()) {
             logs.put(kind, new CommandLog(heap.open()));
         }
+    }
+
+    public FreeDisk freeDisk() {
+        return freeDisk;
     }
 
     /// Samples the memory in use, and counters that only rise. Called at each tick.

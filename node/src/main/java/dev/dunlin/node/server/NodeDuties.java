@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.node.client.IdleClients;
 import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.health.Readiness;
 import dev.dunlin.node.loop.Duties;
 import java.util.List;
@@ -65,6 +66,14 @@ final class NodeDuties {
                 parts.replication.stats().bytesReceived(),
                 parts.replication.stats().bytesSent());
         parts.observation.loop().sample(parts.loop.steadyMs(), parts.loop.turns());
+        if (parts.clustered) {
+            parts.observation
+                    .freeDisk()
+                    .tick(
+                            parts.loop.steadyMs(),
+                            parts.settings.get(Directives.DIR),
+                            parts.background);
+        }
     }
 
     private void reportHealth() {

@@ -8,6 +8,7 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.FailoverObstacles;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Voting;
 import java.util.ArrayList;
@@ -136,6 +137,14 @@ public final class RollingRestart {
             primaries.add(primary);
             steps.addAll(Failover.steps(standIn, primary));
             back.addAll(Failover.steps(primary, standIn));
+            FailoverObstacles.of(snapshot, shard.getKey())
+                    .forEach(obstacle ->
+                            warnings.add(
+                                    obstacle.node().name()
+                                            + ": "
+                                            + obstacle.text()
+                                            + "; "
+                                            + obstacle.advice()));
         }
         steps.add(new Step.AwaitClients(primaries, options.settleMs()));
         for (ClusterNode primary : standIns.keySet()) {

@@ -2,10 +2,12 @@
 package dev.dunlin.node.command.server;
 
 import dev.dunlin.base.cluster.DataPosition;
+import dev.dunlin.base.cluster.LocalNode;
 import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.clusterbus.engine.membership.Membership;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.acl.Denial;
+import dev.dunlin.node.acl.User;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.ClientPerspective;
@@ -36,6 +38,7 @@ import dev.dunlin.node.tracking.Tracking;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.offheap.Entry;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -363,6 +366,24 @@ public final class NodeFacts implements InfoFacts {
         return services.stats().errors();
     }
 
+    private boolean acceptsMasterauth() {
+        String user = settings.get(Directives.MASTER_USER);
+        String password = settings.get(Directives.MASTER_AUTH);
+        return password.isEmpty()
+                ? !ctx.access().users().requiresAuthentication()
+                : ctx.access()
+                                .users()
+                                .authenticate(
+                                        user.isEmpty() ? User.DEFAULT : asSent(user),
+                                        asSent(password))
+                        != null;
+    }
+
+    /// {@return a text with one character for each byte, as users have their names and passwords}
+    private static String asSent(String text) {
+        return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+    }
+
     @Override
     public @Nullable Membership membership() {
         LeaseWaits waits = services.stats().leaseWaits;
@@ -389,7 +410,12 @@ public final class NodeFacts implements InfoFacts {
                         ctx.runner().clientPauseLeftMs(),
                         new Logins(
                                 ctx.access().users().requiresAuthentication(),
-                                !settings.get(Directives.MASTER_AUTH).isEmpty()),
+                                !settings.get(Directives.MASTER_AUTH).isEmpty(),
+                                acceptsMasterauth()),
+                        new Home(
+                                observation.freeDisk().bytes(),
+                                settings.get(Directives.SAVE).size(),
+                                System.getenv(LocalNode.VARIABLE) != null),
                         new Backups(
                                 services.lastBackup().status(),
                                 settings.get(Directives.CLUSTER_BACKUP_MAX_AGE),
