@@ -197,6 +197,24 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has found a damaged file in the last hour, or waits for its repair"
           description: "Run clusterctl check. The node's log names the file. Unless somebody has edited it, suspect the disk."
+      - alert: DunlinDataSetAside
+        expr: |-
+          dunlin_set_aside_copies{job=~".*dunlin.*"} > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} keeps data that the cluster may lack"
+          description: "Run clusterctl set-aside list, and merge or delete each copy."
+      - alert: DunlinSetAsideFailing
+        expr: |-
+          dunlin_set_aside_failed{job=~".*dunlin.*"} == 1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} cannot set its data aside"
+          description: "Run clusterctl check. Free its disk, or delete copies that are no longer needed."
       - alert: DunlinNodeSaturated
         expr: |-
           rate(dunlin_loop_busy_seconds_total{job=~".*dunlin.*"}[5m]) > 0.9

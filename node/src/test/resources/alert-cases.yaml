@@ -157,6 +157,22 @@ tests:
           - {labels: '{alertname="DunlinFilesDamaged",instance="bad-and-waiting"}', value: 1}
   - interval: 1m
     input_series:
+      - {series: 'dunlin_set_aside_copies{job="dunlin",instance="bad"}', values: 1+0x20}
+      - {series: 'dunlin_set_aside_copies{job="dunlin",instance="good"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinDataSetAside",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_set_aside_failed{job="dunlin",instance="bad"}', values: 1+0x20}
+      - {series: 'dunlin_set_aside_failed{job="dunlin",instance="good"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinSetAsideFailing",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'dunlin_loop_busy_seconds_total{job="dunlin",instance="bad"}', values: 0+58x20}
       - {series: 'dunlin_loop_busy_seconds_total{job="dunlin",instance="good"}', values: 0+40x20}
     promql_expr_test:
