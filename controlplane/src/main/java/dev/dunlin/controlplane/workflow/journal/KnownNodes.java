@@ -161,7 +161,7 @@ public final class KnownNodes {
     private boolean isKnownCluster(ClusterSnapshot snapshot) {
         ClusterIdentity known = cluster.identity();
         Optional<ClusterIdentity> found = snapshot.identity();
-        return known != null && found.isPresent()
+        return (known != null && found.isPresent())
                 ? known.isSameCluster(found.get())
                 : places.knowsAnyOf(snapshot);
     }
