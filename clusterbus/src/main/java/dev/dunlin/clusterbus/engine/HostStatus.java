@@ -19,13 +19,27 @@ import org.jspecify.annotations.Nullable;
 /// @param movingSlots whether a replica's data set says that its primary is in an atomic slot
 ///     migration
 /// @param stamp of the history that `offset` belongs to
+/// @param keys how many a primary has while it serves; otherwise -1
 public record HostStatus(
         long offset,
         @Nullable NodeId primary,
         Link link,
         long sinceMs,
         boolean movingSlots,
-        HistoryStamp stamp) {
+        HistoryStamp stamp,
+        long keys) {
+
+    /// For a node that does not serve as a primary.
+    public HostStatus(
+            long offset,
+            @Nullable NodeId primary,
+            Link link,
+            long sinceMs,
+            boolean movingSlots,
+            HistoryStamp stamp) {
+        this(offset, primary, link, sinceMs, movingSlots, stamp, -1);
+    }
+
     public HostStatus(long offset, @Nullable NodeId primary, Link link, long sinceMs) {
         this(offset, primary, link, sinceMs, false, HistoryStamp.UNKNOWN);
     }
@@ -53,7 +67,12 @@ public record HostStatus(
     }
 
     HostStatus withOffset(long newOffset) {
-        return new HostStatus(newOffset, primary, link, sinceMs, movingSlots, stamp);
+        return new HostStatus(newOffset, primary, link, sinceMs, movingSlots, stamp, keys);
+    }
+
+    /// {@return the status of a primary that serves so many keys}
+    public HostStatus serving(long count) {
+        return new HostStatus(offset, primary, link, sinceMs, movingSlots, stamp, count);
     }
 
     /// {@return how new the data is} Files may be those of another shard than `shard`, which this node has left.

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param configuration the version of its stored configuration; null until it has announced one, and for other servers
 /// @param announcedMs when its last heartbeat arrived that would have named that version; 0 if none has since this node started
 /// @param replicates whether it is another replica of this shard, and its last heartbeat said that its replication link is up
+/// @param size null unless it has served as a primary since this node started
 public record NodeView(
         NodeId id,
         NodeAddress address,
@@ -45,7 +46,8 @@ public record NodeView(
         ClientEndpoints endpoints,
         @Nullable ConfigurationStamp configuration,
         long announcedMs,
-        boolean replicates) {
+        boolean replicates,
+        @Nullable AnnouncedSize size) {
     /// {@return whether `CLUSTER NODES` calls the node connected}
     public boolean connected() {
         return flags.isMyself() || outboundSinceMs != 0;
@@ -80,6 +82,7 @@ public record NodeView(
                 endpoints,
                 configuration,
                 announcedMs,
-                replicates);
+                replicates,
+                size);
     }
 }

@@ -30,6 +30,7 @@ import dev.dunlin.clusterbus.wire.ext.InternalSecretExt;
 import dev.dunlin.clusterbus.wire.ext.LocationExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
+import dev.dunlin.clusterbus.wire.ext.SizeExt;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.UUID;
@@ -53,6 +54,7 @@ final class ExtensionCodec {
     private static final int ENDPOINTS = 0xd003;
     private static final int CONFIGURATION = 0xd004;
     private static final int IDENTITY = 0xd005;
+    private static final int SIZE = 0xd006;
 
     /// Five ports and the relay key. The external host follows as text.
     private static final int ENDPOINTS_FIXED_BYTES = 5 * Short.BYTES + 2 * Long.BYTES;
@@ -104,6 +106,10 @@ final class ExtensionCodec {
             }
             case IdentityExt(IdentityRecord record) ->
                     writeText(out, IDENTITY, record == null ? "" : record.text());
+            case SizeExt(long keys) -> {
+                writeType(out, SIZE);
+                out.writeLong(keys);
+            }
             case LocationExt(Location(int zone, int machine)) -> {
                 writeType(out, LOCATION);
                 out.writeInt(zone);
@@ -143,7 +149,7 @@ final class ExtensionCodec {
                 throw new Malformed(DecodeFailure.BAD_EXTENSION);
             }
             int type = frame.getUnsignedShort(at + EXTENSION_TYPE_AT);
-            if (type <= SHARD_ID || (type >= HISTORY && type <= IDENTITY)) {
+            if (type <= SHARD_ID || (type >= HISTORY && type <= SIZE)) {
                 PingExtension extension = readKnown(frame, at, (int) length, type);
                 if (extension == null) {
                     ignored++;
@@ -185,6 +191,7 @@ final class ExtensionCodec {
                     payloadBytes > ENDPOINTS_FIXED_BYTES
                             ? endpoints(frame.slice(payload, payloadBytes))
                             : null;
+            case SIZE -> payloadBytes >= Long.BYTES ? new SizeExt(frame.getLong(payload)) : null;
             case LOCATION -> length >= LOCATION_BYTES ? location(frame, payload) : null;
             case CONFIGURATION ->
                     payloadBytes >= Long.BYTES + Integer.BYTES

@@ -48,6 +48,7 @@ import dev.dunlin.clusterbus.wire.ext.IdentityExt;
 import dev.dunlin.clusterbus.wire.ext.LocationExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
+import dev.dunlin.clusterbus.wire.ext.SizeExt;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -150,7 +151,7 @@ public final class RandomMessages {
     }
 
     private static PingExtension extension(RandomGenerator random) {
-        return switch (random.nextInt(8)) {
+        return switch (random.nextInt(9)) {
             case 0 -> new HostnameExt("a".repeat(1 + random.nextInt(255)));
             case 1 -> new HumanNodenameExt("rack/" + random.nextInt(1_000_000));
             case 2 -> new ForgottenNodeExt(NodeId.random(random), random.nextLong(1_000_000));
@@ -173,6 +174,7 @@ public final class RandomMessages {
                     new ConfigurationExt(
                             new ConfigurationStamp(random.nextLong(), random.nextInt()));
             case 6 -> new IdentityExt(random.nextBoolean() ? null : identity(random));
+            case 7 -> new SizeExt(random.nextLong());
             default -> new ShardIdExt(ShardId.random(random));
         };
     }

@@ -15,6 +15,7 @@ import dev.dunlin.backup.server.Shard;
 import dev.dunlin.backup.server.Snapshot;
 import dev.dunlin.backup.store.Digests;
 import dev.dunlin.backup.store.Store;
+import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.base.feed.LogPosition;
@@ -35,7 +36,11 @@ import java.util.stream.IntStream;
 /// Thread: the caller's, which waits for one thread per shard.
 public final class Backup {
     /// A backup that was just made.
-    public record Made(StoredBackup stored, long keys) {}
+    public record Made(StoredBackup stored, List<KnownCopy.Part> parts) {
+        public long keys() {
+            return parts.stream().mapToLong(KnownCopy.Part::keys).sum();
+        }
+    }
 
     /// What a backup has of its cluster besides the data. It is read before the snapshots begin.
     private record Source(ClusterTag cluster, Optional<StoredConfiguration> configuration) {
@@ -158,7 +163,7 @@ public final class Backup {
                     StoredBackup.CONFIGURATION,
                     source.configuration().get().text().getBytes(ISO_8859_1));
         }
-        List<Long> keys =
+        List<KnownCopy.Part> parts =
                 Parallel.map(
                         List.copyOf(files.entrySet()),
                         files.size(),
@@ -166,14 +171,19 @@ public final class Backup {
                                 file(
                                         each.getValue().file(),
                                         out ->
-                                                IntStream.of(each.getKey().copy(out, phase, false))
-                                                        .asLongStream()
-                                                        .sum()));
+                                                new KnownCopy.Part(
+                                                        each.getKey().shard().slots(),
+                                                        IntStream.of(
+                                                                        each.getKey()
+                                                                                .copy(
+                                                                                        out, phase,
+                                                                                        false))
+                                                                .asLongStream()
+                                                                .sum())));
         var lines = new StringBuilder();
         sums.forEach((name, sum) -> lines.append(sum).append("  ").append(name).append('\n'));
         put(StoredBackup.SUMS, lines.toString().getBytes(UTF_8));
-        return new Made(
-                StoredBackup.at(store, folder), keys.stream().mapToLong(Long::longValue).sum());
+        return new Made(StoredBackup.at(store, folder), parts);
     }
 
     private void put(String name, byte[] content) throws IOException {

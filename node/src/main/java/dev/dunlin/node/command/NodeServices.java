@@ -2,7 +2,9 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.node.audit.AuditLog;
+import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.backup.HeldSlots;
+import dev.dunlin.node.backup.KnownCopies;
 import dev.dunlin.node.backup.LastBackup;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.stats.KeyspaceStats;
@@ -162,6 +164,10 @@ public interface NodeServices {
     HeldSlots heldSlots();
 
     LastBackup lastBackup();
+
+    KnownCopies knownCopies();
+
+    DataTime dataTime();
 
     /// Writes the libraries that the stored configuration has changed, if this node may change its data now.
     void writeStoredLibraries();

@@ -2,6 +2,7 @@
 package dev.dunlin.node.observe;
 
 import dev.dunlin.base.cluster.BackupStatus;
+import dev.dunlin.base.cluster.CopyAge;
 import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotHold;
@@ -92,7 +93,13 @@ public interface InfoFacts {
     record Home(long freeBytes, int savePoints, boolean local) {}
 
     /// @param ageMaxSeconds `cluster-backup-max-age`
-    record Backups(BackupStatus last, int ageMaxSeconds, HoldState held) {
+    /// @param copies see [dev.dunlin.base.cluster.KnownCopy]
+    record Backups(
+            BackupStatus last,
+            int ageMaxSeconds,
+            HoldState held,
+            CopyAge age,
+            Map<String, String> copies) {
         public SlotHold hold() {
             return held.hold();
         }

@@ -3,6 +3,7 @@ package dev.dunlin.node.observe;
 
 import dev.dunlin.base.build.Build;
 import dev.dunlin.base.cluster.BackupStatus;
+import dev.dunlin.base.cluster.CopyAge;
 import dev.dunlin.base.cluster.LocalNode;
 import dev.dunlin.base.cluster.SlotHold;
 import java.util.List;
@@ -118,7 +119,10 @@ public final class InfoSections {
                 .field(SlotHold.SERIAL_FIELD, backups.hold().serial())
                 .field(SlotHold.SLOTS_FIELD, backups.hold().slots().toString())
                 .field(SlotHold.COMMAND_FIELD, backups.held().command())
-                .field(SlotHold.KEPT_FIELD, backups.held().kept().toString());
+                .field(SlotHold.KEPT_FIELD, backups.held().kept().toString())
+                .field(CopyAge.TIME_FIELD, backups.age().timeMs())
+                .field(CopyAge.FROM_FILES_FIELD, backups.age().fromFiles());
+        backups.copies().forEach(text::field);
     }
 
     private static void server(InfoText text, InfoFacts.Server server) {

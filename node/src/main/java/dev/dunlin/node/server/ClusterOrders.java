@@ -178,9 +178,9 @@ final class ClusterOrders implements ClusterMember.Orders {
                             joined.view().inSync().record() != null
                                     || hasShardPeers(joined.view())
                                     || keyspace.feed().isOn());
-            joined.report(
-                    HostStatus.primary(
-                            replication.log().offset(), replication.historyId().stamp()));
+            HostStatus status =
+                    HostStatus.primary(replication.log().offset(), replication.historyId().stamp());
+            joined.report(joined.view().health().ok() ? status.serving(keyspace.size()) : status);
             return;
         }
         HostStatus.Link link = link();

@@ -33,6 +33,7 @@ final class NodeDuties {
                 .add("setting data aside", parts.setAside::tick)
                 .add("lossless mode", parts.inSync::tick)
                 .add("reports to the cluster", parts.clusterOrders::report)
+                .add("the age of the data", this::observeDataAge)
                 .add("moves of keys", parts.migrator::tick)
                 .add("slot migrations", parts.slotMigrator::checkProgress)
                 .add("the change feed", parts.changeFeed::tick)
@@ -73,6 +74,14 @@ final class NodeDuties {
                             parts.loop.steadyMs(),
                             parts.settings.get(Directives.DIR),
                             parts.background);
+        }
+    }
+
+    private void observeDataAge() {
+        ClusterMember member = parts.membership.member();
+        if (member != null) {
+            parts.dataTime.observe(
+                    member.view(), member.status(), parts.loop.steadyMs(), parts.loop.unixMs());
         }
     }
 

@@ -2,7 +2,9 @@
 package dev.dunlin.node.server;
 
 import dev.dunlin.node.audit.AuditLog;
+import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.backup.HeldSlots;
+import dev.dunlin.node.backup.KnownCopies;
 import dev.dunlin.node.backup.LastBackup;
 import dev.dunlin.node.client.BusyClients;
 import dev.dunlin.node.client.ClientMemory;
@@ -97,6 +99,8 @@ final class NodeParts {
     final ConfigurationStore storedConfiguration;
     final HeldSlots heldSlots;
     final LastBackup lastBackup;
+    final KnownCopies knownCopies;
+    final DataTime dataTime;
     final HotSettings hotSettings;
     final boolean clustered;
     final InstantSource wallClock;
@@ -195,6 +199,7 @@ final class NodeParts {
         storedConfiguration = ConfigurationStore.open(settings);
         heldSlots = new HeldSlots(settings);
         lastBackup = new LastBackup(settings);
+        knownCopies = new KnownCopies(settings, wallClock::millis);
         NetworkDirectives.offerStandaloneDatabases(settings);
         hotSettings = new HotSettings(settings);
         transport = Transport.choose(settings.get(Directives.IO_TRANSPORT));
@@ -202,6 +207,7 @@ final class NodeParts {
         loop = new NodeLoop(group.next(), wallClock::millis);
         background = loop.newBackground();
         undo.add(this::endThreads);
+        dataTime = new DataTime(settings, background);
 
         clustered = settings.get(Directives.CLUSTER_ENABLED);
         observation = new Observation(transport.label(), loop.steadyMs(), random, heap);

@@ -47,6 +47,7 @@ record SetAsideHost(NodeParts parts) implements SetAside.Host {
 
     @Override
     public long dataMs() {
-        return parts.wallClock.millis();
+        long knownMs = parts.dataTime.age().timeMs();
+        return knownMs > 0 ? knownMs : parts.wallClock.millis();
     }
 }

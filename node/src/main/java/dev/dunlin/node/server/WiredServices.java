@@ -2,7 +2,9 @@
 package dev.dunlin.node.server;
 
 import dev.dunlin.node.audit.AuditLog;
+import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.backup.HeldSlots;
+import dev.dunlin.node.backup.KnownCopies;
 import dev.dunlin.node.backup.LastBackup;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Client;
@@ -256,6 +258,16 @@ final class WiredServices implements NodeServices {
     @Override
     public LastBackup lastBackup() {
         return parts.lastBackup;
+    }
+
+    @Override
+    public KnownCopies knownCopies() {
+        return parts.knownCopies;
+    }
+
+    @Override
+    public DataTime dataTime() {
+        return parts.dataTime;
     }
 
     @Override

@@ -62,7 +62,8 @@ class FailoverRequestTest {
                         ClientEndpoints.NONE,
                         null,
                         0,
-                        false);
+                        false,
+                        null);
         var answer = new CompletableFuture<String>();
         FailoverRequest.send(
                 loop,

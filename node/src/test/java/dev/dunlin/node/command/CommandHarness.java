@@ -4,7 +4,9 @@ package dev.dunlin.node.command;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.node.audit.AuditLog;
+import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.backup.HeldSlots;
+import dev.dunlin.node.backup.KnownCopies;
 import dev.dunlin.node.backup.LastBackup;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.args.Args;
@@ -206,6 +208,16 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
 
     @Override
     public SetAsideCopies setAside() {
+        throw new UnsupportedOperationException("a harness has no files");
+    }
+
+    @Override
+    public KnownCopies knownCopies() {
+        throw new UnsupportedOperationException("a harness has no files");
+    }
+
+    @Override
+    public DataTime dataTime() {
         throw new UnsupportedOperationException("a harness has no files");
     }
 

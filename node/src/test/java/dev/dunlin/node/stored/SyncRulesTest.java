@@ -51,7 +51,8 @@ class SyncRulesTest {
                 ClientEndpoints.NONE,
                 stamp,
                 heardMs,
-                false);
+                false,
+                null);
     }
 
     private static NodeView heard(int number, ConfigurationStamp stamp) {

@@ -45,7 +45,8 @@ public final class ClusterViews {
                 ClientEndpoints.NONE,
                 null,
                 0,
-                false);
+                false,
+                null);
     }
 
     public static ClusterView of(

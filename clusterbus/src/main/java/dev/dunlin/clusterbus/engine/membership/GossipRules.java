@@ -7,6 +7,7 @@ import dev.dunlin.base.config.ConfigurationStamp;
 import dev.dunlin.clusterbus.engine.failover.FailureDetection;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
+import dev.dunlin.clusterbus.model.AnnouncedSize;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.IdentityRecord;
 import dev.dunlin.clusterbus.model.InternalSecret;
@@ -25,6 +26,7 @@ import dev.dunlin.clusterbus.wire.ext.InternalSecretExt;
 import dev.dunlin.clusterbus.wire.ext.LocationExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
+import dev.dunlin.clusterbus.wire.ext.SizeExt;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -141,6 +143,8 @@ public final class GossipRules {
                 case HumanNodenameExt(String name) -> nodename = name;
                 case ShardIdExt(ShardId shardId) -> adoptShardId(sender, shardId);
                 case InternalSecretExt(InternalSecret announced) -> secret = announced;
+                case SizeExt(long keys) ->
+                        sender.details.size = new AnnouncedSize(keys, core.nowMs);
                 case HistoryExt history -> sender.details.history = history;
                 case LocationExt(Location location) -> sender.details.location = location;
                 case EndpointsExt(ClientEndpoints announced) -> endpoints = announced;

@@ -25,6 +25,7 @@ import dev.dunlin.clusterbus.wire.ext.IdentityExt;
 import dev.dunlin.clusterbus.wire.ext.LocationExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
+import dev.dunlin.clusterbus.wire.ext.SizeExt;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -298,6 +299,9 @@ public final class Heartbeats {
         if (receiver.header.isKeeperCapable
                 && !myself.details.endpoints.equals(ClientEndpoints.NONE)) {
             extensions.add(new EndpointsExt(myself.details.endpoints));
+        }
+        if (receiver.header.isKeeperCapable && myself.isPrimary() && core.status.keys() >= 0) {
+            extensions.add(new SizeExt(core.status.keys()));
         }
         if (receiver.header.isKeeperCapable && myself.details.configuration != null) {
             extensions.add(new ConfigurationExt(myself.details.configuration));

@@ -3,6 +3,7 @@ package dev.dunlin.clusterbus.engine.membership;
 
 import dev.dunlin.base.config.ConfigurationStamp;
 import dev.dunlin.clusterbus.engine.EngineConfig;
+import dev.dunlin.clusterbus.model.AnnouncedSize;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.model.Location;
@@ -33,6 +34,9 @@ public final class PeerDetails {
 
     /// Whether its last heartbeat showed that it can draw and keep the cluster's id. It is not stored.
     boolean announcesIdentity;
+
+    /// It stays when the node no longer serves, for a recovery. It is not stored.
+    @Nullable AnnouncedSize size;
 
     public void name(@Nullable String name) {
         humanNodename = name;
@@ -75,6 +79,10 @@ public final class PeerDetails {
 
     public @Nullable ConfigurationStamp configuration() {
         return configuration;
+    }
+
+    public @Nullable AnnouncedSize size() {
+        return size;
     }
 
     public long announcedMs() {

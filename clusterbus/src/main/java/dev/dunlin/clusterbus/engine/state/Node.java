@@ -306,7 +306,8 @@ public final class Node implements Comparable<Node> {
                             details.endpoints(),
                             details.configuration(),
                             details.announcedMs(),
-                            details.replicates());
+                            details.replicates(),
+                            details.size());
         }
         return view;
     }

@@ -11,5 +11,6 @@ public sealed interface PingExtension
                 HistoryExt,
                 LocationExt,
                 EndpointsExt,
+                SizeExt,
                 ConfigurationExt,
                 IdentityExt {}

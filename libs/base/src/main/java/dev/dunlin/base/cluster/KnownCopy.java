@@ -48,12 +48,16 @@ public record KnownCopy(Kind kind, String place, long timeMs, List<Part> parts) 
         }
     }
 
-    /// The place becomes a word of an advised command, so it must be printable.
     public KnownCopy {
         parts = List.copyOf(parts);
-        if (!place.matches("[!-~][ -~]{0,500}") || place.startsWith("-")) {
+        if (!isPlace(place)) {
             throw new IllegalArgumentException("not a place");
         }
+    }
+
+    /// A place becomes a word of an advised command, so it must be printable and no option.
+    public static boolean isPlace(String text) {
+        return text.matches("[\\w/\\[][ -~]{0,505}");
     }
 
     /// {@return the copies that a node's INFO reports} Those of a kind that this release lacks are left out.

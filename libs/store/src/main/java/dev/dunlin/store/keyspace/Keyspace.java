@@ -239,6 +239,15 @@ public final class Keyspace implements AutoCloseable {
         }
     }
 
+    /// {@return the number of keys in all databases}
+    public long size() {
+        long keys = 0;
+        for (int number = 0; number < databases(); number++) {
+            keys += database(number).size();
+        }
+        return keys;
+    }
+
     /// {@return whether there is no key in any database}
     public boolean isEmpty() {
         for (Database database : databases) {

@@ -2,6 +2,7 @@
 package dev.dunlin.node.command.cluster;
 
 import dev.dunlin.base.cluster.BackupStatus;
+import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.node.backup.HoldState;
@@ -19,6 +20,7 @@ import java.io.IOException;
 /// CLUSTER DURABILITY LOAD-SLOTS serial                   this connection may use the held slots
 /// REPLCONF dunlin-backup-made unix-time place place
 /// REPLCONF dunlin-backup-failed unix-time
+/// REPLCONF dunlin-copy text                      a backup or an archive, as a KnownCopy
 /// ```
 ///
 /// Thread: handlers run on the node's loop.
@@ -73,22 +75,37 @@ final class BackupCommands {
     /// {@return whether these arguments of REPLCONF report a backup}
     static boolean isReport(Args args) {
         return (args.count() == 5 && args.is(1, BackupStatus.MADE_OPTION) && args.is(3, "place"))
-                || (args.count() == 3 && args.is(1, BackupStatus.FAILED_OPTION));
+                || (args.count() == 3
+                        && (args.is(1, BackupStatus.FAILED_OPTION)
+                                || args.is(1, KnownCopy.OPTION)));
     }
 
     static void report(CommandContext ctx, Args args, ReplyWriter reply) {
         ClusterCommands.member(ctx);
         if (args.is(1, BackupStatus.MADE_OPTION)) {
             ctx.services().lastBackup().made(positive(args, 2), args.text(4));
+        } else if (args.is(1, KnownCopy.OPTION)) {
+            ctx.services().knownCopies().add(storedCopy(args));
         } else {
             ctx.services().lastBackup().failed(positive(args, 2));
         }
         reply.ok();
     }
 
+    /// `clusterctl check` logs in to a lost node, so a user who may only make backups must not name one.
+    private static KnownCopy storedCopy(Args args) {
+        CommandException.check(args.bytes(2) <= KnownCopy.TEXT_BYTES_MAX, RespError.SYNTAX);
+        return KnownCopy.parse(args.text(2))
+                .filter(copy ->
+                        copy.kind() == KnownCopy.Kind.BACKUP
+                                || copy.kind() == KnownCopy.Kind.ARCHIVE)
+                .orElseThrow(() -> new CommandException(RespError.SYNTAX));
+    }
+
     /// Forgets what was true of the cluster that this node has left.
     static void forget(CommandContext ctx) {
         ctx.services().lastBackup().forget();
+        ctx.services().knownCopies().forget();
         store(ctx, HoldState.NONE);
     }
 

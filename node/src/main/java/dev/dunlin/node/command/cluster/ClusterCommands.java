@@ -152,7 +152,11 @@ public final class ClusterCommands {
     }
 
     static void execute(CommandContext ctx, ClusterCommand command, ReplyWriter reply) {
-        switch (member(ctx).execute(command)) {
+        reply(member(ctx).execute(command), reply);
+    }
+
+    static void reply(CommandResult result, ReplyWriter reply) {
+        switch (result) {
             case CommandResult.Ok _ -> reply.ok();
             case CommandResult.Count(long value) -> reply.integer(value);
             case CommandResult.Text(String text) -> reply.simple(text);

@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.cluster;
 
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
+import dev.dunlin.clusterbus.engine.CommandResult;
+import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.NodeView;
+import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.SlotMigrations;
 import dev.dunlin.node.command.args.Args;
@@ -44,9 +49,23 @@ final class DurabilityCommands {
             BackupCommands.holdSlots(ctx, args, reply);
         } else if (args.count() == 4 && args.is(2, "load-slots")) {
             BackupCommands.loadSlots(ctx, args, reply);
+        } else if (args.count() == 4 && args.is(2, "declare-lost")) {
+            declareLost(ctx, args.text(3), reply);
         } else {
             ClusterCommands.execute(ctx, change(ctx, args), reply);
         }
+    }
+
+    private static void declareLost(CommandContext ctx, String id, ReplyWriter reply) {
+        ClusterMember member = ClusterCommands.member(ctx);
+        ClusterView before = member.view();
+        CommandResult result = member.execute(new ClusterCommand.DeclareLost(id));
+        NodeId lost = NodeId.parse(id);
+        NodeView node = lost == null ? null : before.node(lost);
+        if (result instanceof CommandResult.Ok && node != null) {
+            ctx.services().knownCopies().declaredLost(node, before);
+        }
+        ClusterCommands.reply(result, reply);
     }
 
     private static ClusterCommand change(CommandContext ctx, Args args) {
@@ -62,9 +81,7 @@ final class DurabilityCommands {
         if (args.count() == 4 && args.is(2, "release")) {
             return new ClusterCommand.ReleaseNode(args.text(3));
         }
-        if (args.count() == 4 && args.is(2, "declare-lost")) {
-            return new ClusterCommand.DeclareLost(args.text(3));
-        }
+
         if (args.count() == 3 && args.is(2, "accept-loss")) {
             return new ClusterCommand.AcceptLoss();
         }

@@ -419,7 +419,11 @@ public final class NodeFacts implements InfoFacts {
                         new Backups(
                                 services.lastBackup().status(),
                                 settings.get(Directives.CLUSTER_BACKUP_MAX_AGE),
-                                services.heldSlots().state()),
+                                services.heldSlots().state(),
+                                services.dataTime().age(),
+                                member == null
+                                        ? Map.of()
+                                        : services.knownCopies().fields(member.view())),
                         FeedStatus.of(
                                 ctx.keyspace().feed().state(),
                                 ctx.keyspace().feed().position(),

@@ -7,13 +7,13 @@ import java.util.Map;
 ///
 /// @param timeMs the Unix time up to which it has its shard's writes; 0 without data, and -1 if the node does not say
 /// @param fromFiles whether it has neither served nor followed a primary since it started, so that its data is as old as its files
-public record DataAge(long timeMs, boolean fromFiles) {
+public record CopyAge(long timeMs, boolean fromFiles) {
     public static final String TIME_FIELD = "data_time_ms";
     public static final String FROM_FILES_FIELD = "data_from_files";
 
     /// {@return the age that a node's INFO reports} Other servers and earlier releases tell only whether a replica has ever had a link.
-    public static DataAge of(Map<String, String> info) {
-        return new DataAge(
+    public static CopyAge of(Map<String, String> info) {
+        return new CopyAge(
                 Info.number(info, TIME_FIELD, -1),
                 info.containsKey(FROM_FILES_FIELD)
                         ? Info.number(info, FROM_FILES_FIELD, 0) == 1
