@@ -6,6 +6,7 @@ import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.options.CommonOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.view.DurabilityView;
+import dev.dunlin.cli.command.view.InventoryView;
 import dev.dunlin.cli.command.view.StatusView;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Health;
@@ -14,6 +15,7 @@ import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.ListNodesRequest;
 import dev.dunlin.controlplane.v1.PlaceLoss;
 import dev.dunlin.controlplane.v1.RunCheckRequest;
+import dev.dunlin.controlplane.v1.RunCheckResponse;
 import dev.dunlin.controlplane.v1.Severity;
 import java.util.List;
 import java.util.Locale;
@@ -34,6 +36,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  clusterctl check                     errors and missing copies make it fail",
             "  clusterctl check --fail-on warn      warnings as well, for CI",
+            "  clusterctl check --copies            where the data is, and how old",
             "  clusterctl check -o json"
         })
 final class CheckCommand implements Callable<Integer> {
@@ -61,6 +64,12 @@ final class CheckCommand implements Callable<Integer> {
                             + " ${DEFAULT-VALUE}.")
     FailOn failOn = FailOn.DEGRADED;
 
+    @Option(
+            names = "--copies",
+            description =
+                    "List all copies of each shard, also while the cluster serves: nodes, data that was set aside, backups, the archive and the standby.")
+    boolean copies;
+
     @Mixin CommonOptions common = new CommonOptions();
 
     CheckCommand(Session session) {
@@ -75,6 +84,9 @@ final class CheckCommand implements Callable<Integer> {
                     new StringBuilder(
                             StatusView.findings(session.terminal(), result.getFindingsList()));
             text.append(text.isEmpty() ? "" : "\n").append(places(result.getPlacesList()));
+            if (copies || concernsCopies(result)) {
+                text.append(InventoryView.render(result.getInventoryList())).append('\n');
+            }
             if (result.hasDurability()) {
                 var nodes =
                         connection.call(c -> c.nodes().list(ListNodesRequest.getDefaultInstance()));
@@ -115,6 +127,15 @@ final class CheckCommand implements Callable<Integer> {
             session.print(common.output, text.toString(), Document.ofFindings(result, !unhealthy));
             return (unhealthy ? ExitCode.FINDINGS : ExitCode.OK).status();
         }
+    }
+
+    /// {@return whether the operator has to choose among copies}
+    private static boolean concernsCopies(RunCheckResponse result) {
+        return result.getFindingsList().stream()
+                        .anyMatch(finding -> finding.getRemedyArgumentsList().contains("recover"))
+                || result.getInventoryList().stream()
+                        .anyMatch(
+                                copy -> List.of("set-aside", "lost-node").contains(copy.getKind()));
     }
 
     /// A finding says it if all nodes share one machine.

@@ -16,6 +16,7 @@ import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.session.WorkflowWatcher;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.controlplane.v1.CancelWorkflowRequest;
+import dev.dunlin.controlplane.v1.DataCopy;
 import dev.dunlin.controlplane.v1.GetStatusRequest;
 import dev.dunlin.controlplane.v1.Plan;
 import dev.dunlin.controlplane.v1.RecoverRequest;
@@ -37,12 +38,13 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "Refused (exit 4) if a shard has no copy left, unless you name a backup or accept",
-            "the loss. --from writes to the nodes itself, so it needs their password even",
-            "with a control plane. If it is interrupted, run it again.",
+            "Refused (exit 4) if a shard has no copy left, or if a backup is known to be",
+            "newer, unless you name a backup or accept the loss. Data that it replaces is set",
+            "aside. --from writes to the nodes itself, so it needs their password even with a",
+            "control plane. If it is interrupted, run it again.",
             "",
             "Examples:",
-            "  clusterctl recover --dry-run    what each node has, and what would be lost",
+            "  clusterctl recover --dry-run    all known copies, and what would be lost",
             "  clusterctl recover",
             "  clusterctl recover --seed 10.0.0.4:6379    without a control plane",
             "  clusterctl recover --from backups --dry-run",
@@ -57,7 +59,7 @@ final class RecoverCommand implements Callable<Integer> {
             names = "--from",
             paramLabel = "PLACE",
             description =
-                    "Load the shards of which no node answers from the newest backup in this directory or s3://BUCKET/PREFIX, or from PLACE/NAME. An archive's log is replayed too. Their slots refuse clients until then.")
+                    "Load the stopped shards whose nodes are gone, empty or older from the newest backup in this directory or s3://BUCKET/PREFIX, or from PLACE/NAME. An archive's log is replayed too. Their slots refuse clients until then.")
     @Nullable String from;
 
     @Mixin StoreOptions store = new StoreOptions();
@@ -69,7 +71,8 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Option(
             names = "--accept-data-loss",
-            description = "Start the shards of which no node answers without their keys.")
+            description =
+                    "Go on without a backup: shards without a copy start empty, and others with what their nodes have.")
     boolean acceptDataLoss;
 
     @Option(
@@ -93,7 +96,7 @@ final class RecoverCommand implements Callable<Integer> {
         }
         try (Connection connection = session.connect(common)) {
             var flow = new ChangeFlow(session, connection, common.output, change);
-            if (flow.run(plan(connection, flow), commandWithYes()) == ChangeFlow.Outcome.DONE) {
+            if (flow.run(plan(connection, flow, 0), commandWithYes()) == ChangeFlow.Outcome.DONE) {
                 session.note(
                         "next: clusterctl check, which names the replicas that are missing now");
             }
@@ -122,9 +125,12 @@ final class RecoverCommand implements Callable<Integer> {
         NodeLogin login = session.nodeLogin(common);
         try (Connection connection = session.connect(common, login)) {
             var flow = new ChangeFlow(session, connection, common.output, change);
-            Plan plan = plan(connection, flow);
+            Plan first = plan(connection, flow, 0);
+            long backupMs = timeToCompare(place, first);
+            Plan plan = backupMs == 0 ? first : plan(connection, flow, backupMs);
             if (!plan.hasHold()) {
-                session.note("note: every slot has a surviving copy, so the backup is not used");
+                session.note(
+                        "note: every slot has a surviving copy that is not known to be older, so the backup is not used");
                 flow.run(plan, commandWithYes());
                 return ExitCode.OK.status();
             }
@@ -152,8 +158,39 @@ final class RecoverCommand implements Callable<Integer> {
         }
     }
 
+    /// {@return up to which time the place has the writes, if the plan goes on with any survivor; otherwise 0}
+    private long timeToCompare(String place, Plan plan) {
+        List<String> nodes =
+                plan.getInventoryList().stream()
+                        .filter(copy -> copy.getKind().equals("node"))
+                        .map(DataCopy::getState)
+                        .toList();
+        if (!nodes.contains("readable") && !nodes.contains("restarted")) {
+            return 0;
+        }
+        try {
+            return new DataRun(session.terminal())
+                    .query(run ->
+                            BackupRecovery.newestTimeMs(
+                                    store.store(place, session.environment(), run, null, null),
+                                    run));
+        } catch (CliException e) {
+            if (plan.hasHold() || nodes.contains("restarted")) {
+                throw e;
+            }
+            // The survivors have run until the outage, so the loss of the place must not keep them
+            // from serving.
+            session.note(
+                    "warning: the survivors are not compared with "
+                            + place
+                            + ": "
+                            + e.getMessage());
+            return 0;
+        }
+    }
+
     /// First waits for a recovery that was confirmed earlier and is still running.
-    private Plan plan(Connection connection, ChangeFlow flow) {
+    private Plan plan(Connection connection, ChangeFlow flow, long backupMs) {
         for (Workflow running :
                 connection
                         .call(c -> c.cluster().getStatus(GetStatusRequest.getDefaultInstance()))
@@ -169,6 +206,7 @@ final class RecoverCommand implements Callable<Integer> {
                 RecoverRequest.newBuilder()
                         .setAcceptDataLoss(acceptDataLoss)
                         .setFromBackup(from != null)
+                        .setBackupTimeMs(backupMs)
                         .addAllSpares(spares)
                         .setOptions(ChangeOptions.planOnly())
                         .build();

@@ -127,6 +127,21 @@ public final class DataRun {
         return code.status();
     }
 
+    /// A quick question that a command asks before its work.
+    @FunctionalInterface
+    public interface Query<T> {
+        T run(DataRun run) throws IOException;
+    }
+
+    /// {@return the answer} Throws [CliException] if it fails.
+    public <T> T query(Query<T> query) {
+        try (open) {
+            return query.run(this);
+        } catch (IOException e) {
+            throw explain(e);
+        }
+    }
+
     private Results.Result watched(Work work) throws IOException {
         try (open;
                 var timer = Executors.newSingleThreadScheduledExecutor()) {

@@ -12,6 +12,7 @@ import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.cli.ClusterLabel;
 import dev.dunlin.controlplane.v1.ClusterDurability;
 import dev.dunlin.controlplane.v1.ClusterStatus;
+import dev.dunlin.controlplane.v1.DataCopy;
 import dev.dunlin.controlplane.v1.Finding;
 import dev.dunlin.controlplane.v1.InSyncSet;
 import dev.dunlin.controlplane.v1.KeyLocation;
@@ -232,6 +233,7 @@ public final class Document {
         if (result.hasDurability()) {
             state.put("durability", durability(result.getDurability()));
         }
+        state.put("inventory", inventory(result.getInventoryList()));
         state.put(
                 "places",
                 result.getPlacesList().stream()
@@ -287,6 +289,35 @@ public final class Document {
                 durability.getMode(),
                 "shards",
                 durability.getShardsList().stream().map(Document::inSyncSet).toList());
+    }
+
+    private static List<Map<String, Object>> inventory(List<DataCopy> copies) {
+        var rows = new ArrayList<Map<String, Object>>();
+        for (DataCopy copy : copies) {
+            var row =
+                    map(
+                            "slots",
+                            copy.getSlots(),
+                            "kind",
+                            copy.getKind(),
+                            "state",
+                            copy.getState(),
+                            "place",
+                            copy.getPlace(),
+                            "newest",
+                            copy.getNewest());
+            if (!copy.getName().isEmpty()) {
+                row.put("name", copy.getName());
+            }
+            if (copy.hasKeys()) {
+                row.put("keys", copy.getKeys());
+            }
+            if (copy.hasTimeMs()) {
+                row.putAll(map("timeMs", copy.getTimeMs(), "ageMs", copy.getAgeMs()));
+            }
+            rows.add(row);
+        }
+        return rows;
     }
 
     private static Map<String, Object> inSyncSet(InSyncSet shard) {
@@ -405,6 +436,9 @@ public final class Document {
                         List.copyOf(plan.getWarningsList())));
         if (!copies.isEmpty()) {
             document.put("copies", copies);
+        }
+        if (plan.getInventoryCount() > 0) {
+            document.put("inventory", inventory(plan.getInventoryList()));
         }
         return document;
     }

@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.grpc;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.health.PlaceChecks;
+import dev.dunlin.controlplane.inventory.Inventory;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.v1.CheckServiceGrpc;
@@ -35,7 +36,9 @@ public final class CheckService extends CheckServiceGrpc.CheckServiceImplBase {
                             RunCheckResponse.newBuilder()
                                     .setChecksRun(HealthChecks.count(snapshot));
                     DurabilityMapper.of(snapshot).ifPresent(response::setDurability);
-                    HealthChecks.run(snapshot, !runner.running().isEmpty())
+                    Inventory inventory = changes.known().inventory(snapshot);
+                    response.addAllInventory(InventoryMapper.of(inventory, _ -> true));
+                    HealthChecks.run(snapshot, inventory, !runner.running().isEmpty())
                             .forEach(finding -> response.addFindings(ProtoMapper.finding(finding)));
                     // A stopped shard holds back the replies that show its configuration.
                     if (!new Survivors(snapshot).needsRecovery()) {

@@ -2,6 +2,9 @@
 package dev.dunlin.controlplane.grpc;
 
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.controlplane.inventory.Inventory;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.v1.AcceptLossRequest;
 import dev.dunlin.controlplane.v1.ChangeResponse;
 import dev.dunlin.controlplane.v1.DurabilityServiceGrpc;
@@ -76,7 +79,20 @@ public final class DurabilityService extends DurabilityServiceGrpc.DurabilitySer
     public void recover(RecoverRequest request, StreamObserver<ChangeResponse> observer) {
         Replies.unary(
                 observer,
-                () -> ChangeCalls.run(changes, request.getOptions(), () -> recoveryPlan(request)));
+                () -> {
+                    ClusterSnapshot snapshot = changes.snapshot();
+                    var survivors = new Survivors(snapshot);
+                    var response =
+                            ChangeCalls.run(
+                                    changes, request.getOptions(), () -> recoveryPlan(request))
+                                    .toBuilder();
+                    response.getPlanBuilder()
+                            .addAllInventory(
+                                    InventoryMapper.of(
+                                            new Inventory(snapshot),
+                                            shard -> survivors.isStopped(shard.shard())));
+                    return response.build();
+                });
     }
 
     private Plan recoveryPlan(RecoverRequest request) throws Refused {
@@ -84,7 +100,7 @@ public final class DurabilityService extends DurabilityServiceGrpc.DurabilitySer
         for (String spare : request.getSparesList()) {
             spares.add(ClusterService.address(spare));
         }
-        return new Recoveries(changes).plan(missing(request), spares);
+        return new Recoveries(changes).plan(missing(request), spares, request.getBackupTimeMs());
     }
 
     private static Recover.Missing missing(RecoverRequest request) throws Refused {

@@ -19,21 +19,18 @@ import java.util.stream.LongStream;
 final class BackupChecks {
     private BackupChecks() {}
 
-    static List<Finding> run(ClusterSnapshot snapshot) {
-        var findings = new ArrayList<>(holds(snapshot));
+    /// @param recover the command that finishes a recovery
+    static List<Finding> run(ClusterSnapshot snapshot, Remedy recover) {
+        var findings = new ArrayList<>(holds(snapshot, recover));
         findings.addAll(lastBackup(snapshot));
         return findings;
     }
 
     /// {@return the newest that any node knows} A node that was down or has joined since knows less.
-    static BackupStatus status(ClusterSnapshot snapshot) {
+    private static BackupStatus status(ClusterSnapshot snapshot) {
         return snapshot.topology().nodes().stream()
                 .map(node -> BackupStatus.of(snapshot.infoOf(node)))
                 .reduce(BackupStatus.NONE, BackupStatus::merge);
-    }
-
-    static Remedy recoverFrom(BackupStatus status) {
-        return Remedy.clusterctl("recover --from", place(status));
     }
 
     /// `recover --from` would load the newest data, and not the time that was chosen.
@@ -51,7 +48,7 @@ final class BackupChecks {
         return status.place().isEmpty() ? "PLACE" : status.place();
     }
 
-    private static List<Finding> holds(ClusterSnapshot snapshot) {
+    private static List<Finding> holds(ClusterSnapshot snapshot, Remedy recover) {
         var holds = new Holds(snapshot);
         SlotSet waiting = holds.newest().slots();
         if (!waiting.isEmpty()) {
@@ -63,8 +60,7 @@ final class BackupChecks {
                             "clients get LOADING there until a backup is loaded",
                             holds.areOfRestore()
                                     ? restoreAgain(waiting)
-                                    : recoverFrom(status(snapshot))
-                                            .noting("unless that command is still running")));
+                                    : recover.noting("unless that command is still running")));
         }
         var findings = new ArrayList<Finding>();
         for (ClusterNode node : holds.unreleased()) {

@@ -74,7 +74,10 @@ public record Finding(
         FAILOVER_AT_RISK,
         DISK_NEAR_LIMIT,
         MASTERAUTH_MISSING,
-        MAJORITY_AT_RISK;
+        MAJORITY_AT_RISK,
+        DATA_SET_ASIDE,
+        LOST_NODE_RETURNED,
+        LOST_NODE_MISSING;
 
         private int rank() {
             return switch (this) {

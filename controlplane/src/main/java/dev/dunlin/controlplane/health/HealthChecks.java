@@ -11,6 +11,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.health.Finding.Check;
 import dev.dunlin.controlplane.health.Finding.Severity;
+import dev.dunlin.controlplane.inventory.Inventory;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
@@ -36,18 +37,25 @@ public final class HealthChecks {
     private final OutageRemedies remedies;
     private final List<Finding> findings = new ArrayList<>();
 
-    private HealthChecks(ClusterSnapshot snapshot, boolean moving) {
+    private HealthChecks(ClusterSnapshot snapshot, Inventory inventory, boolean moving) {
         this.snapshot = snapshot;
         this.topology = snapshot.topology();
         this.moving = moving;
-        this.remedies = new OutageRemedies(new Survivors(snapshot));
+        this.remedies = new OutageRemedies(new Survivors(snapshot), inventory);
     }
 
     /// {@return what is wrong, the worst first}
     ///
     /// Open slots are normal while a workflow migrates slots (`moving`).
     public static List<Finding> run(ClusterSnapshot snapshot, boolean moving) {
-        var checks = new HealthChecks(snapshot, moving);
+        return run(snapshot, new Inventory(snapshot), moving).stream()
+                .filter(finding -> finding.check() != Check.LOST_NODE_MISSING)
+                .toList();
+    }
+
+    /// Same, with an inventory for which the nodes that were declared lost were asked too.
+    public static List<Finding> run(ClusterSnapshot snapshot, Inventory inventory, boolean moving) {
+        var checks = new HealthChecks(snapshot, inventory, moving);
         checks.slots();
         checks.ownerConflicts();
         checks.openSlots();
@@ -62,10 +70,11 @@ public final class HealthChecks {
         checks.findings.addAll(DisasterChecks.run(snapshot, checks.remedies.recover()));
         checks.findings.addAll(DurabilityChecks.run(snapshot, moving, checks.remedies));
         checks.findings.addAll(ClientChecks.run(snapshot));
-        checks.findings.addAll(BackupChecks.run(snapshot));
+        checks.findings.addAll(BackupChecks.run(snapshot, checks.remedies.recover()));
         checks.findings.addAll(FeedChecks.run(snapshot));
         checks.findings.addAll(PlaceChecks.warnings(snapshot));
         checks.findings.addAll(NextFailureChecks.run(snapshot));
+        checks.findings.addAll(CopyChecks.run(inventory));
         checks.findings.sort(Finding.ORDER);
         return List.copyOf(checks.findings);
     }

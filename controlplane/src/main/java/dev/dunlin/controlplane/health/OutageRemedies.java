@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
-import dev.dunlin.base.cluster.BackupStatus;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.LocalNode;
+import dev.dunlin.controlplane.inventory.Inventory;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Survivors;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,10 +17,10 @@ final class OutageRemedies {
     private final boolean needsRecovery;
     private final Remedy recover;
 
-    OutageRemedies(Survivors survivors) {
+    OutageRemedies(Survivors survivors, Inventory inventory) {
         this.survivors = survivors;
         needsRecovery = survivors.needsRecovery();
-        recover = recoveryOf(survivors);
+        recover = new RecoveryAdvice(survivors, inventory).remedy();
     }
 
     Remedy recover() {
@@ -57,43 +56,6 @@ final class OutageRemedies {
                 ? Remedy.clusterctl(words, primary.name())
                 : Remedy.clusterctl(words, primary.name(), "HOST:PORT")
                         .noting("HOST:PORT is a blank node");
-    }
-
-    private static Remedy recoveryOf(Survivors survivors) {
-        if (survivors.silent().isEmpty()) {
-            return Remedy.clusterctl("recover")
-                    .noting("each stopped shard goes on with its newest copy");
-        }
-        String note = "start the nodes that are down; recover only if they are gone for good";
-        List<Survivors.Shard> gone =
-                survivors.shards().stream()
-                        .filter(shard -> shard.need() == Survivors.Need.DATA)
-                        .toList();
-        if (gone.isEmpty() && survivors.shards().stream().noneMatch(survivors::hasOnlyEmptyNode)) {
-            return Remedy.clusterctl("recover").noting(note);
-        }
-        // A lossless shard starts on a blank node. The plan finds one that has taken the address of
-        // a lost node.
-        long spares =
-                ShardDurability.anyHasRecord(survivors.snapshot())
-                        ? gone.stream()
-                                .map(shard -> shard.durability().nodes())
-                                .filter(nodes -> nodes.stream().noneMatch(survivors::isReplaced))
-                                .count()
-                        : 0;
-        BackupStatus backup = BackupChecks.status(survivors.snapshot());
-        boolean hasBackup = backup.madeSeconds() > 0;
-        Remedy command =
-                hasBackup
-                        ? BackupChecks.recoverFrom(backup)
-                        : Remedy.clusterctl("recover --accept-data-loss");
-        for (long spare = 0; spare < spares; spare++) {
-            command = command.with("--spare", "HOST:PORT");
-        }
-        return command.noting(
-                note
-                        + (hasBackup ? "" : "; with a backup, use --from PLACE instead")
-                        + (spares == 0 ? "" : "; HOST:PORT is a blank node"));
     }
 
     /// {@return whether `clusterctl up` has started the cluster of a node} Redis and earlier releases do not say, so there the address decides.

@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.nodeclient;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
@@ -85,6 +86,30 @@ public final class ClusterReader {
         round.ask(nodes, this::configuration)
                 .forEach((node, answer) -> answer.ifPresent(found -> answered.put(node, found)));
         return answered;
+    }
+
+    /// {@return what answers at these addresses, which are those of lost nodes}
+    public Map<HostPort, FormerMember> formerMembers(Collection<HostPort> addresses) {
+        var answered = new TreeMap<HostPort, FormerMember>();
+        round.ask(addresses, this::formerMember)
+                .forEach((node, answer) -> answer.ifPresent(found -> answered.put(node, found)));
+        return answered;
+    }
+
+    private Optional<FormerMember> formerMember(HostPort node) {
+        try {
+            Map<String, String> clusterInfo = client.clusterInfo(node);
+            // Until it has heard of its loss, it is no different from a node that is down.
+            boolean undecided =
+                    !isDeclaredLost(clusterInfo)
+                            && Info.number(clusterInfo, "cluster_known_nodes", 1) > 1;
+            return undecided
+                    ? Optional.empty()
+                    : Optional.of(new FormerMember(isDeclaredLost(clusterInfo), client.info(node)));
+        } catch (NodeException _) {
+            // The inventory lists it as unreachable.
+            return Optional.empty();
+        }
     }
 
     private Optional<NodeConfiguration> configuration(HostPort node) {

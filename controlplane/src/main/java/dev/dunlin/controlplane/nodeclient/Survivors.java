@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.nodeclient;
 
 import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.CopyAge;
 import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.Info;
@@ -77,20 +78,8 @@ public record Survivors(ClusterSnapshot snapshot) {
                 && !isReplaced(node);
     }
 
-    /// {@return whether a shard's best copy is a replica that has restarted, and has not reached its primary since} Its data is as old as its files.
-    public boolean hasOnlyOldFiles(Shard shard) {
-        return shard.best() != null
-                && isDown(shard.primary())
-                && !shard.durability().inSync().contains(shard.best())
-                && Info.number(snapshot.infoOf(shard.best()), "master_link_down_since_seconds", 0)
-                        < 0;
-    }
-
-    /// {@return whether that replica has no keys} It can take the slots, but it is no copy.
-    public boolean hasOnlyEmptyNode(Shard shard) {
-        return shard.best() != null
-                && hasOnlyOldFiles(shard)
-                && Info.keys(snapshot.infoOf(shard.best())) == 0;
+    public boolean isLoading(ClusterNode node) {
+        return Info.number(snapshot.infoOf(node), "loading", 0) > 0;
     }
 
     /// {@return whether no majority of the voters is left} Nodes that only the control plane cannot reach still count.
@@ -104,6 +93,11 @@ public record Survivors(ClusterSnapshot snapshot) {
         return lacksMajority()
                 || shards().stream()
                         .anyMatch(shard -> shard.need == Need.LEADER || shard.need == Need.DATA);
+    }
+
+    /// {@return whether a recovery decides with which data the shard goes on}
+    public boolean isStopped(Shard shard) {
+        return shard.need != Need.NOTHING || lacksMajority();
     }
 
     /// {@return the shards that have slots}
@@ -129,7 +123,9 @@ public record Survivors(ClusterSnapshot snapshot) {
         }
         boolean leads =
                 answers(shard.primary())
-                        && (!shard.isLossless() || shard.inSync().contains(shard.primary()));
+                        && (shard.isLossless()
+                                ? shard.inSync().contains(shard.primary())
+                                : !hasRestartedBehind(shard, best));
         boolean stuck =
                 shard.isLossless()
                         && (lacksKeepers(shard) || shard.inSync().isEmpty())
@@ -137,6 +133,14 @@ public record Survivors(ClusterSnapshot snapshot) {
         Need need = stuck ? Need.LEADER : isDown(shard.primary()) ? Need.ELECTION : Need.NOTHING;
         // A primary that still has its data stays. Its replicas may have been asked a moment later.
         return new Shard(shard, need, leads ? shard.primary() : best);
+    }
+
+    /// {@return whether the primary has only its files, and this node has newer data}
+    public boolean hasRestartedBehind(ShardDurability shard, ClusterNode node) {
+        return CopyAge.of(snapshot.infoOf(shard.primary())).fromFiles()
+                && copyOf(shard, node)
+                        .position()
+                        .isAheadOf(copyOf(shard, shard.primary()).position());
     }
 
     /// {@return whether a lossless shard cannot write its record}

@@ -163,7 +163,7 @@ public final class Changes {
         return client;
     }
 
-    KnownNodes known() {
+    public KnownNodes known() {
         return known;
     }
 

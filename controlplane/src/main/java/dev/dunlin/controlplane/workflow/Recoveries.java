@@ -23,6 +23,11 @@ import org.jspecify.annotations.Nullable;
 public record Recoveries(Changes changes) {
     /// @param spares further blank nodes, which are used first
     public Plan plan(Recover.Missing missing, List<HostPort> spares) throws Refused {
+        return plan(missing, spares, 0);
+    }
+
+    /// Same, with [Recover.Request#backupMs].
+    public Plan plan(Recover.Missing missing, List<HostPort> spares, long backupMs) throws Refused {
         ClusterSnapshot snapshot = settled();
         List<NodeProbe> blank = new ArrayList<>(changes.probe(spares));
         for (Survivors.Shard shard : new Survivors(snapshot).shards()) {
@@ -35,7 +40,9 @@ public record Recoveries(Changes changes) {
         }
         return changes.keep(
                 Recover.plan(
-                        snapshot, Plan.Kind.RECOVER, new Recover.Request(missing, blank, null)));
+                        snapshot,
+                        Plan.Kind.RECOVER,
+                        new Recover.Request(missing, blank, null, backupMs)));
     }
 
     /// Another workflow cannot end by itself while it needs the nodes that are down.

@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.ClusterNodesParser;
+import dev.dunlin.base.cluster.CopyAge;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.KnownCopy;
+import dev.dunlin.base.cluster.SetAsideCopy;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.health.Finding.Check;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -34,6 +38,8 @@ class OutageAdviceTest {
     private boolean noticed = true;
     private boolean lossless;
     private Map<String, String> infoOfFour = Map.of();
+    private Map<String, String> infoOfAll = Map.of();
+    private String openAtTwo = "";
     private List<Integer> keepers = List.of(1, 2, 3);
 
     private void lose(int... nodes) {
@@ -58,7 +64,11 @@ class OutageAdviceTest {
                         + (down.containsKey(node) && noticed ? ",fail" : "");
         String rest =
                 node <= 3
-                        ? "- 0 0 " + node + " connected " + SLOTS.get(node - 1)
+                        ? "- 0 0 "
+                                + node
+                                + " connected "
+                                + SLOTS.get(node - 1)
+                                + (node == 2 ? openAtTwo : "")
                         : id(node - 3) + " 0 0 " + (node - 3) + " connected";
         return "%s 192.0.2.%d:6379@16379 %s %s".formatted(id(node), node, flags, rest);
     }
@@ -77,6 +87,7 @@ class OutageAdviceTest {
                     keepers.stream().map(OutageAdviceTest::id).collect(Collectors.joining(",")));
             info.put("durability_commit_wait_ms", down.containsKey(node + 3) ? "5000" : "0");
         }
+        info.putAll(infoOfAll);
         info.putAll(node == 4 ? infoOfFour : Map.of());
         return info;
     }
@@ -100,6 +111,36 @@ class OutageAdviceTest {
                                             address, NodeException.Reason.UNREACHABLE, reason)));
         }
         return new ClusterSnapshot(new Topology(view(0)), reports);
+    }
+
+    /// The survivors know of a backup at 50 s, and that node 1 had 1,000 keys at 100 s. Node 4 has restarted with 10 keys.
+    private void restartFourWithFilesOf(long timeMs) {
+        lose(1);
+        var parts = List.of(new KnownCopy.Part(SlotSet.parse(SLOTS.getFirst()), 1000));
+        infoOfAll =
+                Map.of(
+                        "known_copy_0",
+                        new KnownCopy(KnownCopy.Kind.BACKUP, "/backups", 50_000, parts).toString(),
+                        "known_copy_1",
+                        new KnownCopy(KnownCopy.Kind.LAST_SERVED, "192.0.2.1:6379", 100_000, parts)
+                                .toString(),
+                        SetAsideCopy.IN_PROGRESS,
+                        "0");
+        infoOfFour =
+                Map.of(
+                        CopyAge.TIME_FIELD,
+                        Long.toString(timeMs),
+                        CopyAge.FROM_FILES_FIELD,
+                        "1",
+                        "db0",
+                        "keys=10");
+    }
+
+    private Plan planFromBackup() throws Refused {
+        return Recover.plan(
+                snapshot(),
+                Plan.Kind.RECOVER,
+                new Recover.Request(Recover.Missing.BACKUP, List.of(), null, 50_000));
     }
 
     private Plan plan(Recover.Missing missing) throws Refused {
@@ -211,6 +252,81 @@ class OutageAdviceTest {
         assertThat(plan(Recover.Missing.BACKUP).stepsOf(Step.HoldSlots.class))
                 .map(step -> step.slots().toString())
                 .containsExactly("0-5460");
+    }
+
+    @Test
+    void givenASurvivorThatIsOlderThanTheBackup_whenRecovered_thenItIsSetAsideAndReplaced()
+            throws Refused {
+        restartFourWithFilesOf(10_000);
+
+        assertAdvice(Check.NODE_UNREACHABLE, "clusterctl recover --from /backups");
+        assertThat(refusal(Recover.Missing.REFUSE).nextCommand())
+                .isEqualTo("clusterctl recover --from /backups");
+        assertThat(planFromBackup().steps())
+                .map(step -> step.getClass().getSimpleName())
+                .startsWith("DeclareLost", "SetAside", "HoldSlots", "TakeOver");
+        assertThat(plan(Recover.Missing.EMPTY).warnings())
+                .anyMatch(text ->
+                        text.contains("the backup in /backups (1000 keys, ")
+                                && text.contains("is newer"));
+    }
+
+    @Test
+    void givenAStaleSurvivorThatIsNewerThanTheBackup_whenRecovered_thenItStaysAndTheLossIsNamed()
+            throws Refused {
+        restartFourWithFilesOf(60_000);
+
+        assertThat(planFromBackup().stepsOf(Step.HoldSlots.class)).isEmpty();
+        assertThat(plan(Recover.Missing.REFUSE).warnings())
+                .anyMatch(text ->
+                        text.contains("(10 keys, ")
+                                && text.contains(
+                                        "The last primary was 192.0.2.1:6379 (1000 keys, "));
+    }
+
+    @Test
+    void givenAStandbyThatIsNewerThanAnyBackup_whenAShardIsLost_thenItIsNamed() throws Refused {
+        lose(1, 4);
+        infoOfAll =
+                Map.of(
+                        "standby_role",
+                        "active",
+                        "standby_address",
+                        "west:6379",
+                        "standby_until_ms",
+                        "90000");
+
+        assertThat(check().getFirst().remedy().note())
+                .contains("the standby at west:6379", "backup PLACE --seed west:6379");
+        assertThat(planFromBackup().warnings())
+                .anyMatch(text -> text.contains("the standby at west:6379"));
+    }
+
+    @Test
+    void givenALostSourceOfAMigration_whenRecovered_thenTheTargetGetsThatSlot() throws Refused {
+        lose(1, 4);
+        openAtTwo = " [77-<-" + id(1) + "]";
+
+        assertThat(planFromBackup().stepsOf(Step.TakeLostSlots.class))
+                .map(step -> step.node().address() + " " + step.slots())
+                .containsExactly("192.0.2.2:6379 77", "192.0.2.3:6379 0-76 78-5460");
+    }
+
+    @Test
+    void givenOnlyReplicasAreDown_whenChecked_thenARemedyThatCanBeUndoneComesFirst() {
+        lose(4, 5, 6);
+        assertAdvice(Check.MAJORITY_LOST, "clusterctl config set cluster-voters=primaries");
+
+        down.put(4, "connection timed out");
+        assertAdvice(Check.MAJORITY_LOST, "clusterctl recover");
+    }
+
+    @Test
+    void givenANodeThatLoads_whenTheMajorityIsLost_thenTheOperatorWaitsForIt() {
+        lose(1, 2, 3);
+        infoOfFour = Map.of("loading", "1");
+
+        assertAdvice(Check.MAJORITY_LOST, "clusterctl status --watch");
     }
 
     @Test

@@ -125,6 +125,20 @@ public final class Catalog {
         return chosen;
     }
 
+    /// {@return the time of the backup that the store's path names, or else of the newest whole one with data; empty if there is none}
+    public Optional<Instant> newestTime() throws IOException {
+        StoredBackup itself = StoredBackup.at(store, "");
+        if (itself.exists()) {
+            return itself.time();
+        }
+        for (StoredBackup backup : all().reversed()) {
+            if (!backup.isNamedPartial() && backup.hasData()) {
+                return backup.time();
+            }
+        }
+        return Optional.empty();
+    }
+
     private StoredBackup newest(List<StoredBackup> all) throws IOException {
         if (all.isEmpty()) {
             throw new BackupException(

@@ -10,6 +10,7 @@ import dev.dunlin.backup.load.Staging;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.base.secrets.NodeLogin;
+import dev.dunlin.cli.ClusterLabel;
 import dev.dunlin.cli.command.options.ChangeOptions;
 import dev.dunlin.cli.command.view.PlanView;
 import dev.dunlin.cli.data.DataRun;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The course of `recover --from`: check the backup, carry out the plan, load the held slots, release them (ADR 58).
 ///
@@ -37,6 +39,15 @@ import java.util.TreeMap;
 public record BackupRecovery(
         ChangeFlow flow, ChangeOptions change, DataRun run, String commandWithYes) {
     private static final Duration WAIT = Duration.ofSeconds(30);
+
+    /// {@return the Unix time up to which the newest backup or the archive's log has the writes; 0 if the place has neither}
+    public static long newestTimeMs(Store store, DataRun run) throws IOException {
+        return Stream.of(PointInTime.latest(store, run.progress()), new Catalog(store).newestTime())
+                .flatMap(Optional::stream)
+                .mapToLong(Instant::toEpochMilli)
+                .max()
+                .orElse(0);
+    }
 
     /// @param plan has a hold
     /// @param scratch the directory for an archive's log
@@ -87,6 +98,11 @@ public record BackupRecovery(
                                                                 + time
                                                                 + ", where the archive's log ends, are lost")
                                                 .orElseGet(() -> loss(backup)))
+                        .addAllWarnings(
+                                backup
+                                        .otherClusterWarning(ClusterLabel.tag(plan.getCluster()))
+                                        .stream()
+                                        .toList())
                         .addAllWarnings(
                                 load.keptSlots().isEmpty()
                                         ? List.of()

@@ -61,7 +61,11 @@ public final class PlanView {
                     .append(size(plan, slotsPerSecondMax))
                     .append(" while clients go on.\n");
         }
-        text.append(copies(plan)).append("Steps\n");
+        text.append(
+                        plan.getInventoryCount() > 0
+                                ? InventoryView.render(plan.getInventoryList())
+                                : copies(plan))
+                .append("Steps\n");
         int step = 0;
         for (String words : plan.getStepsList()) {
             text.append(String.format("  %2d. %s%n", ++step, Words.printable(words)));

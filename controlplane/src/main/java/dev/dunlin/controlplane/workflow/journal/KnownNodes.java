@@ -6,6 +6,7 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
+import dev.dunlin.controlplane.inventory.Inventory;
 import dev.dunlin.controlplane.nodeclient.ClusterReader;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeException;
@@ -196,6 +197,12 @@ public final class KnownNodes {
         lastSeen = identity.orElse(null);
         learn(snapshot);
         return places.learn(snapshot);
+    }
+
+    /// {@return the copies of the cluster's data} It asks the nodes that were declared lost, which takes seconds if their machines are gone.
+    public Inventory inventory(ClusterSnapshot snapshot) {
+        return new Inventory(
+                snapshot, reader.formerMembers(new Inventory(snapshot).lostAddresses()));
     }
 
     /// {@return what asks many nodes at once}

@@ -6,6 +6,7 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Survivors;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
@@ -44,12 +45,17 @@ public final class AcceptLoss {
                     Plan.Kind.ACCEPT_LOSS,
                     new Recover.Request(Recover.Missing.REFUSE, List.of(), node));
         }
+        List<String> warnings = new ArrayList<>();
+        List<Step> steps =
+                new ArrayList<>(DataChoice.setAsideOthers(survivors, shard, node, warnings));
+        steps.add(new Step.AcceptLoss(SlotChanges.member(node)));
         return plan(
                         snapshot,
-                        List.of(new Step.AcceptLoss(SlotChanges.member(node))),
+                        steps,
                         "acknowledged writes that "
                                 + node.name()
                                 + " does not have are lost for good; the other nodes of its shard will discard them when they return")
+                .withWarnings(warnings)
                 .withCopies(Recover.copiesOf(survivors, shard, node));
     }
 

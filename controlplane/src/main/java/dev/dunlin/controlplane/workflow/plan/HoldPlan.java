@@ -45,6 +45,11 @@ final class HoldPlan {
         load(member, slots);
     }
 
+    /// Plans to replace a member's keys in these slots.
+    void replace(ClusterNode node, SlotSet slots) throws Refused {
+        load(SlotChanges.member(node), slots);
+    }
+
     /// Plans to load slots into a node that joins.
     void load(NodeProbe spare, SlotSet slots) {
         if (spare.info().containsKey(SlotHold.SERIAL_FIELD)) {

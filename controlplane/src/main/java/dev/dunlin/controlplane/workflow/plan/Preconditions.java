@@ -242,8 +242,10 @@ public final class Preconditions {
         if (replica == null || replica.isPrimary()) {
             return null;
         }
-        ClusterNode primary = ShardDurability.of(snapshot, replica).primary();
+        ShardDurability shard = ShardDurability.of(snapshot, replica);
+        ClusterNode primary = shard.primary();
         return snapshot.answerOf(primary).isEmpty()
+                        || new Survivors(snapshot).hasRestartedBehind(shard, replica)
                 ? null
                 : "its primary " + primary.name() + " answers";
     }

@@ -3,8 +3,13 @@ package dev.dunlin.controlplane.workflow.plan;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.cluster.OpenSlot;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.controlplane.inventory.Inventory;
+import dev.dunlin.controlplane.inventory.ShardCopies;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Holds;
+import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.nodeclient.Voting;
@@ -13,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +33,7 @@ public final class Recover {
     private final List<Step.Member> lost;
     private final Deque<NodeProbe> spares;
     private final HoldPlan hold;
+    private final DataChoice data;
     private final List<Step> steps = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final List<Plan.Copy> copies = new ArrayList<>();
@@ -44,7 +51,13 @@ public final class Recover {
     ///
     /// @param spares blank nodes for such shards
     /// @param leader the node that is to lead its shard in place of the best copy; or null
-    public record Request(Missing missing, List<NodeProbe> spares, @Nullable ClusterNode leader) {}
+    /// @param backupMs up to which Unix time the backup has the writes. It also replaces survivors that are older; 0 for none
+    public record Request(
+            Missing missing, List<NodeProbe> spares, @Nullable ClusterNode leader, long backupMs) {
+        public Request(Missing missing, List<NodeProbe> spares, @Nullable ClusterNode leader) {
+            this(missing, spares, leader, 0);
+        }
+    }
 
     private Recover(ClusterSnapshot snapshot, Request request) throws Refused {
         this.snapshot = snapshot;
@@ -53,6 +66,7 @@ public final class Recover {
         lost = survivors.silent().stream().map(SlotChanges::departed).toList();
         spares = new ArrayDeque<>(request.spares());
         hold = new HoldPlan(snapshot);
+        data = new DataChoice(survivors, request, hold, warnings);
     }
 
     /// {@return a plan without steps if every shard has a working primary and a majority is left}
@@ -61,8 +75,7 @@ public final class Recover {
         var recover = new Recover(snapshot, request);
         recover.requireFinalState();
         List<Survivors.Shard> shards = recover.survivors.shards();
-        if (recover.survivors.lacksMajority()
-                || shards.stream().anyMatch(shard -> shard.need() != Survivors.Need.NOTHING)) {
+        if (shards.stream().anyMatch(recover.survivors::isStopped)) {
             recover.plan(shards);
         } else {
             recover.finishLoad(shards);
@@ -80,13 +93,16 @@ public final class Recover {
     private void requireFinalState() throws Refused {
         for (ClusterNode node : snapshot.topology().nodes()) {
             if (!survivors.answers(node) && !survivors.isDown(node)) {
+                String wait = "run the command again after a node timeout";
+                Optional<NodeException> silence = snapshot.silence(node.address());
                 throw new Refused(
                         Refused.Code.PRECONDITION,
                         node.name()
-                                + " does not answer the control plane, but no node reports it as down",
-                        "run the command again after a node timeout");
+                                + " does not answer the control plane, but no node reports it as down"
+                                + silence.map(failure -> " (" + failure.text() + ")").orElse(""),
+                        silence.map(failure -> failure.adviceOr(wait)).orElse(wait));
             }
-            if (Info.number(snapshot.infoOf(node), "loading", 0) > 0) {
+            if (survivors.isLoading(node)) {
                 throw new Refused(
                         Refused.Code.PRECONDITION,
                         node.name() + " is still loading its data",
@@ -102,17 +118,24 @@ public final class Recover {
         }
         // Until the lost nodes are declared, one may return with keys that no backup must replace.
         int holdAt = steps.size();
-        for (Survivors.Shard shard : shards) {
-            if (shard.need() != Survivors.Need.NOTHING && shard.best() != null) {
-                lead(shard, shard.best());
+        List<ShardCopies> stopped =
+                new Inventory(snapshot)
+                        .shards().stream()
+                                .filter(shard -> survivors.isStopped(shard.shard()))
+                                .toList();
+        for (ShardCopies shard : stopped) {
+            ClusterNode best = shard.shard().best();
+            if (best != null) {
+                lead(shard, best);
             }
         }
-        for (Survivors.Shard shard : shards) {
-            if (shard.need() == Survivors.Need.DATA) {
+        for (ShardCopies shard : stopped) {
+            if (shard.shard().need() == Survivors.Need.DATA) {
                 startEmpty(shard, shards);
             }
         }
         steps.addAll(holdAt, holdSteps(shards));
+        steps.addAll(holdAt, data.steps());
         if (!snapshot.answering(node -> !snapshot.infoOf(node).containsKey("data_epoch"))
                 .isEmpty()) {
             // Other servers and earlier releases cannot be told of a loss.
@@ -148,7 +171,9 @@ public final class Recover {
                     "the slots "
                             + hold.waiting()
                             + " wait for a backup; load it, or give it up with --accept-data-loss",
-                    "clusterctl recover --from PLACE");
+                    new Holds(snapshot).areOfRestore()
+                            ? "clusterctl check"
+                            : "clusterctl recover --from PLACE");
         }
         steps.addAll(holdSteps(shards));
     }
@@ -169,53 +194,19 @@ public final class Recover {
         return hold.steps(request.missing() == Missing.EMPTY);
     }
 
-    private void lead(Survivors.Shard shard, ClusterNode best) throws Refused {
-        ShardDurability durability = shard.durability();
+    private void lead(ShardCopies found, ClusterNode best) throws Refused {
+        ShardDurability durability = found.shard().durability();
         ClusterNode wished = request.leader();
         ClusterNode leader = wished != null && durability.nodes().contains(wished) ? wished : best;
-        copies.addAll(copiesOf(survivors, durability, leader));
-        steps.add(
-                durability.isLossless()
-                        ? new Step.AcceptLoss(SlotChanges.member(leader))
-                        : new Step.TakeOver(SlotChanges.member(leader)));
-        String slots = "slots " + shard.primary().slots() + ": ";
-        if (wished == null && survivors.hasOnlyEmptyNode(shard)) {
-            leadWithoutKeys(leader, shard.primary().slots());
-        } else if (!durability.inSync().contains(leader)) {
-            warnings.add(
-                    slots
-                            + "acknowledged writes that "
-                            + leader.name()
-                            + " does not have are lost"
-                            + (leader.equals(best) && survivors.hasOnlyOldFiles(shard)
-                                    ? ". It has restarted, so its data is as old as its files; a backup may be newer"
-                                    : ""));
-        } else if (survivors.lacksKeepers(durability) && !leader.isPrimary()) {
-            warnings.add(
-                    slots
-                            + leader.name()
-                            + " has every acknowledged write, unless only the lost keepers knew that it had left the in-sync set");
+        data.choose(found, leader);
+        if (found.shard().need() != Survivors.Need.NOTHING
+                || (!leader.isPrimary() && !durability.isLossless())) {
+            copies.addAll(copiesOf(survivors, durability, leader));
+            steps.add(
+                    durability.isLossless()
+                            ? new Step.AcceptLoss(SlotChanges.member(leader))
+                            : new Step.TakeOver(SlotChanges.member(leader)));
         }
-    }
-
-    private void leadWithoutKeys(ClusterNode leader, SlotSet slots) throws Refused {
-        switch (request.missing()) {
-            case REFUSE ->
-                    throw noCopy(
-                            slots, ", because " + leader.name() + " has restarted without keys");
-            case EMPTY -> warnings.add("slots " + slots + ": all keys are lost");
-            case BACKUP -> hold.load(leader, slots);
-        }
-    }
-
-    private static Refused noCopy(SlotSet slots, String reason) {
-        return new Refused(
-                Refused.Code.PRECONDITION,
-                "no node that answers has a copy of the slots "
-                        + slots
-                        + reason
-                        + "; start a node that is down if you can, load a backup with --from PLACE, or give their keys up",
-                "clusterctl recover --accept-data-loss");
     }
 
     /// {@return what each node of the shard has}
@@ -235,15 +226,42 @@ public final class Recover {
                 .toList();
     }
 
+    /// Keys that a key-by-key migration has moved out of a lost shard are newer than any backup. So their slots go to the target, which keeps them.
+    ///
+    /// @return those slots
+    private SlotSet finishMigrations(SlotSet lostSlots) throws Refused {
+        SlotSet taken = SlotSet.EMPTY;
+        for (ClusterNode target : snapshot.topology().primaries()) {
+            var importing = SlotSet.builder();
+            target.openSlots().stream()
+                    .filter(OpenSlot.Importing.class::isInstance)
+                    .forEach(open -> importing.add(open.slot()));
+            SlotSet slots = importing.build().intersect(lostSlots).minus(taken);
+            if (slots.isEmpty() || !survivors.answers(target)) {
+                continue;
+            }
+            if (request.missing() == Missing.BACKUP) {
+                hold.load(target, slots);
+            }
+            warnings.add(
+                    "slots "
+                            + slots
+                            + ": "
+                            + target.name()
+                            + " keeps the keys that had migrated to it");
+            steps.add(new Step.TakeLostSlots(SlotChanges.member(target), slots));
+            taken = taken.union(slots);
+        }
+        return taken;
+    }
+
     private static int withoutCopy(List<Survivors.Shard> shards) {
         return (int) shards.stream().filter(shard -> shard.need() == Survivors.Need.DATA).count();
     }
 
-    private void startEmpty(Survivors.Shard shard, List<Survivors.Shard> all) throws Refused {
-        SlotSet slots = shard.primary().slots();
-        if (request.missing() == Missing.REFUSE) {
-            throw noCopy(slots, "");
-        }
+    private void startEmpty(ShardCopies found, List<Survivors.Shard> all) throws Refused {
+        Survivors.Shard shard = found.shard();
+        data.startWithoutKeys(found);
         ClusterNode peer =
                 all.stream()
                         .filter(other -> other.best() != null)
@@ -256,10 +274,12 @@ public final class Recover {
                                         "create a new cluster, then clusterctl restore PLACE"));
         copies.addAll(copiesOf(survivors, shard.durability(), null));
         boolean fromBackup = request.missing() == Missing.BACKUP;
-        if (!fromBackup) {
-            warnings.add("slots " + slots + ": all keys are lost");
-        }
+
         boolean lossless = ShardDurability.anyHasRecord(snapshot);
+        SlotSet slots = found.slots().minus(finishMigrations(found.slots()));
+        if (slots.isEmpty()) {
+            return;
+        }
         NodeProbe spare = spares.poll();
         if (spare == null && lossless) {
             throw new Refused(

@@ -7,6 +7,7 @@ import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.Reply;
 import dev.dunlin.controlplane.workflow.journal.Failure;
@@ -87,8 +88,14 @@ final class RecoverySteps {
                     if (StepRunner.self(context, step.replica()).isPrimary()) {
                         return null;
                     }
-                    context.client()
-                            .failover(step.replica().address(), NodeClient.FailoverMode.TAKEOVER);
+                    HostPort address = step.replica().address();
+                    // During a switch of the durability, the shard has a record, and refuses a
+                    // takeover.
+                    if (DurabilityStatus.of(context.client().info(address)).hasRecord()) {
+                        context.client().acceptLoss(address);
+                    } else {
+                        context.client().failover(address, NodeClient.FailoverMode.TAKEOVER);
+                    }
                     return "the replica has not taken over yet";
                 });
     }

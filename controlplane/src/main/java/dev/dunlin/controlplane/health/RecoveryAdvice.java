@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.health;
+
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.controlplane.inventory.Copy;
+import dev.dunlin.controlplane.inventory.Inventory;
+import dev.dunlin.controlplane.inventory.ShardCopies;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Holds;
+import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import dev.dunlin.controlplane.nodeclient.Survivors;
+import dev.dunlin.controlplane.nodeclient.Voting;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses the command for a cluster that does not heal by itself: one that can be undone if there is one, and else the recovery that loses least.
+record RecoveryAdvice(Survivors survivors, Inventory inventory) {
+    private static final String START_FIRST =
+            "start the nodes that are down; recover only if they are gone for good";
+
+    Remedy remedy() {
+        ClusterSnapshot snapshot = survivors.snapshot();
+        Optional<ClusterNode> loading =
+                snapshot.topology().nodes().stream().filter(survivors::isLoading).findFirst();
+        if (loading.isPresent()) {
+            return Remedy.WATCH.noting(
+                    loading.get().name()
+                            + " is loading its data; run clusterctl check when it has loaded");
+        }
+        List<ShardCopies> shards = inventory.shards();
+        var holds = new Holds(snapshot);
+        // The slots of a restore wait for the time that was chosen, and not for the newest data.
+        SlotSet waiting = holds.areOfRestore() ? SlotSet.EMPTY : holds.newest().slots();
+        List<ShardCopies> doubtful =
+                shards.stream()
+                        .filter(shard ->
+                                (survivors.isStopped(shard.shard()) && shard.mayNeedBackup())
+                                        || shard.slots().intersects(waiting))
+                        .toList();
+        if (doubtful.isEmpty() && needsOnlyVoters(shards)) {
+            return Remedy.clusterctl("config set cluster-voters=primaries")
+                    .noting(
+                            "start the nodes that are down, or do this until they are back. It loses nothing, and cluster-voters=all undoes it");
+        }
+        String note =
+                survivors.silent().isEmpty()
+                        ? "each stopped shard goes on with its newest copy"
+                        : START_FIRST;
+        if (doubtful.isEmpty()) {
+            return Remedy.clusterctl("recover").noting(note + otherCopies(shards, null));
+        }
+        Copy source = doubtful.getFirst().source(inventory.isUpToDate()).orElse(null);
+        Remedy command =
+                source != null
+                        ? Remedy.clusterctl("recover --from", source.place())
+                        : !waiting.isEmpty()
+                                ? Remedy.clusterctl("recover --from PLACE")
+                                : Remedy.clusterctl(
+                                        doubtful.stream().anyMatch(ShardCopies::hasNoCopy)
+                                                ? "recover --accept-data-loss"
+                                                : "recover");
+        long spares = spares(doubtful);
+        for (long spare = 0; spare < spares; spare++) {
+            command = command.with("--spare", "HOST:PORT");
+        }
+        return command.noting(
+                note
+                        + (command.arguments().contains("--from")
+                                ? ""
+                                : "; with a backup, use --from PLACE instead")
+                        + (spares == 0 ? "" : "; HOST:PORT is a blank node")
+                        + otherCopies(shards, source));
+    }
+
+    /// The primaries are a majority among themselves. Nodes that may still run must not be one under the present setting.
+    private boolean needsOnlyVoters(List<ShardCopies> shards) {
+        var voting = new Voting(survivors.snapshot());
+        return survivors.lacksMajority()
+                && voting.allVote()
+                && shards.size() >= Voting.VOTERS_MIN
+                && !ShardDurability.anyHasRecord(survivors.snapshot())
+                && shards.stream().allMatch(shard -> survivors.answers(shard.shard().primary()))
+                && survivors.silent().stream().noneMatch(survivors::mayStillRun);
+    }
+
+    /// A lossless shard starts on a blank node. The plan finds one that has taken the address of a lost node.
+    private long spares(List<ShardCopies> shards) {
+        return ShardDurability.anyHasRecord(survivors.snapshot())
+                ? shards.stream()
+                        .map(ShardCopies::shard)
+                        .filter(shard -> shard.need() == Survivors.Need.DATA)
+                        .filter(shard ->
+                                shard.durability().nodes().stream()
+                                        .noneMatch(survivors::isReplaced))
+                        .count()
+                : 0;
+    }
+
+    /// {@return what to do about a newer copy that `recover` cannot load; empty if there is none}
+    private String otherCopies(List<ShardCopies> shards, @Nullable Copy source) {
+        return shards.stream()
+                .filter(shard -> survivors.isStopped(shard.shard()))
+                .flatMap(shard -> shard.newerThanNodes().stream())
+                .filter(copy ->
+                        !copy.isLoadable() && (source == null || copy.timeMs() > source.timeMs()))
+                .findFirst()
+                .map(copy -> "; " + copy.newerCopyAdvice())
+                .orElse("");
+    }
+}

@@ -1,0 +1,276 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.inventory;
+
+import dev.dunlin.base.cluster.BackupStatus;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.CopyAge;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.cluster.KnownCopy;
+import dev.dunlin.base.cluster.SetAsideCopy;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.FeedStatus;
+import dev.dunlin.base.feed.FollowerNote;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.FormerMember;
+import dev.dunlin.controlplane.nodeclient.Survivors;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// Collects what the nodes know of each shard's copies. Pure.
+public final class Inventory {
+    /// In an advised command, a word in capitals is for the operator to fill in.
+    private static final String UNKNOWN_PLACE = "PLACE";
+
+    private final ClusterSnapshot snapshot;
+    private final Survivors survivors;
+    private final Map<HostPort, FormerMember> formerMembers;
+    private final List<Map<String, String>> infos;
+    private final List<KnownCopy> known;
+
+    /// An inventory in which no lost node was asked.
+    public Inventory(ClusterSnapshot snapshot) {
+        this(snapshot, Map.of());
+    }
+
+    /// @param formerMembers those that have answered at [#lostAddresses]
+    public Inventory(ClusterSnapshot snapshot, Map<HostPort, FormerMember> formerMembers) {
+        this.snapshot = snapshot;
+        this.formerMembers = new TreeMap<>(formerMembers);
+        survivors = new Survivors(snapshot);
+        infos =
+                snapshot.topology().nodes().stream()
+                        .map(snapshot::infoOf)
+                        .filter(info -> !info.isEmpty())
+                        .toList();
+        // A node that was down or has joined since knows less, so the latest word on each place
+        // counts.
+        Map<String, KnownCopy> latest = new TreeMap<>();
+        for (Map<String, String> info : infos) {
+            for (KnownCopy copy : KnownCopy.of(info)) {
+                latest.merge(
+                        copy.kind() + copy.place(),
+                        copy,
+                        (one, other) -> other.timeMs() > one.timeMs() ? other : one);
+            }
+        }
+        known = List.copyOf(latest.values());
+    }
+
+    /// {@return the Unix time by the nodes' clocks}
+    public long nowMs() {
+        return infos.stream().mapToLong(Inventory::nowMs).max().orElse(0);
+    }
+
+    private static long nowMs(Map<String, String> info) {
+        return Info.number(info, "server_time_usec", 0) / 1000;
+    }
+
+    /// {@return whether a node answers that has served or replicated since its start} It has heard of every backup.
+    public boolean isUpToDate() {
+        return infos.stream().anyMatch(info -> !CopyAge.of(info).fromFiles());
+    }
+
+    /// {@return where nodes were when they were declared lost, unless a member answers there now}
+    public List<HostPort> lostAddresses() {
+        return known(KnownCopy.Kind.LOST_NODE)
+                .flatMap(copy -> Stream.ofNullable(HostPort.parse(copy.place())))
+                .filter(address -> snapshot.answered(address).isEmpty())
+                .toList();
+    }
+
+    private Stream<KnownCopy> known(KnownCopy.Kind kind) {
+        return known.stream().filter(copy -> copy.kind() == kind);
+    }
+
+    /// {@return the nodes that were declared lost, and have not been reset as far as is known}
+    public List<Copy> lostNodes() {
+        List<HostPort> addresses = lostAddresses();
+        List<Copy> copies = new ArrayList<>();
+        for (KnownCopy lost : known(KnownCopy.Kind.LOST_NODE).toList()) {
+            HostPort address = HostPort.parse(lost.place());
+            FormerMember answer = address == null ? null : formerMembers.get(address);
+            if (answer == null && addresses.contains(address)) {
+                copies.add(copy(lost, Copy.Kind.LOST_NODE, Copy.State.UNREACHABLE, lost.slots()));
+            } else if (answer != null && answer.declaredLost()) {
+                copies.add(
+                        new Copy(
+                                lost.slots(),
+                                Copy.Kind.LOST_NODE,
+                                Copy.State.READABLE,
+                                lost.place(),
+                                "",
+                                CopyAge.of(answer.info()).timeMs(),
+                                Info.keys(answer.info())));
+            }
+        }
+        return copies;
+    }
+
+    /// {@return what members and former members have set aside}
+    public List<Copy> setAside() {
+        Map<HostPort, Map<String, String>> all = new TreeMap<>();
+        formerMembers.forEach((address, node) -> all.put(address, node.info()));
+        for (HostPort address : snapshot.answering(_ -> true)) {
+            snapshot.answered(address).ifPresent(answer -> all.put(address, answer.info()));
+        }
+        List<Copy> copies = new ArrayList<>();
+        all.forEach((address, info) -> {
+            for (SetAsideCopy kept : SetAsideCopy.of(info)) {
+                copies.add(
+                        new Copy(
+                                kept.slots(),
+                                Copy.Kind.SET_ASIDE,
+                                Copy.State.READABLE,
+                                address.toString(),
+                                kept.name(),
+                                kept.dataMs(),
+                                kept.keys()));
+            }
+        });
+        return copies;
+    }
+
+    /// {@return the shards that have slots, in their order}
+    public List<ShardCopies> shards() {
+        List<Copy> onNodes = Stream.concat(lostNodes().stream(), setAside().stream()).toList();
+        List<KnownCopy> stored = stored();
+        Optional<FollowerNote> standby =
+                infos.stream()
+                        .flatMap(info -> FollowerNote.standbyOf(info).stream())
+                        .filter(note -> note.untilMs() > 0)
+                        .max(Comparator.comparingLong(FollowerNote::untilMs));
+        return survivors.shards().stream()
+                .map(shard -> of(shard, onNodes, stored, standby))
+                .toList();
+    }
+
+    private ShardCopies of(
+            Survivors.Shard shard,
+            List<Copy> onNodes,
+            List<KnownCopy> stored,
+            Optional<FollowerNote> standby) {
+        SlotSet slots = shard.primary().slots();
+        List<Copy> all = new ArrayList<>();
+        known(KnownCopy.Kind.LAST_SERVED)
+                .filter(size -> size.slots().intersects(slots) && !snapshot.serves(shard.primary()))
+                .max(Comparator.comparingLong(KnownCopy::timeMs))
+                .ifPresent(size ->
+                        all.add(copy(size, Copy.Kind.LAST_SIZE, Copy.State.READABLE, slots)));
+        List<Copy> nodes =
+                shard.durability().nodes().stream().map(node -> onNode(node, slots)).toList();
+        all.addAll(nodes);
+        for (Copy copy : onNodes) {
+            if (copy.slots().intersects(slots)
+                    && (copy.isReadable()
+                            || nodes.stream()
+                                    .noneMatch(node -> node.place().equals(copy.place())))) {
+                all.add(
+                        new Copy(
+                                copy.slots().intersect(slots),
+                                copy.kind(),
+                                copy.state(),
+                                copy.place(),
+                                copy.name(),
+                                copy.timeMs(),
+                                slots.containsAll(copy.slots()) ? copy.keys() : -1));
+            }
+        }
+        for (KnownCopy copy : stored) {
+            Copy.Kind kind =
+                    copy.kind() == KnownCopy.Kind.ARCHIVE ? Copy.Kind.ARCHIVE : Copy.Kind.BACKUP;
+            all.add(copy(copy, kind, Copy.State.READABLE, slots));
+        }
+        standby.ifPresent(note ->
+                all.add(
+                        new Copy(
+                                slots,
+                                Copy.Kind.STANDBY,
+                                Copy.State.READABLE,
+                                note.place(),
+                                "",
+                                note.untilMs(),
+                                -1)));
+        Copy survivor =
+                nodes.stream()
+                        .filter(Copy::isReadable)
+                        .max(
+                                Comparator.comparing(
+                                                (Copy node) -> node.state() == Copy.State.READABLE)
+                                        .thenComparingLong(Copy::timeMs))
+                        .orElse(null);
+        boolean complete =
+                survivor != null
+                        && survivor.state() == Copy.State.RESTARTED
+                        && !shard.durability().inSync().isEmpty();
+        return new ShardCopies(shard, survivor, complete, all);
+    }
+
+    private static Copy copy(KnownCopy known, Copy.Kind kind, Copy.State state, SlotSet slots) {
+        return new Copy(slots, kind, state, known.place(), "", known.timeMs(), known.keysIn(slots));
+    }
+
+    private Copy onNode(ClusterNode node, SlotSet slots) {
+        Map<String, String> info = snapshot.infoOf(node);
+        if (!survivors.answers(node)) {
+            return new Copy(
+                    slots,
+                    Copy.Kind.NODE,
+                    survivors.mayStillRun(node) ? Copy.State.UNREACHABLE : Copy.State.DOWN,
+                    node.name(),
+                    "",
+                    -1,
+                    -1);
+        }
+        CopyAge age = CopyAge.of(info);
+        Copy.State state =
+                survivors.isLoading(node)
+                        ? Copy.State.LOADING
+                        : age.fromFiles() ? Copy.State.RESTARTED : Copy.State.READABLE;
+        return new Copy(
+                slots,
+                Copy.Kind.NODE,
+                state,
+                node.name(),
+                "",
+                age.timeMs(),
+                state == Copy.State.LOADING ? -1 : Info.keys(info));
+    }
+
+    /// {@return the backups and archives} The one that runs has the time of its log, whose number of keys is not known.
+    private List<KnownCopy> stored() {
+        List<KnownCopy> stored = new ArrayList<>(known(KnownCopy.Kind.BACKUP).toList());
+        List<KnownCopy> archives =
+                known(KnownCopy.Kind.ARCHIVE)
+                        .sorted(Comparator.comparingLong(KnownCopy::timeMs).reversed())
+                        .toList();
+        long logMs =
+                infos.stream()
+                        .filter(info -> FeedStatus.of(info).archiveLagMs() >= 0)
+                        .mapToLong(info -> nowMs(info) - FeedStatus.of(info).archiveLagMs())
+                        .max()
+                        .orElse(0);
+        for (KnownCopy archive : archives) {
+            boolean runs = archive.equals(archives.getFirst()) && logMs > archive.timeMs();
+            stored.add(runs ? ofUnknownSize(archive.kind(), archive.place(), logMs) : archive);
+        }
+        // Earlier releases know only the last place, and the time at which its backup ended.
+        BackupStatus last =
+                infos.stream().map(BackupStatus::of).reduce(BackupStatus.NONE, BackupStatus::merge);
+        String place = last.place().isEmpty() ? UNKNOWN_PLACE : last.place();
+        if (last.madeSeconds() > 0
+                && stored.stream().noneMatch(copy -> copy.place().equals(place))) {
+            stored.add(ofUnknownSize(KnownCopy.Kind.BACKUP, place, last.madeSeconds() * 1000));
+        }
+        return stored;
+    }
+
+    private static KnownCopy ofUnknownSize(KnownCopy.Kind kind, String place, long timeMs) {
+        return new KnownCopy(kind, place, timeMs, List.of(new KnownCopy.Part(SlotSet.ALL, -1)));
+    }
+}

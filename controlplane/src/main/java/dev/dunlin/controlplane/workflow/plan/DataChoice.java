@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow.plan;
+
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.DataPosition;
+import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.cluster.SetAsideCopy;
+import dev.dunlin.controlplane.inventory.Copy;
+import dev.dunlin.controlplane.inventory.ShardCopies;
+import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import dev.dunlin.controlplane.nodeclient.Survivors;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/// The part of a recovery that chooses each shard's data, says what that loses, and keeps the data that it replaces (ADR 72).
+final class DataChoice {
+    private static final String REASON = "recovery";
+
+    private final Survivors survivors;
+    private final Recover.Request request;
+    private final HoldPlan hold;
+    private final List<String> warnings;
+    private final List<Step> steps = new ArrayList<>();
+
+    /// @param warnings gets those of this part
+    DataChoice(Survivors survivors, Recover.Request request, HoldPlan hold, List<String> warnings) {
+        this.survivors = survivors;
+        this.request = request;
+        this.hold = hold;
+        this.warnings = warnings;
+    }
+
+    /// {@return the steps that must precede every change of a role or of data}
+    List<Step> steps() {
+        return steps;
+    }
+
+    /// Chooses between the data of `leader` and the backup.
+    void choose(ShardCopies found, ClusterNode leader) throws Refused {
+        ShardDurability shard = found.shard().durability();
+        if (hold.waiting().containsAll(found.slots())) {
+            // An earlier attempt has chosen the backup, and the nodes have a part of it.
+            return;
+        }
+        boolean fromBackup = request.missing() == Recover.Missing.BACKUP;
+        if (request.leader() == null && found.hasOnlyEmptyNodes()) {
+            startWithoutKeys(found);
+            if (fromBackup) {
+                hold.replace(leader, found.slots());
+            }
+            return;
+        }
+        if (fromBackup && found.isOlderThan(request.backupMs())) {
+            warn(
+                    found,
+                    "the backup is newer than "
+                            + Objects.requireNonNull(found.survivor()).text()
+                            + ", whose data is set aside");
+            steps.addAll(setAside(survivors, List.of(leader), warnings));
+            hold.replace(leader, found.slots());
+        } else {
+            requireNoNewerBackup(found);
+            warnOfLoss(found, leader);
+        }
+        warnOfNewerCopies(found);
+        steps.addAll(setAsideOthers(survivors, shard, leader, warnings));
+    }
+
+    /// For a shard of which no node has keys.
+    void startWithoutKeys(ShardCopies found) throws Refused {
+        if (request.missing() == Recover.Missing.REFUSE) {
+            Copy survivor = found.survivor();
+
+            Optional<Copy> source = found.source(true);
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    "no node that answers has a copy of the slots "
+                            + found.slots()
+                            + (survivor == null
+                                    ? ""
+                                    : ", because "
+                                            + survivor.place()
+                                            + " has restarted without keys")
+                            + "; start a node that is down if you can, load a backup with --from PLACE, or give their keys up with --accept-data-loss",
+                    "clusterctl recover "
+                            + source.map(copy -> "--from " + copy.place())
+                                    .orElse("--accept-data-loss"));
+        }
+        if (request.missing() == Recover.Missing.EMPTY) {
+            warn(found, "all keys are lost" + lastSize(found));
+        }
+        warnOfNewerCopies(found);
+    }
+
+    private void requireNoNewerBackup(ShardCopies found) throws Refused {
+        Optional<Copy> newer = found.newerThanNodes().stream().filter(Copy::isLoadable).findFirst();
+        if (newer.isPresent()
+                && request.missing() == Recover.Missing.REFUSE
+                && request.leader() == null) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    "for the slots "
+                            + found.slots()
+                            + ", "
+                            + newer.get().text()
+                            + " is newer than "
+                            + Objects.requireNonNull(found.survivor()).text()
+                            + "; load it, or go on without it with --accept-data-loss",
+                    "clusterctl recover --from " + newer.get().place());
+        }
+    }
+
+    private void warnOfLoss(ShardCopies found, ClusterNode leader) {
+        ShardDurability shard = found.shard().durability();
+        if (found.hasOnlyFiles()) {
+            warn(
+                    found,
+                    "acknowledged writes that "
+                            + leader.name()
+                            + " does not have are lost. "
+                            + Objects.requireNonNull(found.survivor()).text()
+                            + " has restarted, so its data is as old as its files"
+                            + lastSize(found));
+        } else if (found.shard().need() != Survivors.Need.NOTHING
+                && !shard.inSync().contains(leader)) {
+            boolean farBehind =
+                    found.lastSize().filter(size -> found.isOlderThan(size.timeMs())).isPresent();
+            warn(
+                    found,
+                    "acknowledged writes that "
+                            + leader.name()
+                            + " does not have are lost"
+                            + (farBehind
+                                    ? ". "
+                                            + Objects.requireNonNull(found.survivor()).text()
+                                            + " is far behind"
+                                            + lastSize(found)
+                                    : ""));
+        } else if (survivors.lacksKeepers(shard) && !leader.isPrimary()) {
+            warn(
+                    found,
+                    leader.name()
+                            + " has every acknowledged write, unless only the lost keepers knew that it had left the in-sync set");
+        }
+    }
+
+    private void warnOfNewerCopies(ShardCopies found) {
+
+        found.newerThanNodes().stream()
+                .filter(copy -> copy.timeMs() > request.backupMs())
+                .forEach(copy -> warn(found, copy.newerCopyAdvice()));
+    }
+
+    private static String lastSize(ShardCopies found) {
+        return found.lastSize().map(size -> ". The last primary was " + size.text()).orElse("");
+    }
+
+    private void warn(ShardCopies found, String text) {
+        warnings.add("slots " + found.slots() + ": " + text);
+    }
+
+    /// {@return the steps that keep the data of the shard's other nodes, unless the leader has all of it} They will copy the leader's.
+    static List<Step> setAsideOthers(
+            Survivors survivors, ShardDurability shard, ClusterNode leader, List<String> warnings)
+            throws Refused {
+        DataPosition chosen = survivors.copyOf(shard, leader).position();
+        return setAside(
+                survivors,
+                shard.nodes().stream()
+                        .filter(node -> !node.equals(leader) && survivors.answers(node))
+                        .filter(node -> {
+                            DataPosition own = survivors.copyOf(shard, node).position();
+                            return own.epoch() != chosen.epoch() || own.offset() > chosen.offset();
+                        })
+                        // A primary that stays was asked at another moment than its replicas.
+                        .filter(node ->
+                                !"up"
+                                                .equals(
+                                                        survivors
+                                                                .snapshot()
+                                                                .infoOf(node)
+                                                                .get("master_link_status"))
+                                        || !leader.isPrimary())
+                        .toList(),
+                warnings);
+    }
+
+    private static List<Step> setAside(
+            Survivors survivors, List<ClusterNode> nodes, List<String> warnings) throws Refused {
+        List<Step> steps = new ArrayList<>();
+        for (ClusterNode node : nodes) {
+            Map<String, String> info = survivors.snapshot().infoOf(node);
+            if (Info.keys(info) == 0) {
+                continue;
+            }
+            if (SetAsideCopy.isSupported(info)) {
+                steps.add(new Step.SetAside(SlotChanges.member(node), REASON));
+            } else {
+                warnings.add(
+                        node.name()
+                                + " may have writes that it will discard, and cannot set them aside; to keep them, send it SAVE and copy its dump first");
+            }
+        }
+        return steps;
+    }
+}
