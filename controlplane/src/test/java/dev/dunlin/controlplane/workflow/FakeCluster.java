@@ -12,6 +12,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
+import dev.dunlin.controlplane.nodeclient.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +58,12 @@ public final class FakeCluster {
     /// What happens outside the control plane while a workflow waits.
     public Runnable beforeGossip = () -> {};
 
+    /// Whether a client writes at each call of the control plane.
+    boolean hasClient = true;
+
+    /// Answers commands in place of [FakeCommands], or returns null.
+    BiFunction<Node, List<String>, @Nullable Reply> moreCommands = (_, _) -> null;
+
     /// The commands that each slot gets between two polls of CLUSTER SLOT-LOAD.
     final long[] commandsOfSlot = new long[Slot.COUNT];
 
@@ -84,6 +92,10 @@ public final class FakeCluster {
         long epoch;
         public boolean up = true;
         public boolean failed;
+
+        /// Whether calls time out while it is not up, instead of being refused.
+        boolean timesOut;
+
         public SlotSet slots = SlotSet.EMPTY;
         Data data = new Data();
 

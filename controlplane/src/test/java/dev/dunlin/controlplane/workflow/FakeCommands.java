@@ -18,6 +18,10 @@ final class FakeCommands {
     private FakeCommands() {}
 
     static Reply run(FakeCluster cluster, FakeCluster.Node node, List<String> words) {
+        Reply other = cluster.moreCommands.apply(node, words);
+        if (other != null) {
+            return other;
+        }
         StoredConfiguration stored = node.stored;
         return switch (stored == null ? "" : words.get(0) + " " + words.get(1)) {
             case "STOREDCONFIG GET" -> new Reply.Text(Objects.requireNonNull(stored).text());

@@ -53,8 +53,8 @@ public final class FakeNodeClient implements NodeClient {
 
     private final FakeCluster cluster;
     private final Random random;
-    private final Fault fault;
-    private final int faultAtCall;
+    private Fault fault;
+    private int faultAtCall;
     private int calls;
     private int firstSetSlot;
     private int lastSetSlot;
@@ -79,6 +79,12 @@ public final class FakeNodeClient implements NodeClient {
         this.random = new Random(seed);
         this.fault = fault;
         this.faultAtCall = faultAtCall;
+    }
+
+    /// The control plane dies at the answer to so many further calls.
+    synchronized void crashAfter(int count) {
+        fault = Fault.CRASH_AFTER;
+        faultAtCall = calls + count;
     }
 
     int calls() {
@@ -120,7 +126,9 @@ public final class FakeNodeClient implements NodeClient {
             throw new Crash();
         }
         calls++;
-        cluster.clientWrites(random);
+        if (cluster.hasClient) {
+            cluster.clientWrites(random);
+        }
         boolean now = calls == faultAtCall;
         FakeCluster.Node node = cluster.nodes.get(address);
         if (now && fault == Fault.CRASH_BEFORE) {
@@ -129,6 +137,9 @@ public final class FakeNodeClient implements NodeClient {
         }
         if (now && fault == Fault.FAIL_OVER && node != null && node.isPrimary()) {
             cluster.failOver(node);
+        }
+        if (node != null && !node.up && node.timesOut) {
+            throw new NodeException(address, Reason.TIMEOUT, "no answer in 5000 ms");
         }
         if (node == null || !node.up || (now && fault == Fault.FAIL_BEFORE)) {
             throw new NodeException(address, Reason.UNREACHABLE, "Connection refused");

@@ -1,0 +1,469 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow;
+
+import dev.dunlin.base.cluster.CopyAge;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.KnownCopy;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SetAsideCopy;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotHold;
+import dev.dunlin.base.cluster.SlotRange;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.controlplane.nodeclient.Reply;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A [FakeCluster] whose nodes each have their own data, and fail in untidy ways.
+///
+/// It is a model of what nodes do without the control plane: they elect, sync, and learn of their loss. A write is a number, which also gives its slot.
+final class DrillCluster {
+    static final String BACKUP = "/backups";
+    static final String ARCHIVE = "/archive";
+
+    private static final Reply OK = new Reply.Text("OK");
+    private static final long MINUTE_MS = 60_000;
+
+    /// Mistakes of the nodes that the drills must find.
+    enum Bug {
+        NONE,
+        /// A node that has restarted says that its data is up to date.
+        OLD_FILES_LOOK_NEW,
+        /// No node remembers where a lost node was.
+        LOST_NODES_ARE_FORGOTTEN
+    }
+
+    /// What one node has, in memory or in its files.
+    static final class Disk {
+        TreeSet<Integer> writes = new TreeSet<>();
+        long timeMs;
+        long epoch;
+        boolean runs = true;
+        boolean fromFiles;
+        boolean loading;
+
+        /// Whether its files are those of a replica.
+        boolean wasReplica;
+
+        SlotHold hold = SlotHold.NONE;
+        final Map<String, KnownCopy> known = new TreeMap<>();
+        final Map<SetAsideCopy, Set<Integer>> setAside = new LinkedHashMap<>();
+    }
+
+    /// A backup, or all that an archive has.
+    record Stored(long timeMs, Set<Integer> writes) {}
+
+    final FakeCluster fake = new FakeCluster();
+    final List<FakeCluster.Node> members = new ArrayList<>();
+    final Map<String, Stored> stored = new TreeMap<>();
+
+    private final Bug bug;
+    private final Map<FakeCluster.Node, Disk> disks = new LinkedHashMap<>();
+    private final Set<NodeId> lost = new TreeSet<>();
+    private final Map<FakeCluster.Node, KnownCopy> lastServed = new LinkedHashMap<>();
+    private Map<FakeCluster.Node, SlotSet> owned = Map.of();
+    private long nowMs = 1_800_000_000_000L;
+    private int writes;
+    private boolean serves;
+
+    DrillCluster(int shards, boolean lossless, Bug bug) {
+        this.bug = bug;
+        for (int i = 0; i < (shards == 1 ? 3 : 2 * shards); i++) {
+            FakeCluster.Node node = start();
+            members.add(node);
+            if (i < shards) {
+                node.slots =
+                        SlotSet.of(
+                                new SlotRange(
+                                        i * Slot.COUNT / shards,
+                                        (i + 1) * Slot.COUNT / shards - 1));
+                node.epoch = i + 1;
+                node.record().lossless = lossless;
+                node.record().members.add(node.id);
+            } else {
+                node.primary = members.get(i % shards).id;
+                node.data = members.get(i % shards).data;
+            }
+        }
+        members.forEach(node ->
+                members.stream()
+                        .filter(other -> other != node)
+                        .forEach(other -> node.known.add(other.id)));
+        fake.hasClient = false;
+        fake.moreCommands = this::answer;
+        fake.beforeGossip = this::step;
+        settle();
+    }
+
+    /// Starts a blank node.
+    FakeCluster.Node start() {
+        int number = fake.nodes.size() + 1;
+        var node =
+                new FakeCluster.Node(
+                        new NodeId("%040x".formatted(number)),
+                        new HostPort("192.0.2." + number, 6379));
+        node.ownVoters = "all";
+        node.ownAppendonly = true;
+        node.loadAofDirectives();
+        fake.nodes.put(node.address, node);
+        disks.put(node, new Disk());
+        fake.runDunlin();
+        report(node);
+        return node;
+    }
+
+    Disk disk(FakeCluster.Node node) {
+        return Objects.requireNonNull(disks.get(node));
+    }
+
+    long nowMs() {
+        return nowMs;
+    }
+
+    static int slotOf(int write) {
+        return write * 2749 % Slot.COUNT;
+    }
+
+    static Set<Integer> in(Set<Integer> writes, SlotSet slots) {
+        return writes.stream()
+                .filter(write -> slots.contains(slotOf(write)))
+                .collect(Collectors.toSet());
+    }
+
+    /// Clients write to every shard for a minute.
+    void write() {
+        nowMs += MINUTE_MS;
+        for (int i = 0; i < 12; i++) {
+            int write = ++writes;
+            ownerOf(slotOf(write)).ifPresent(owner -> disk(owner).writes.add(write));
+        }
+        settle();
+    }
+
+    /// A majority that is cut off from the operator goes on serving the shards whose primaries it has.
+    void writeBehindTheCut(List<FakeCluster.Node> side) {
+        for (int i = 0; i < 6; i++) {
+            int write = ++writes;
+            ownerOf(slotOf(write))
+                    .filter(side::contains)
+                    .ifPresent(owner ->
+                            side.stream()
+                                    .filter(node -> headOf(node) == owner)
+                                    .forEach(node -> disk(node).writes.add(write)));
+        }
+    }
+
+    /// Makes a backup or an archive's base, and tells the nodes that run.
+    void back(String place) {
+        nowMs += 1000;
+        archive(place);
+        var copy =
+                new KnownCopy(
+                        place.equals(ARCHIVE) ? KnownCopy.Kind.ARCHIVE : KnownCopy.Kind.BACKUP,
+                        place,
+                        nowMs,
+                        owners().map(node ->
+                                        new KnownCopy.Part(node.slots, disk(node).writes.size()))
+                                .toList());
+        up().forEach(node -> disk(node).known.put(place, copy));
+    }
+
+    /// The place gets all that is served.
+    void archive(String place) {
+        stored.put(place, new Stored(nowMs, served()));
+    }
+
+    Set<Integer> served() {
+        return owners().flatMap(node -> in(disk(node).writes, node.slots).stream())
+                .collect(Collectors.toSet());
+    }
+
+    /// {@return whether clients can use every slot}
+    boolean servesAll() {
+        return serves && up().allMatch(node -> disk(node).hold.slots().isEmpty());
+    }
+
+    /// What `recover --from` does after its plan. {@return whether it got to the end}
+    boolean load(String place, SlotHold hold, boolean interrupted) {
+        Set<Integer> wanted = in(Objects.requireNonNull(stored.get(place)).writes(), hold.slots());
+        owners().forEach(node -> {
+            Set<Integer> has = disk(node).writes;
+            has.removeAll(in(has, hold.slots()));
+            in(wanted, node.slots).stream()
+                    .sorted()
+                    .limit(interrupted ? 1 : Long.MAX_VALUE)
+                    .forEach(has::add);
+            // Its replicas get the deletions too.
+            up().filter(other -> other != node && headOf(other) == node)
+                    .forEach(other -> disk(other).writes = new TreeSet<>(has));
+        });
+        if (!interrupted) {
+            up().forEach(node -> disk(node).hold = new SlotHold(hold.serial(), SlotSet.EMPTY));
+        }
+        settle();
+        return !interrupted;
+    }
+
+    /// @param killed whether its process ends, so that connections are refused
+    void stop(FakeCluster.Node node, boolean killed) {
+        Disk disk = disk(node);
+        disk.runs = false;
+        disk.fromFiles |= killed;
+        disk.wasReplica = !node.isPrimary();
+        node.up = false;
+        node.timesOut = !killed;
+    }
+
+    /// Gives a stopped node older files, or none.
+    void putBack(
+            FakeCluster.Node node, Set<Integer> writes, long timeMs, Map<String, KnownCopy> known) {
+        Disk disk = disk(node);
+        disk.writes = new TreeSet<>(writes);
+        disk.timeMs = timeMs;
+        disk.known.clear();
+        disk.known.putAll(known);
+        node.record().members.remove(node.id);
+    }
+
+    /// Time passes until the nodes have done all that they can.
+    void settle() {
+        for (int i = 0; i < 4; i++) {
+            fake.gossip();
+        }
+    }
+
+    void endLoading() {
+        up().forEach(node -> disk(node).loading = false);
+    }
+
+    private Stream<FakeCluster.Node> up() {
+        return disks.keySet().stream().filter(node -> disk(node).runs && isMember(node));
+    }
+
+    private boolean isMember(FakeCluster.Node node) {
+        return (members.contains(node) || !node.known.isEmpty()) && !lost.contains(node.id);
+    }
+
+    private Stream<FakeCluster.Node> owners() {
+        return up().filter(node -> !node.slots.isEmpty());
+    }
+
+    private Optional<FakeCluster.Node> ownerOf(int slot) {
+        return disks.keySet().stream().filter(node -> node.slots.contains(slot)).findFirst();
+    }
+
+    private FakeCluster.Node headOf(FakeCluster.Node node) {
+        return node.primary == null ? node : fake.byId(node.primary);
+    }
+
+    private void step() {
+        nowMs += 100;
+        followSlots();
+        for (FakeCluster.Node node : disks.keySet()) {
+            node.up = disk(node).runs;
+            node.declaredLost = node.up && lost.contains(node.id);
+            node.failed = !node.up || node.declaredLost;
+            if (lost.contains(node.id)
+                    && node.slots.isEmpty()
+                    && up().noneMatch(other -> node.id.equals(other.primary))) {
+                fake.forgetEverywhere(node);
+            }
+        }
+        List<FakeCluster.Node> voters =
+                disks.keySet().stream()
+                        .filter(this::isMember)
+                        .filter(node -> node.voters().equals("all") || !node.slots.isEmpty())
+                        .toList();
+        boolean majority = 2 * voters.stream().filter(node -> node.up).count() > voters.size();
+        if (majority) {
+            List.copyOf(disks.keySet()).stream()
+                    .filter(node -> !node.slots.isEmpty() && !lost.contains(node.id))
+                    .forEach(this::elect);
+        }
+        serves =
+                majority
+                        && owners().filter(this::mayLead).mapToInt(node -> node.slots.count()).sum()
+                                == Slot.COUNT;
+        up().forEach(this::sync);
+        owned = disks.keySet().stream().collect(Collectors.toMap(node -> node, node -> node.slots));
+        disks.keySet().forEach(this::report);
+    }
+
+    /// Slots that leave a primary for another shard take their keys along.
+    private void followSlots() {
+        owned.forEach((source, before) -> {
+            if (source.up && source.isPrimary() && !lost.contains(source.id)) {
+                for (int write : in(disk(source).writes, before.minus(source.slots))) {
+                    ownerOf(slotOf(write)).ifPresent(target -> disk(target).writes.add(write));
+                    up().filter(node -> headOf(node) == source)
+                            .forEach(node -> disk(node).writes.remove(write));
+                }
+            }
+        });
+    }
+
+    private boolean mayLead(FakeCluster.Node node) {
+        return node.up
+                && !disk(node).loading
+                && (!node.record().lossless || node.record().members.contains(node.id));
+    }
+
+    /// A replica that has restarted does not run for election, unless a restarted primary finds it ahead or it is in the in-sync set.
+    private void elect(FakeCluster.Node primary) {
+        FakeRecords.Shard record = primary.record();
+        if (record.lossless
+                && 2 * record.keepers.stream().filter(id -> !fake.byId(id).failed).count()
+                        <= record.keepers.size()) {
+            return;
+        }
+        up().filter(node -> node != primary && headOf(node) == primary && mayLead(node))
+                .filter(node ->
+                        mayLead(primary)
+                                ? disk(primary).fromFiles
+                                        && disk(node).writes.size() > disk(primary).writes.size()
+                                : !(primary.up && disk(primary).loading)
+                                        && (record.lossless || !disk(node).fromFiles))
+                .max(Comparator.comparingInt(node -> disk(node).writes.size()))
+                .ifPresent(node -> {
+                    node.slots = primary.slots;
+                    node.epoch = fake.greatestEpoch() + 1;
+                    primary.slots = SlotSet.EMPTY;
+                    disks.keySet().stream()
+                            .filter(other -> headOf(other) == primary)
+                            .toList()
+                            .forEach(other -> other.primary = node.id);
+                    node.primary = null;
+                });
+    }
+
+    private void sync(FakeCluster.Node node) {
+        Disk disk = disk(node);
+        FakeCluster.Node primary = headOf(node);
+        node.linkUp = serves && !disk.loading;
+        if (!node.linkUp) {
+            return;
+        }
+        if (node != primary) {
+            // Only the writes of a primary that an election has replaced are discarded without a
+            // copy.
+            Set<Integer> theirs = disk(primary).writes;
+            if (!theirs.containsAll(in(disk.writes, primary.slots))
+                    && (disk.wasReplica || 2 * theirs.size() < disk.writes.size())) {
+                setAside(node, "full-sync");
+            }
+            disk.writes = new TreeSet<>(theirs);
+        } else {
+            lastServed.put(
+                    node, copyOf(KnownCopy.Kind.LAST_SERVED, node, nowMs, disk.writes.size()));
+        }
+        disk.epoch = primary.epoch;
+        disk.timeMs = nowMs;
+        disk.fromFiles = false;
+    }
+
+    private KnownCopy copyOf(KnownCopy.Kind kind, FakeCluster.Node node, long timeMs, long keys) {
+        return new KnownCopy(
+                kind,
+                node.address.toString(),
+                timeMs,
+                List.of(new KnownCopy.Part(headOf(node).slots, keys)));
+    }
+
+    private void setAside(FakeCluster.Node node, String reason) {
+        Disk disk = disk(node);
+        if (!disk.writes.isEmpty()) {
+            String name = reason + "-" + (disk.setAside.size() + 1);
+            disk.setAside.put(
+                    new SetAsideCopy(
+                            name,
+                            reason,
+                            nowMs,
+                            disk.timeMs,
+                            disk.writes.size(),
+                            1,
+                            headOf(node).slots),
+                    Set.copyOf(disk.writes));
+        }
+    }
+
+    private void report(FakeCluster.Node node) {
+        Disk disk = disk(node);
+        node.rejoining = !serves;
+        if (disk.loading || !node.linkUp) {
+            fake.records.lagging.add(node.id);
+        } else {
+            fake.records.lagging.remove(node.id);
+        }
+        boolean looksNew = bug == Bug.OLD_FILES_LOOK_NEW;
+        Map<String, String> info = node.moreInfo;
+        info.clear();
+        info.put("server_time_usec", nowMs + "000");
+        info.put("loading", disk.loading ? "1" : "0");
+        info.put("db0", "keys=" + disk.writes.size());
+        info.put("data_epoch", Long.toString(disk.writes.isEmpty() ? -2 : disk.epoch));
+        info.put("data_offset", Integer.toString(disk.writes.size()));
+        info.put(CopyAge.TIME_FIELD, Long.toString(looksNew ? nowMs : disk.timeMs));
+        info.put(CopyAge.FROM_FILES_FIELD, disk.fromFiles && !looksNew ? "1" : "0");
+        info.put(SlotHold.SERIAL_FIELD, Long.toString(disk.hold.serial()));
+        info.put(SlotHold.SLOTS_FIELD, disk.hold.slots().toString());
+        Stored archive = stored.get(ARCHIVE);
+        if (archive != null && !disk.writes.isEmpty()) {
+            // The archiver's reports are part of the data.
+            info.put(
+                    "archive_lag_ms",
+                    Long.toString(nowMs - Math.min(archive.timeMs(), disk.timeMs)));
+        }
+        Stream.concat(
+                        disk.known.values().stream(),
+                        serves || disk.fromFiles ? Stream.of() : lastServed.values().stream())
+                .forEach(copy -> info.put(KnownCopy.FIELD_PREFIX + info.size(), copy.toString()));
+        disk.setAside
+                .keySet()
+                .forEach(
+                        copy -> info.put(SetAsideCopy.FIELD_PREFIX + info.size(), copy.toString()));
+    }
+
+    private @Nullable Reply answer(FakeCluster.Node node, List<String> words) {
+        String command = String.join(" ", words);
+        if (command.startsWith("CLUSTER DURABILITY DECLARE-LOST")) {
+            FakeCluster.Node gone = fake.byId(new NodeId(words.get(3)));
+            if (gone.up && !lost.contains(gone.id)) {
+                return new Reply.Failed(
+                        "ERR Node " + gone.id + " answers on the cluster bus, so it is not lost");
+            }
+            lost.add(gone.id);
+            if (bug != Bug.LOST_NODES_ARE_FORGOTTEN && node.known.contains(gone.id)) {
+                disk(node)
+                        .known
+                        .put(gone.id.value(), copyOf(KnownCopy.Kind.LOST_NODE, gone, nowMs, -1));
+            }
+        } else if (command.startsWith("CLUSTER DURABILITY HOLD-SLOTS")) {
+            disk(node).hold =
+                    new SlotHold(Long.parseLong(words.get(3)), SlotSet.parse(words.get(4)));
+        } else if (command.startsWith("CLUSTER DELSLOTSRANGE")) {
+            for (int i = 2; i < words.size(); i += 2) {
+                SlotSet slots = SlotSet.parse(words.get(i) + "-" + words.get(i + 1));
+                disks.keySet().forEach(owner -> owner.slots = owner.slots.minus(slots));
+            }
+        } else if (command.equals("CLUSTER BUMPEPOCH")) {
+            node.epoch = fake.greatestEpoch() + 1;
+        } else if (command.startsWith("SETASIDE SAVE")) {
+            setAside(node, words.get(2));
+        } else {
+            return null;
+        }
+        report(node);
+        return OK;
+    }
+}

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow;
+
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.SlotHold;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.controlplane.health.Finding;
+import dev.dunlin.controlplane.health.HealthChecks;
+import dev.dunlin.controlplane.inventory.Inventory;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Survivors;
+import dev.dunlin.controlplane.workflow.journal.Workflow;
+import dev.dunlin.controlplane.workflow.plan.Plan;
+import dev.dunlin.controlplane.workflow.plan.Recover;
+import dev.dunlin.controlplane.workflow.plan.Refused;
+import dev.dunlin.controlplane.workflow.plan.Step;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Does only what `check` and the refusals of commands advise. Each command has a control plane of its own, as with `--seed`.
+final class DrillOperator {
+    private static final int ROUNDS_MAX = 12;
+
+    /// What `check` has said.
+    record Verdict(List<Finding> findings, Inventory inventory) {}
+
+    /// The commands and their results.
+    final List<String> log = new ArrayList<>();
+
+    /// The slots for which a recovery had to choose the data.
+    SlotSet recovered = SlotSet.EMPTY;
+
+    /// Happens when a recovery is planned, and has not started.
+    Runnable afterPlan = () -> {};
+
+    /// The next recovery ends at this call to a node; at a negative one, in the middle of its load.
+    int interruptAt;
+
+    /// The same for the recovery that runs.
+    private SlotSet chosen = SlotSet.EMPTY;
+
+    private final Path directory;
+    private final DrillCluster cluster;
+
+    DrillOperator(Path directory, DrillCluster cluster) {
+        this.directory = directory;
+        this.cluster = cluster;
+    }
+
+    Verdict check() throws Exception {
+        try (var harness = new Harness(directory, cluster.fake)) {
+            ClusterSnapshot snapshot = harness.changes.snapshot();
+            Inventory inventory = harness.known.inventory(snapshot);
+            return new Verdict(HealthChecks.run(snapshot, inventory, false), inventory);
+        }
+    }
+
+    /// {@return whether all slots are served in the end}
+    boolean attend() throws Exception {
+        for (int round = 0; round < ROUNDS_MAX; round++) {
+            cluster.settle();
+            if (cluster.servesAll()) {
+                return true;
+            }
+            Finding first = check().findings().getFirst();
+            log.add(first.check() + " " + first.object() + ": " + first.remedy().line());
+            List<String> words = first.remedy().arguments();
+            if (words.contains("recover")) {
+                recover(words);
+            } else if (words.contains("cluster-voters=primaries")) {
+                run(changes ->
+                        new ConfigurationChanges(changes)
+                                .setSettings(Map.of("cluster-voters", "primaries")));
+            } else {
+                cluster.endLoading();
+            }
+        }
+        return false;
+    }
+
+    private interface Planning {
+        Plan plan(Changes changes) throws Refused;
+    }
+
+    private void recover(List<String> words) throws Exception {
+        String place = words.contains("--from") ? words.get(words.indexOf("--from") + 1) : null;
+        DrillCluster.Stored source =
+                place == null ? null : Objects.requireNonNull(cluster.stored.get(place), place);
+        Recover.Missing missing =
+                place != null
+                        ? Recover.Missing.BACKUP
+                        : words.contains("--accept-data-loss")
+                                ? Recover.Missing.EMPTY
+                                : Recover.Missing.REFUSE;
+        List<HostPort> spares =
+                words.stream()
+                        .filter("HOST:PORT"::equals)
+                        .map(_ -> cluster.start().address)
+                        .toList();
+        Plan done =
+                run(changes -> {
+                    var survivors = new Survivors(changes.snapshot());
+                    Plan plan =
+                            new Recoveries(changes)
+                                    .plan(missing, spares, source == null ? 0 : source.timeMs());
+                    survivors.shards().stream()
+                            .filter(survivors::isStopped)
+                            .forEach(shard -> chosen = chosen.union(shard.primary().slots()));
+                    Runnable once = afterPlan;
+                    afterPlan = () -> {};
+                    once.run();
+                    return plan;
+                });
+        if (done != null) {
+            recovered = recovered.union(chosen);
+            for (Step.HoldSlots hold : done.stepsOf(Step.HoldSlots.class)) {
+                if (place != null
+                        && !cluster.load(
+                                place,
+                                new SlotHold(hold.serial(), hold.slots()),
+                                interruptAt < 0)) {
+                    interruptAt = 0;
+                }
+            }
+        }
+        chosen = SlotSet.EMPTY;
+    }
+
+    /// {@return the plan, if it has run to its end}
+    private @Nullable Plan run(Planning planning) throws Exception {
+        var client = new FakeNodeClient(cluster.fake);
+        try (var harness = new Harness(directory, cluster.fake, client)) {
+            finishEarlierRecovery(harness);
+            Plan plan = planning.plan(harness.changes);
+            log.add("  " + plan.steps().stream().map(Step::text).toList() + " " + plan.warnings());
+            if (interruptAt > 0) {
+                client.crashAfter(interruptAt);
+                interruptAt = 0;
+            }
+            Workflow.Status status = harness.run(plan);
+            log.add("  " + status.state() + " " + status.failure());
+            return status.state() == Workflow.State.SUCCEEDED ? plan : null;
+        } catch (FakeNodeClient.Crash _) {
+            log.add("  interrupted before its start");
+        } catch (Refused refused) {
+            log.add("  refused: " + refused.text() + "; next: " + refused.nextCommand());
+            Matcher cancel =
+                    Pattern.compile("workflow cancel (\\S+),").matcher(refused.nextCommand());
+            if (cancel.find()) {
+                try (var harness = new Harness(directory, cluster.fake)) {
+                    cancel(harness, cancel.group(1));
+                }
+            }
+        }
+        return null;
+    }
+
+    /// As `clusterctl recover` does.
+    private static void finishEarlierRecovery(Harness harness) throws Exception {
+        for (Workflow.Status earlier : harness.runner.running()) {
+            if (earlier.plan().kind() == Plan.Kind.RECOVER && earlier.stepsDone() == 0) {
+                cancel(harness, earlier.id());
+            } else if (earlier.plan().kind() == Plan.Kind.RECOVER) {
+                harness.runner.resume(earlier.id());
+                harness.await(earlier.id());
+            }
+        }
+    }
+
+    private static void cancel(Harness harness, String id) throws Exception {
+        harness.runner.cancel(id);
+        harness.runner.resume(id);
+        harness.await(id);
+    }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.testkit.Repetition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Untidy disasters in simulation. The advice, the plans, the steps and the journal are the real ones, and the nodes are a model.
+class UntidyDrillTest {
+    private static final int DRILLS = Repetition.of(200, 1000);
+    private static final long FIRST = Long.getLong("drill", 1);
+
+    @TempDir Path temp;
+
+    private UntidyDrill drill(long seed, DrillCluster.Bug bug) throws IOException {
+        return new UntidyDrill(Files.createDirectory(temp.resolve("drill-" + seed)), seed, bug);
+    }
+
+    @Test
+    void givenUntidyDisasters_whenTheAdviceIsFollowed_thenEveryWriteIsServedOrInANamedCopy()
+            throws Exception {
+        List<String> failures = new ArrayList<>();
+        int recoveries = 0;
+        for (long seed = FIRST; seed < FIRST + DRILLS; seed++) {
+            UntidyDrill drill = drill(seed, DrillCluster.Bug.NONE);
+            List<String> wrong = drill.run();
+            if (!wrong.isEmpty()) {
+                failures.add("-Ddrill=" + seed + " " + wrong + "\n" + drill);
+            }
+            recoveries += drill.operator.recovered.isEmpty() ? 0 : 1;
+        }
+        System.out.println(
+                DRILLS
+                        + " drills, "
+                        + recoveries
+                        + " with a recovery, "
+                        + failures.size()
+                        + " failed");
+        failures.forEach(System.out::println);
+
+        assertThat(failures.stream().limit(3)).isEmpty();
+        assertThat(recoveries).isGreaterThan(DRILLS / 3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "OLD_FILES_LOOK_NEW, a recovery has chosen older data",
+        "LOST_NODES_ARE_FORGOTTEN, neither served nor in a copy"
+    })
+    void givenAPlantedBug_whenDrilled_thenTheCheckerFindsIt(DrillCluster.Bug bug, String verdict)
+            throws Exception {
+        boolean found = false;
+        for (long seed = 1; seed <= 200 && !found; seed++) {
+            found = drill(seed, bug).run().toString().contains(verdict);
+        }
+
+        assertThat(found).isTrue();
+    }
+}
