@@ -114,7 +114,7 @@ const PLAN = {
   hash: 'hash-1',
   kind: 'RECOVER',
   warnings: [
-    `stop or wipe ${[0, 1, 2].map(address).join(', ')} first: a node that returns and reaches none of the others cannot know of this recovery, and may serve old data`,
+    `stop ${[0, 1, 2].map(address).join(', ')} first, and keep their files: a node that returns and reaches none of the others cannot know of this recovery, and may serve old data`,
     `slots 0-5460: acknowledged writes that ${address(6)} does not have are lost`,
   ],
   steps: ['declare 3 nodes lost', `let ${address(6)} take over`, `let ${address(3)} take over`, 'wait until all nodes agree'],
@@ -178,6 +178,14 @@ const replies = () => ({
   },
   'LoadService/Get': { keys: [], slots: [], shards: [] },
   'DurabilityService/Recover': { plan: PLAN },
+  'CheckService/Run': {
+    inventory: [
+      { kind: 'last-size', state: 'readable', place: address(1), keys: '15790', ageMs: '64000' },
+      { kind: 'node', state: 'down', place: address(1) },
+      { kind: 'node', state: 'restarted', place: 'survivor:6379', keys: '310', ageMs: '7200000' },
+      { kind: 'archive', state: 'readable', place: 's3://safe/<b>shop', ageMs: '65000', newest: true },
+    ].map((row) => ({ slots: '0-5460', name: '', newest: false, ...row })),
+  },
   'WorkflowService/Start': {},
   'WorkflowService/List': { workflows: [] },
   'EventService/Watch': [
@@ -269,6 +277,7 @@ async function approveTheRecovery(tab, requests) {
     .filter({ hasText: address(6) })
     .getByText('Leads the shard')
     .waitFor();
+  await tab.page.getByRole('row').filter({ hasText: 's3://safe/<b>shop' }).getByText('Newest').waitFor();
   assert.deepEqual(requests.get('DurabilityService/Recover'), { options: { dryRun: true } });
   await tab.check('incident-plan');
   await tab.button('Approve…').click();

@@ -1,26 +1,51 @@
 // SPDX-License-Identifier: Apache-2.0
-// The parts of a recovery plan: what each node has, and the choice to give up keys.
+// The parts of a recovery plan: all copies, what each node has, and the choice to give up keys.
 import { recoverWithLoss } from './changes.js';
 import { answers, owningShards } from './cluster.js';
 import { h } from './dom.js';
-import { ranges, whole } from './format.js';
+import { duration, orUnknown, ranges, whole, words } from './format.js';
 import { openPlan } from './review.js';
-import { action, badge, card, field, form, table } from './widgets.js';
+import { action, badge, card, field, form, loaded, muted, table } from './widgets.js';
 
 /** @param {Api.ShardCopy} copy */
 function copyRow({ slots, node, answers: answered, keys, epoch, offset, inSync, chosen }) {
   if (!answered) return [slots, node, 'unknown', 'unknown', 'unknown', badge('bad', 'Down')];
   const history = { '-1': 'unknown', '-2': 'no data' }[epoch] ?? epoch;
-  const outcome = [inSync && badge('plain', 'In sync'), ' ', chosen ? badge('good', 'Leads the shard') : badge('plain', 'Follows')];
+  const leads = Number(keys) > 0 ? badge('good', 'Leads the shard') : badge('warn', 'Leads without keys');
+  const outcome = [inSync && badge('plain', 'In sync'), ' ', chosen ? leads : badge('plain', 'Follows')];
   return [slots, node, whole(keys), history, whole(offset), outcome];
 }
 
 /** @param {Api.Plan} plan @param {ReturnType<typeof import('./widgets.js').pager>} paged */
 export const copiesCard = (plan, paged) =>
   card(
-    'Copies',
+    'Nodes of the stopped shards',
     null,
     paged(plan.copies, (shown) => table(['Slots', 'Node', '#Keys', '#Epoch', '#Offset', '#State'], shown.map(copyRow))),
+  );
+
+/** @param {Api.DataCopy} copy */
+const inventoryRow = ({ slots, kind, state, place, name, keys, ageMs, newest }) => [
+  slots,
+  words(kind.replace('-', ' ')),
+  `${place} ${name}`,
+  orUnknown(keys, whole),
+  orUnknown(ageMs, (ms) => duration(Math.ceil(Number(ms) / 1000) * 1e6)),
+  [
+    state !== 'readable' && badge(['down', 'unreachable'].includes(state) ? 'bad' : 'warn', words(state)),
+    ' ',
+    newest && badge('good', 'Newest'),
+  ],
+];
+
+/** @param {Loaded<Api.RunCheckResponse>} check @param {ReturnType<typeof import('./widgets.js').pager>} paged */
+export const inventoryCard = (check, paged) =>
+  card(
+    'All known copies',
+    muted('Backups and archives are loaded with clusterctl recover --from PLACE'),
+    loaded(check, 'Asking the nodes…', ({ inventory }) =>
+      paged(inventory, (shown) => table(['Slots', 'Copy', 'Where', '#Keys', '#Age', '#State'], shown.map(inventoryRow))),
+    ),
   );
 
 /** Nothing unless a shard has no node that answers. @param {Api.ClusterStatus} status */

@@ -5,7 +5,7 @@ import { rebalance, recover, spreadReplicas } from '../changes.js';
 import { confirmChange } from '../confirm.js';
 import { h } from '../dom.js';
 import { bytes, capital, clusterctl, count, duration, percent, ranges, whole } from '../format.js';
-import { copiesCard, dataLossCard } from '../recovery.js';
+import { copiesCard, dataLossCard, inventoryCard } from '../recovery.js';
 import { review } from '../review.js';
 import { redraw } from '../state.js';
 import { action, bar, card, commandLine, empty, facts, field, loaded, muted, notice, pager, planButton, table } from '../widgets.js';
@@ -94,7 +94,7 @@ function beforeAndAfter(plan, paged) {
 
 /** @type {PageSetup} */
 export function plans() {
-  const [shardPages, movePages, stepPages, copyPages] = [pager(12), pager(8), pager(8), pager(12)];
+  const [shardPages, movePages, stepPages, copyPages, inventoryPages] = [pager(12), pager(8), pager(8), pager(12), pager(18)];
   const discard = () => {
     review.current = undefined;
     redraw();
@@ -119,7 +119,7 @@ export function plans() {
         ),
       );
     }
-    const { change, plan: proposed } = review.current;
+    const { change, plan: proposed, check } = review.current;
     const plan = proposed.value;
     return [
       card(
@@ -147,6 +147,7 @@ export function plans() {
           ],
         ),
       ),
+      change.args[0] === 'recover' && inventoryCard(check, inventoryPages),
       change.args[0] === 'recover' && proposed.error && dataLossCard(status),
       !!plan?.copies.length && copiesCard(plan, copyPages),
       !!plan?.shards.length && card('Before and after', null, beforeAndAfter(plan, shardPages)),
