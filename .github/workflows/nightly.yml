@@ -71,6 +71,22 @@ jobs:
         with:
           name: drills
 
+  untidy:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 75
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/toolchain
+      - run: sudo bin/dev setup && sudo bin/lib/porcupine
+      - run: sudo bin/dev chaos untidy --at-once 2 --seed "$GITHUB_RUN_ID" --out target/chaos
+        timeout-minutes: 60
+      - if: always()
+        uses: ./.github/actions/upload-reports
+        with:
+          name: untidy
+
   standby:
     runs-on: ubuntu-24.04
     timeout-minutes: 75

@@ -49,6 +49,7 @@ import picocli.CommandLine.Option;
             MovesRun.class,
             MoveFaultsRun.class,
             DrillsRun.class,
+            UntidyRun.class,
             StandbyRun.class,
             StandbyLagRun.class,
             KubernetesRun.class

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /// @param health such as `healthy`; empty if the command printed no result
 /// @param cause the id of the first finding; empty if there is none
 /// @param command the arguments for clusterctl that the first finding advises; none if the operator has to wait
-record Advice(String health, String cause, List<String> command) {
+public record Advice(String health, String cause, List<String> command) {
     /// Stands for a blank node.
     static final String SPARE = "HOST:PORT";
 
@@ -23,17 +23,18 @@ record Advice(String health, String cause, List<String> command) {
     /// These change nothing, or start a local cluster that is not the one of the drill.
     private static final Set<String> NO_REPAIRS = Set.of("status", "check", "up");
 
-    /// @param output may have other lines around the document
-    static Advice parse(String output) {
-        JsonNode status;
+    /// {@return the JSON in a command's output, which may have other lines around it; a missing node if there is none}
+    public static JsonNode document(String output) {
         try {
-            status =
-                    JSON.readTree(output.substring(Math.max(0, output.indexOf('{'))))
-                            .path("status");
+            return JSON.readTree(output.substring(Math.max(0, output.indexOf('{'))));
         } catch (JsonProcessingException _) {
             // The command has failed, and clusterctl.log has its message.
-            return new Advice("", "", List.of());
+            return JSON.missingNode();
         }
+    }
+
+    public static Advice parse(String output) {
+        JsonNode status = document(output).path("status");
         JsonNode first = status.path("findings").path(0);
         List<String> words = new ArrayList<>();
         first.path("remedyArguments").forEach(word -> words.add(word.asText()));
@@ -54,7 +55,7 @@ record Advice(String health, String cause, List<String> command) {
     }
 
     /// {@return the command, with the address of another spare node for each [#SPARE]}
-    List<String> commandWith(Supplier<String> spare) {
+    public List<String> commandWith(Supplier<String> spare) {
         List<String> words = new ArrayList<>();
         command.forEach(word -> words.add(word.equals(SPARE) ? spare.get() : word));
         return words;

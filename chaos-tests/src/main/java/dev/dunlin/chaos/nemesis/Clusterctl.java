@@ -91,7 +91,7 @@ public final class Clusterctl implements AutoCloseable {
     }
 
     /// {@return the place for a file that commands read or write; it is removed with the cluster}
-    Path file(String name) {
+    public Path file(String name) {
         try {
             if (dir == null) {
                 dir = Files.createTempDirectory(cluster.target().scratchDir(), "clusterctl-");
@@ -134,6 +134,42 @@ public final class Clusterctl implements AutoCloseable {
         List<String> words = new ArrayList<>(arguments);
         words.addAll(List.of("--server", server));
         return execute(words, () -> {});
+    }
+
+    /// Runs a command that talks to the nodes itself, and adds it to `clusterctl.log`.
+    public Result runAt(List<ChaosNode> seeds, List<String> arguments) {
+        return execute(withSeeds(seeds, arguments), () -> {});
+    }
+
+    /// Starts such a command, which runs until the caller ends it. Its output is in this file of the report.
+    public Tool startAt(List<ChaosNode> seeds, List<String> arguments, String logName) {
+        return start(reportDir.resolve(logName), "clusterctl", withSeeds(seeds, arguments));
+    }
+
+    private List<String> withSeeds(List<ChaosNode> seeds, List<String> arguments) {
+        List<String> words = new ArrayList<>(arguments);
+        words.addAll(
+                List.of(
+                        "--seed",
+                        seeds.stream()
+                                .map(Clusterctl::addressOf)
+                                .collect(Collectors.joining(","))));
+        words.addAll(cluster.toolOptions());
+        return words;
+    }
+
+    /// Starts a command through the control plane, and kills both after this time.
+    public void interrupt(List<String> arguments, Duration after) {
+        startControlPlane();
+        List<String> words = new ArrayList<>(arguments);
+        words.addAll(List.of("--server", server));
+        Path log = file(++commands + ".log");
+        Instant began = Instant.now();
+        try (Tool tool = start(log, "clusterctl", words)) {
+            Cluster.await(after, () -> !tool.isAlive());
+        }
+        close();
+        record(began, words, new Result(Result.CANCELLED, read(log) + "(interrupted)\n"));
     }
 
     /// Kills the control plane. The next command starts one with an empty data directory.

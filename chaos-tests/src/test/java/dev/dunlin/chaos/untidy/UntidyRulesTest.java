@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.chaos.untidy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.chaos.cluster.Durability;
+import dev.dunlin.chaos.untidy.UntidyPlan.Fate;
+import dev.dunlin.chaos.untidy.UntidyPlan.Harm;
+import dev.dunlin.chaos.untidy.UntidyPlan.Return;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/// One shard: the primary never returns and keeps its files, one replica is stale, and the other is empty.
+class UntidyRulesTest {
+    private static List<String> judge(
+            int backupBatches, boolean recovered, int served, int merged, String... named) {
+        var plan =
+                new UntidyPlan(
+                        1,
+                        1,
+                        Durability.ASYNC,
+                        true,
+                        List.of(
+                                new Fate(Harm.CUT_OFF, Return.NEVER),
+                                new Fate(Harm.STALE, Return.BEFORE),
+                                new Fate(Harm.EMPTY, Return.AFTER)),
+                        backupBatches,
+                        false,
+                        false,
+                        0);
+        return UntidyRules.judge(
+                plan,
+                List.of("a:1", "b:1", "c:1"),
+                new UntidyRules.Outcome(0, recovered, served, merged, Set.of(named)));
+    }
+
+    @Test
+    void givenAllWritesAreMergedOrNamed_whenJudged_thenNothingIsBroken() {
+        assertThat(judge(0, true, 2, 4)).isEmpty();
+        assertThat(judge(3, true, 3, 3, "lost-node a:1")).isEmpty();
+    }
+
+    @Test
+    void givenTheOnlyCopyOfSomeWritesIsNotNamed_whenJudged_thenItIsALoss() {
+        assertThat(judge(3, true, 3, 3, "backup /b", "node b:1", "lost-node c:1", "set-aside b:1"))
+                .singleElement()
+                .asString()
+                .contains("a copy had 4 batches, but only 3");
+    }
+
+    @Test
+    void givenASurvivorThatIsOlderThanTheBackup_whenARecoveryChoseIt_thenThatIsWrong() {
+        assertThat(judge(3, true, 2, 2, "lost-node a:1"))
+                .singleElement()
+                .asString()
+                .contains("has chosen 2 batches");
+        assertThat(judge(3, false, 2, 2, "lost-node a:1")).isEmpty();
+    }
+}
