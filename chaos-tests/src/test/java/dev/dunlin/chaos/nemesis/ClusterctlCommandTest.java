@@ -37,6 +37,10 @@ class ClusterctlCommandTest {
                     Map.entry("accept-loss", "it gives up acknowledged writes"),
                     Map.entry("recover", "all faults of a mix heal; the drills run it"),
                     Map.entry("restore", "it replaces the keys of the workloads by older ones"),
+                    Map.entry(
+                            "set-aside merge",
+                            "it brings back keys that the workloads have deleted"),
+                    Map.entry("set-aside delete", "it changes no key"),
                     Map.entry("archive", "chaos standby runs it"),
                     Map.entry("standby follow", "chaos standby runs it"),
                     Map.entry("standby switchover", "chaos standby runs it"),
@@ -63,6 +67,7 @@ class ClusterctlCommandTest {
                     "user history",
                     "function get",
                     "function history",
+                    "set-aside list",
                     "workflow list",
                     "workflow show",
                     "standby status");

@@ -83,6 +83,7 @@ public final class Commands {
                         new DurabilityCommand(session),
                         new RecoverCommand(session),
                         new AcceptLossCommand(session),
+                        new SetAsideCommand(session),
                         new WorkflowCommand(session),
                         new BackupCommand(session),
                         new ArchiveCommand(session),

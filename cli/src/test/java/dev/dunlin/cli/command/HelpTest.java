@@ -78,6 +78,7 @@ class HelpTest {
                 "durability",
                 "recover",
                 "accept-loss",
+                "set-aside",
                 "workflow",
                 "backup",
                 "archive",

@@ -25,6 +25,7 @@ class InterruptedWorkflowTest {
                     "user get",
                     "function get",
                     "durability",
+                    "set-aside list",
                     "workflow list",
                     "workflow show 1",
                     "rebalance --dry-run",

@@ -221,10 +221,12 @@ class RecoverTest {
     }
 
     @Test
-    void givenAWholeShardIsGone_whenItsLossIsAccepted_thenTheOtherShardsKeepTheirKeys()
-            throws IOException {
+    void
+            givenAWholeShardIsGone_whenItsLossIsAccepted_thenTheOtherShardsKeepTheirKeysAndItsOwnCanBeMerged()
+                    throws IOException {
         start("--durability async");
         String primary = cluster.primaries().getLast();
+        ask(primary, "SAVE");
         long gone = Long.parseLong(ask(primary, "DBSIZE"));
         kill(List.of(primary, cluster.replicaOf(primary)));
         Await.until(
@@ -235,5 +237,20 @@ class RecoverTest {
 
         assertThat(keys()).isEqualTo(KEYS - gone);
         assertThat(cluster.status().path("slotsOk").asInt()).isEqualTo(16_384);
+
+        cluster.up();
+        Await.until(
+                "the lost node is listed",
+                () ->
+                        cluster.ok("set-aside", "list")
+                                .out()
+                                .matches("(?s).*" + primary + " +memory .*"));
+        assertThat(cluster.ok("set-aside", "merge", primary, "--dry-run").out())
+                .contains(gone + " keys");
+        assertThat(ask(primary, "INFO", "persistence")).doesNotContain("set_aside_0");
+        assertThat(cluster.cli().run("add-node", primary).err())
+                .contains("sets its " + gone + " keys aside");
+        cluster.ok("set-aside", "merge", primary, "--yes");
+        assertThat(keys()).isEqualTo(KEYS);
     }
 }

@@ -1,0 +1,281 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.command;
+
+import dev.dunlin.backup.load.KeyPattern;
+import dev.dunlin.backup.load.LoadCounts;
+import dev.dunlin.backup.load.LoadOptions;
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.backup.setaside.CopyHolder;
+import dev.dunlin.backup.setaside.CopyMerge;
+import dev.dunlin.backup.setaside.CopySearch;
+import dev.dunlin.backup.setaside.ListedCopy;
+import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.command.options.DataOptions;
+import dev.dunlin.cli.command.options.NodeOptions;
+import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.data.DataRun;
+import dev.dunlin.cli.data.Results;
+import dev.dunlin.cli.data.SetAsideResults;
+import dev.dunlin.cli.output.Words;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `clusterctl set-aside`.
+@Command(
+        name = "set-aside",
+        description = {
+            "List, merge or delete data that nodes have set aside.",
+            "A node keeps data that may be the only copy before a repair, a reset or a recovery replaces it.",
+            "",
+            "list    Show the copies, and lost nodes that still run with their data.",
+            "merge   Add the keys of a copy that the cluster lacks. The copy stays.",
+            "delete  Delete a copy for good."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  clusterctl set-aside list",
+            "  clusterctl set-aside merge host:6379 lost-20260301-101500 --dry-run",
+            "  clusterctl set-aside merge host:6379 lost-20260301-101500 --match 'order:*'",
+            "  clusterctl set-aside merge host:6379 damaged-20260301-101500 --to fetched",
+            "  clusterctl set-aside delete host:6379 lost-20260301-101500"
+        })
+final class SetAsideCommand implements Callable<Integer> {
+    private final Session session;
+
+    /// What to do.
+    enum Verb {
+        list,
+        merge,
+        delete
+    }
+
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "VERB",
+            description = "${COMPLETION-CANDIDATES}. Default: list.")
+    Verb verb = Verb.list;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "HOST:PORT",
+            description = "The node that has the copy. For list: ask only this node.")
+    @Nullable String holder;
+
+    @Parameters(
+            index = "2",
+            arity = "0..1",
+            paramLabel = "COPY",
+            description = "Its name. Without one, merge takes the memory of a lost node.")
+    @Nullable String name;
+
+    @Option(
+            names = "--match",
+            paramLabel = "PATTERN",
+            description = "Merge only keys that match this pattern, as in SCAN.")
+    @Nullable String match;
+
+    @Option(
+            names = "--replace",
+            description = "Also replace keys that the cluster has. Their values are lost.")
+    boolean replace;
+
+    @Option(
+            names = "--to",
+            paramLabel = "DIRECTORY",
+            description = "Merge nothing, but fetch the files of the copy into this new directory.")
+    @Nullable Path fetchTo;
+
+    @Option(
+            names = "--file",
+            paramLabel = "PATH",
+            description = "Merge this dump file or AOF instead of a node's copy.")
+    @Nullable Path file;
+
+    @Option(
+            names = "--skip-memory-check",
+            description = "Merge even if the keys seem not to fit under maxmemory.")
+    boolean skipMemoryCheck;
+
+    @Option(names = "--dry-run", description = "Show what would happen, and change nothing.")
+    boolean dryRun;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask for confirmation.")
+    boolean yes;
+
+    @Mixin NodeOptions node = new NodeOptions();
+
+    @Mixin DataOptions cluster = new DataOptions();
+
+    SetAsideCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+        boolean choosesKeys = match != null || replace;
+        require(
+                verb == Verb.merge || !(choosesKeys || fetchTo != null || file != null),
+                "only merge takes --match, --replace, --to and --file");
+        require(
+                fetchTo == null || !(choosesKeys || file != null),
+                "--to fetches a whole copy, so it takes no --match, --replace or --file");
+        require(verb != Verb.list || name == null, "list takes no copy");
+        require(
+                verb != Verb.merge || (holder == null) != (file == null),
+                "name either a node, or --file PATH");
+        require(verb != Verb.delete || name != null, "name the node and the copy");
+        return new DataRun(session.terminal()).run(cluster.output, this::work);
+    }
+
+    private static void require(boolean valid, String mistake) {
+        if (!valid) {
+            throw CliException.usage(mistake, "clusterctl set-aside --help");
+        }
+    }
+
+    private Results.Result work(DataRun run) throws IOException {
+        Servers servers = cluster.servers(session, run);
+        if (holder == null) {
+            return file == null
+                    ? SetAsideResults.list(CopySearch.run(servers))
+                    : merge(servers, resolve(file), file.toString(), run);
+        }
+        var source = new CopyHolder(servers, holder, run.progress());
+        if (verb == Verb.list) {
+            return SetAsideResults.list(new CopySearch.Result(source.copies(), List.of()));
+        }
+        ListedCopy copy = source.find(Objects.requireNonNullElse(name, ListedCopy.MEMORY));
+        if (verb == Verb.delete) {
+            return delete(source, copy, run);
+        }
+        return fetchTo == null
+                ? merge(servers, source, copy, run)
+                : fetch(source, copy, resolve(fetchTo), run);
+    }
+
+    private Path resolve(Path path) {
+        return session.environment().workingDirectory().resolve(path);
+    }
+
+    private Results.Result delete(CopyHolder source, ListedCopy copy, DataRun run)
+            throws IOException {
+        if (copy.isMemory()) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "the memory of a lost node is not set aside yet",
+                    "send it CLUSTER RESET HARD, then delete the copy that this makes");
+        }
+        if (!dryRun) {
+            confirm(
+                    "Delete " + SetAsideResults.text(copy) + " for good",
+                    "nothing was changed",
+                    run);
+            run.stateNow("the copy may be deleted in part");
+            source.delete(copy);
+        }
+        return SetAsideResults.done(
+                "SetAsideDeletion", dryRun ? "Would delete" : "Deleted", copy, "", dryRun);
+    }
+
+    private Results.Result fetch(CopyHolder source, ListedCopy wanted, Path directory, DataRun run)
+            throws IOException {
+        if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    directory + " exists already",
+                    "name a new directory");
+        }
+        if (dryRun) {
+            return SetAsideResults.fetched(wanted, directory, true);
+        }
+        ListedCopy copy = wanted.isMemory() ? source.saveMemory() : wanted;
+        Files.createDirectory(
+                directory,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        run.stateNow(directory + " is incomplete; delete it");
+        source.fetch(copy, directory);
+        return SetAsideResults.fetched(copy, directory, false);
+    }
+
+    private Results.Result merge(Servers servers, CopyHolder source, ListedCopy wanted, DataRun run)
+            throws IOException {
+        if (wanted.isMemory() && dryRun) {
+            return SetAsideResults.done(
+                    "SetAsideMerge", "Would set", wanted, " aside, and merge that copy", true);
+        }
+        run.stateNow("no key was written");
+        ListedCopy copy = wanted.isMemory() ? source.saveMemory() : wanted;
+        Path fetched =
+                CopyMerge.temporaryDirectory(
+                        DataOptions.scratch(session.environment()), run.open());
+        source.fetch(copy, fetched);
+        return merge(servers, fetched, Words.printable(copy.name()) + " of " + copy.node(), run);
+    }
+
+    private Results.Result merge(Servers servers, Path files, String source, DataRun run)
+            throws IOException {
+        // A pattern also leaves the functions of the copy out.
+        var merge =
+                new CopyMerge(
+                        servers,
+                        files,
+                        LoadOptions.ofAll(
+                                        replace
+                                                ? LoadOptions.Existing.MERGE
+                                                : LoadOptions.Existing.KEEP,
+                                        skipMemoryCheck)
+                                .withKeys(new KeyPattern(Objects.requireNonNullElse(match, "*"))),
+                        node.staging(session.environment(), null, run),
+                        run.open(),
+                        run.progress());
+        if (dryRun || !yes) {
+            LoadCounts planned = merge.check();
+            if (dryRun || planned.keys().sum() == 0) {
+                return SetAsideResults.merged(source, planned, dryRun);
+            }
+            String keys = Words.count(planned.keys().sum(), "key");
+            confirm(
+                    replace
+                            ? "Write " + keys + ", and replace those that exist"
+                            : "Add " + keys + ", including any that were deleted on purpose since",
+                    "no key was written",
+                    run);
+        }
+        run.stateNow("some keys may have been written; the same command writes the rest");
+        return SetAsideResults.merged(source, merge.write(), false);
+    }
+
+    private void confirm(String action, String state, DataRun run) {
+        var terminal = session.terminal();
+        if (!yes && !(terminal.interactive() && confirmed(action + "?", run))) {
+            throw new CliException(
+                    ExitCode.NEEDS_APPROVAL,
+                    "confirmation is needed: " + action,
+                    state,
+                    "the same with --yes");
+        }
+    }
+
+    private boolean confirmed(String question, DataRun run) {
+        var label = cluster.label(session, run);
+        return run.ask(() -> session.terminal().confirm(label, question));
+    }
+}

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.data;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.SystemTest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@SystemTest
+class SetAsideCommandTest {
+    @TempDir private Path temp;
+
+    private static String awaitCopy(TestServers servers, String reason) {
+        Pattern name = Pattern.compile(reason + "-\\d{8}-\\d{6}");
+        Await.until(
+                "the copy is listed",
+                () -> name.matcher(servers.clusterctl(0, "set-aside")).find());
+        Matcher found = name.matcher(servers.clusterctl(0, "set-aside", "list", "-o", "json"));
+        assertThat(found.find()).isTrue();
+        return found.group();
+    }
+
+    @Test
+    void givenACopy_whenMergedFetchedAndDeleted_thenNewerKeysStayUnlessTheyAreToBeReplaced()
+            throws Exception {
+        try (TestServers servers = TestServers.ofOneShard(temp)) {
+            assertThat(servers.clusterctl(0, "set-aside", "list")).contains("Nothing is set aside");
+            servers.fill();
+            Map<String, String> before = servers.contents();
+            servers.run("SETASIDE SAVE by-hand");
+            String[] merge = {
+                "set-aside", "merge", servers.address(), awaitCopy(servers, "by-hand")
+            };
+            servers.run("FLUSHALL", "SET number 13", "RPUSH RPUSH3 newer");
+
+            assertThat(servers.clusterctl(0, merge, "--dry-run"))
+                    .contains(
+                            "Would write " + (before.size() - 2) + " keys",
+                            "left 2 keys that the cluster has");
+            assertThat(servers.clusterctl(10, (Object[]) merge)).contains("--yes");
+            assertThat(servers.run("DBSIZE")).isEqualTo("2");
+            assertThat(servers.clusterctl(0, merge, "--match", "te*", "--yes"))
+                    .contains("Wrote 1 key from");
+            assertThat(servers.clusterctl(0, merge, "--yes")).contains("left 3 keys");
+            assertThat(servers.contents()).containsOnlyKeys(before.keySet());
+            assertThat(servers.run("GET number") + servers.run("LLEN RPUSH3")).isEqualTo("131");
+
+            Path fetched = temp.resolve("fetched");
+            servers.clusterctl(0, merge, "--to", fetched);
+            servers.clusterctl(4, merge, "--to", fetched);
+            String[] delete = {"set-aside", "delete", merge[2], merge[3]};
+            servers.clusterctl(10, (Object[]) delete);
+            servers.clusterctl(0, delete, "--dry-run");
+            var asked =
+                    servers.cli()
+                            .runInteractive(
+                                    "y\n", Programs.words(delete, "--seed", servers.address()));
+            assertThat(asked.out()).as(asked.err()).startsWith("Deleted by-hand-");
+            servers.clusterctl(3, (Object[]) merge);
+
+            servers.clusterctl(0, "set-aside", "merge", "--file", fetched, "--replace", "--yes");
+            assertThat(servers.contents()).isEqualTo(before);
+        }
+    }
+
+    @Test
+    void givenAnEditedAppendOnlyFile_whenMerged_thenOnlyTheResultOfItsLogIsAdded()
+            throws Exception {
+        try (TestServers servers =
+                TestServers.ofOneShard(temp, "--appendonly", "yes", "--appendfsync", "always")) {
+            servers.run("RPUSH queue a b", "LPOP queue", "SET gone 1", "DEL gone", "FLUSHALL");
+            Path increment =
+                    servers.directory(0).resolve("appendonlydir/appendonly.aof.1.incr.aof");
+            String edited =
+                    Files.readString(increment, ISO_8859_1).replace("*1\r\n$8\r\nFLUSHALL\r\n", "");
+            Files.delete(increment);
+            Files.writeString(increment, edited, ISO_8859_1);
+            servers.run("BGREWRITEAOF", "SET gone again");
+
+            servers.clusterctl(
+                    0,
+                    "set-aside",
+                    "merge",
+                    servers.address(),
+                    awaitCopy(servers, "edited"),
+                    "--yes");
+
+            assertThat(servers.run("LRANGE queue 0 -1").strip()).isEqualTo("b");
+            assertThat(servers.run("GET gone")).isEqualTo("again");
+        }
+    }
+}

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.setaside;
+
+import dev.dunlin.backup.load.FileInput;
+import dev.dunlin.backup.load.Input;
+import dev.dunlin.backup.load.Load;
+import dev.dunlin.backup.load.LoadCounts;
+import dev.dunlin.backup.load.LoadOptions;
+import dev.dunlin.backup.load.Staging;
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.run.Resources;
+import dev.dunlin.backup.server.Servers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Writes the keys of a copy to a cluster that is in use. The log of an append-only file never reaches that cluster, only its result.
+///
+/// Thread: the caller's.
+public final class CopyMerge {
+    private final Servers servers;
+    private final LoadOptions options;
+    private final Progress progress;
+    private final List<Input> inputs;
+
+    /// @param files a dump file, an append-only file, or the directory of either
+    public CopyMerge(
+            Servers servers,
+            Path files,
+            LoadOptions options,
+            Staging staging,
+            Resources open,
+            Progress progress)
+            throws IOException {
+        this.servers = servers;
+        this.progress = progress;
+        this.options = options;
+        Path source = onlyFileIn(files);
+        try {
+            Input input = new FileInput(source, open, progress);
+            inputs =
+                    List.of(
+                            source.toString().endsWith(".rdb")
+                                    ? input
+                                    : staging.of(List.of(input)));
+        } catch (BackupException e) {
+            throw explained(e);
+        }
+    }
+
+    /// {@return a directory for the files of a copy, which `open` deletes}
+    public static Path temporaryDirectory(Path scratch, Resources open) throws IOException {
+        Path directory = Files.createTempDirectory(scratch, "dunlin-copy");
+        open.add(() -> {
+            for (Path file : list(directory)) {
+                Files.delete(file);
+            }
+            Files.delete(directory);
+        });
+        return directory;
+    }
+
+    private static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.toList();
+        }
+    }
+
+    private static Path onlyFileIn(Path path) throws IOException {
+        List<Path> files = Files.isDirectory(path) ? list(path) : List.of();
+        return files.size() == 1 ? files.getFirst() : path;
+    }
+
+    private static BackupException explained(BackupException failure) {
+        return failure.kind() != BackupException.Kind.DAMAGED
+                ? failure
+                : new BackupException(
+                        failure.kind(),
+                        String.valueOf(failure.getMessage()),
+                        "fetch the copy with --to DIRECTORY; for an AOF, run dunlin-node check-aof --fix on its manifest, then clusterctl set-aside merge --file DIRECTORY");
+    }
+
+    /// {@return what [#write] would do now} It changes nothing.
+    public LoadCounts check() throws IOException {
+        try {
+            return new Load(servers, options.asDryRun(), progress).run(inputs);
+        } catch (BackupException e) {
+            throw explained(e);
+        }
+    }
+
+    public LoadCounts write() throws IOException {
+        return new Load(servers, options, progress).run(inputs);
+    }
+}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.setaside;
+
+import dev.dunlin.base.cluster.SetAsideCopy;
+
+/// A copy on a node, or the data that a lost node still has in memory. Times are Unix times in milliseconds, 0 if unknown.
+///
+/// @param node `HOST:PORT`
+/// @param keys -1 if it is not known
+/// @param slots as CLUSTER NODES prints them
+public record ListedCopy(
+        String node,
+        String name,
+        String reason,
+        long setAsideMs,
+        long dataMs,
+        long keys,
+        long bytes,
+        String slots) {
+    /// The name of the data in the memory of a lost node.
+    public static final String MEMORY = "memory";
+
+    static ListedCopy of(String node, SetAsideCopy copy) {
+        return new ListedCopy(
+                node,
+                copy.name(),
+                copy.reason(),
+                copy.setAsideMs(),
+                copy.dataMs(),
+                copy.keys(),
+                copy.bytes(),
+                copy.slots().toString());
+    }
+
+    public boolean isMemory() {
+        return name.equals(MEMORY);
+    }
+}
