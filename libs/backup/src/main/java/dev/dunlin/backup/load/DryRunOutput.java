@@ -22,10 +22,12 @@ final class DryRunOutput implements Output {
     private final Set<Integer> databases = new HashSet<>();
     private final List<Footprint> footprints;
     private final LoadedLibraries libraries = new LoadedLibraries();
+    private final ExistingKeys existing;
     private long sourceBytes = Long.MAX_VALUE;
 
     DryRunOutput(Target target) {
         this.target = target;
+        this.existing = new ExistingKeys(target);
         this.footprints = target.shards().stream().map(_ -> new Footprint()).toList();
     }
 
@@ -39,6 +41,7 @@ final class DryRunOutput implements Output {
         double all = footprints.stream().mapToLong(Footprint::snapshotBytes).sum();
         return (long)
                 (footprint(shard).snapshotBytes()
+                        * existing.missingShare()
                         * Math.clamp(sourceBytes / all, ESTIMATE_SHARE_MIN, 1));
     }
 
@@ -53,6 +56,16 @@ final class DryRunOutput implements Output {
 
     LoadedLibraries libraries() {
         return libraries;
+    }
+
+    /// {@return how many of the keys that are written only if absent exist now}
+    long existingKeys() throws IOException {
+        return existing.count();
+    }
+
+    @Override
+    public void ifAbsent(int database, int slot, byte[] key) throws IOException {
+        existing.add(database, slot, key);
     }
 
     @Override

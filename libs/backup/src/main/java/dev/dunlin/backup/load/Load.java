@@ -243,6 +243,9 @@ public final class Load {
                         input -> {
                             var dryRun = new DryRunOutput(target);
                             input.read(new Replay(trial, input, dryRun), phase);
+                            long existing = dryRun.existingKeys();
+                            trial.tally().keys().add(-existing);
+                            trial.tally().kept().add(existing);
                             return dryRun;
                         });
         trial.tally().omissions().all().forEach(omission -> warnOfOmission(omission.text()));

@@ -37,6 +37,9 @@ interface Output {
         sendTogether(writes);
     }
 
+    /// Reports a key that is about to be written only if it does not exist.
+    default void ifAbsent(int database, int slot, byte[] key) throws IOException {}
+
     /// Reports how much memory the snapshot's server used for it.
     default void sourceMemory(long bytes) {}
 

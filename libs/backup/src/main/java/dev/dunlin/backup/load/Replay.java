@@ -125,6 +125,9 @@ public final class Replay {
             pass.tally().expired().increment();
             return;
         }
+        if (pass.options().existing() == LoadOptions.Existing.KEEP) {
+            out.ifAbsent(database, slot, key);
+        }
         keys.select(database, slot);
         KeyWriter.Value value =
                 name -> {
