@@ -208,7 +208,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
 
     @Override
     public SetAsideCopies setAside() {
-        throw new UnsupportedOperationException("a harness has no files");
+        return new NoCopies();
     }
 
     @Override

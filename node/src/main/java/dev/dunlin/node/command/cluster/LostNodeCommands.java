@@ -50,7 +50,7 @@ final class LostNodeCommands {
             return;
         }
         CommandException.check(ctx.mayBlock(), IN_TRANSACTION);
-        DiskWait wait = DiskWait.block(ctx.client());
+        var wait = new DiskWait(ctx.client());
         ctx.services()
                 .setAside()
                 .saveLostData(problem -> {
@@ -61,6 +61,7 @@ final class LostNodeCommands {
                         wait.end(later -> write(result, later));
                     }
                 });
+        ctx.client().block(wait);
     }
 
     /// No command is running that would catch the exception.

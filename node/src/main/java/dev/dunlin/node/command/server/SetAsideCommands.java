@@ -68,7 +68,7 @@ public final class SetAsideCommands {
 
     private static void files(CommandContext ctx, Args args, ReplyWriter unused) {
         String copy = name(args, 2);
-        DiskWait wait = DiskWait.block(ctx.client());
+        var wait = new DiskWait(ctx.client());
         ctx.services()
                 .setAside()
                 .files(
@@ -82,6 +82,7 @@ public final class SetAsideCommands {
                                     });
                                 }),
                         wait::fail);
+        ctx.client().block(wait);
     }
 
     private static void read(CommandContext ctx, Args args, ReplyWriter unused) {
@@ -89,16 +90,18 @@ public final class SetAsideCommands {
         String file = name(args, 3);
         long offset = args.longAt(4);
         CommandException.check(offset >= 0, INVALID_OFFSET);
-        DiskWait wait = DiskWait.block(ctx.client());
+        var wait = new DiskWait(ctx.client());
         ctx.services()
                 .setAside()
                 .read(copy, file, offset, part -> wait.end(reply -> reply.bulk(part)), wait::fail);
+        ctx.client().block(wait);
     }
 
     private static void delete(CommandContext ctx, Args args, ReplyWriter unused) {
         String copy = name(args, 2);
-        DiskWait wait = DiskWait.block(ctx.client());
+        var wait = new DiskWait(ctx.client());
         ctx.services().setAside().delete(copy, () -> wait.end(ReplyWriter::ok), wait::fail);
+        ctx.client().block(wait);
     }
 
     private static void help(CommandContext ctx, Args args, ReplyWriter reply) {

@@ -14,15 +14,9 @@ public final class DiskWait implements ClientWait {
     private final Client client;
     private boolean cancelled;
 
-    private DiskWait(Client client) {
+    /// The caller blocks the client with it. [#end] or [#fail] must follow after the running command.
+    public DiskWait(Client client) {
         this.client = client;
-    }
-
-    /// Blocks the client until [#end] or [#fail], which must come after the running command.
-    public static DiskWait block(Client client) {
-        var wait = new DiskWait(client);
-        client.block(wait);
-        return wait;
     }
 
     @Override
