@@ -6,6 +6,7 @@ import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.ClusterNodesParser;
+import dev.dunlin.base.cluster.CopyAge;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.cluster.LastView;
@@ -66,7 +67,7 @@ record NodeAnswer(HostPort address, ServerInfo info, boolean lost, List<ClusterN
                             ListedCopy.MEMORY,
                             "lost",
                             0,
-                            info.number("data_time_ms"),
+                            info.number(CopyAge.TIME_FIELD),
                             info.keys(),
                             info.number("used_memory_dataset"),
                             shardSlots().toString()));
