@@ -84,10 +84,14 @@ public final class DataTime {
         return new CopyAge(timeMs, fromFiles);
     }
 
-    /// A replica of a primary that does not serve gets nothing new, however old that primary's data is.
+    /// A replica of a primary that does not serve gets nothing new, however old that primary's data is. A primary that was frozen still
+    /// finds the cluster ok for a moment, but has no lease.
     public void observe(ClusterView view, HostStatus status, long steadyMs, long unixMs) {
         boolean current =
-                view.health().ok() && (view.isPrimary() || status.link() == HostStatus.Link.UP);
+                view.health().ok()
+                        && (view.isPrimary()
+                                ? view.lease().validAt(steadyMs)
+                                : status.link() == HostStatus.Link.UP);
         if (current) {
             timeMs = view.isPrimary() ? unixMs : unixMs - (steadyMs - status.sinceMs());
             fromFiles = false;
