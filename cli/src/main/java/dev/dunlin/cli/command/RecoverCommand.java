@@ -16,7 +16,6 @@ import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.session.WorkflowWatcher;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.controlplane.v1.CancelWorkflowRequest;
-import dev.dunlin.controlplane.v1.DataCopy;
 import dev.dunlin.controlplane.v1.GetStatusRequest;
 import dev.dunlin.controlplane.v1.Plan;
 import dev.dunlin.controlplane.v1.RecoverRequest;
@@ -125,9 +124,7 @@ final class RecoverCommand implements Callable<Integer> {
         NodeLogin login = session.nodeLogin(common);
         try (Connection connection = session.connect(common, login)) {
             var flow = new ChangeFlow(session, connection, common.output, change);
-            Plan first = plan(connection, flow, 0);
-            long backupMs = timeToCompare(place, first);
-            Plan plan = backupMs == 0 ? first : plan(connection, flow, backupMs);
+            Plan plan = planWith(place, connection, flow);
             if (!plan.hasHold()) {
                 session.note(
                         "note: every slot has a surviving copy that is not known to be older, so the backup is not used");
@@ -158,25 +155,23 @@ final class RecoverCommand implements Callable<Integer> {
         }
     }
 
-    /// {@return up to which time the place has the writes, if the plan goes on with any survivor; otherwise 0}
-    private long timeToCompare(String place, Plan plan) {
-        List<String> nodes =
-                plan.getInventoryList().stream()
-                        .filter(copy -> copy.getKind().equals("node"))
-                        .map(DataCopy::getState)
-                        .toList();
-        if (!nodes.contains("readable") && !nodes.contains("restarted")) {
-            return 0;
-        }
+    /// {@return the plan that compares the survivors with the place}
+    private Plan planWith(String place, Connection connection, ChangeFlow flow) {
+        long backupMs;
         try {
-            return new DataRun(session.terminal())
-                    .query(run ->
-                            BackupRecovery.newestTimeMs(
-                                    store.store(place, session.environment(), run, null, null),
-                                    run));
-        } catch (CliException e) {
-            if (plan.hasHold() || nodes.contains("restarted")) {
-                throw e;
+            backupMs =
+                    new DataRun(session.terminal())
+                            .query(run ->
+                                    BackupRecovery.newestTimeMs(
+                                            store.store(
+                                                    place, session.environment(), run, null, null),
+                                            run));
+        } catch (CliException unreadable) {
+            Plan plan = plan(connection, flow, 0);
+            if (plan.hasHold()
+                    || plan.getInventoryList().stream()
+                            .anyMatch(copy -> copy.getState().equals("restarted"))) {
+                throw unreadable;
             }
             // The survivors have run until the outage, so the loss of the place must not keep them
             // from serving.
@@ -184,9 +179,10 @@ final class RecoverCommand implements Callable<Integer> {
                     "warning: the survivors are not compared with "
                             + place
                             + ": "
-                            + e.getMessage());
-            return 0;
+                            + unreadable.getMessage());
+            return plan;
         }
+        return plan(connection, flow, backupMs);
     }
 
     /// First waits for a recovery that was confirmed earlier and is still running.

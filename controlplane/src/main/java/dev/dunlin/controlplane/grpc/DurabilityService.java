@@ -80,11 +80,13 @@ public final class DurabilityService extends DurabilityServiceGrpc.DurabilitySer
         Replies.unary(
                 observer,
                 () -> {
-                    ClusterSnapshot snapshot = changes.snapshot();
+                    ClusterSnapshot snapshot = new Recoveries(changes).settled();
                     var survivors = new Survivors(snapshot);
                     var response =
                             ChangeCalls.run(
-                                    changes, request.getOptions(), () -> recoveryPlan(request))
+                                    changes,
+                                    request.getOptions(),
+                                    () -> recoveryPlan(snapshot, request))
                                     .toBuilder();
                     response.getPlanBuilder()
                             .addAllInventory(
@@ -95,12 +97,13 @@ public final class DurabilityService extends DurabilityServiceGrpc.DurabilitySer
                 });
     }
 
-    private Plan recoveryPlan(RecoverRequest request) throws Refused {
+    private Plan recoveryPlan(ClusterSnapshot snapshot, RecoverRequest request) throws Refused {
         var spares = new ArrayList<HostPort>();
         for (String spare : request.getSparesList()) {
             spares.add(ClusterService.address(spare));
         }
-        return new Recoveries(changes).plan(missing(request), spares, request.getBackupTimeMs());
+        return new Recoveries(changes)
+                .plan(snapshot, missing(request), spares, request.getBackupTimeMs());
     }
 
     private static Recover.Missing missing(RecoverRequest request) throws Refused {

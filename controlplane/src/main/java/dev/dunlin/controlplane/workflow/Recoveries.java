@@ -23,12 +23,13 @@ import org.jspecify.annotations.Nullable;
 public record Recoveries(Changes changes) {
     /// @param spares further blank nodes, which are used first
     public Plan plan(Recover.Missing missing, List<HostPort> spares) throws Refused {
-        return plan(missing, spares, 0);
+        return plan(settled(), missing, spares, 0);
     }
 
-    /// Same, with [Recover.Request#backupMs].
-    public Plan plan(Recover.Missing missing, List<HostPort> spares, long backupMs) throws Refused {
-        ClusterSnapshot snapshot = settled();
+    /// Same, for a snapshot of [#settled], and with [Recover.Request#backupMs].
+    public Plan plan(
+            ClusterSnapshot snapshot, Recover.Missing missing, List<HostPort> spares, long backupMs)
+            throws Refused {
         List<NodeProbe> blank = new ArrayList<>(changes.probe(spares));
         for (Survivors.Shard shard : new Survivors(snapshot).shards()) {
             if (missing != Recover.Missing.REFUSE && shard.need() == Survivors.Need.DATA) {
@@ -46,7 +47,7 @@ public record Recoveries(Changes changes) {
     }
 
     /// Another workflow cannot end by itself while it needs the nodes that are down.
-    private ClusterSnapshot settled() throws Refused {
+    public ClusterSnapshot settled() throws Refused {
         try {
             return changes.settled();
         } catch (Refused refused) {

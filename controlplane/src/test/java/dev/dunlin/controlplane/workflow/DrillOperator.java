@@ -108,7 +108,11 @@ final class DrillOperator {
                     var survivors = new Survivors(changes.snapshot());
                     Plan plan =
                             new Recoveries(changes)
-                                    .plan(missing, spares, source == null ? 0 : source.timeMs());
+                                    .plan(
+                                            new Recoveries(changes).settled(),
+                                            missing,
+                                            spares,
+                                            source == null ? 0 : source.timeMs());
                     survivors.shards().stream()
                             .filter(survivors::isStopped)
                             .forEach(shard -> chosen = chosen.union(shard.primary().slots()));

@@ -70,6 +70,7 @@ class RecoveryCrashTest {
             plan =
                     new Recoveries(harness.changes)
                             .plan(
+                                    harness.changes.snapshot(),
                                     Recover.Missing.BACKUP,
                                     lossless ? List.of(cluster.start().address) : List.of(),
                                     backup.timeMs());
