@@ -254,12 +254,16 @@ class ArchiveTest {
             each.run("SET {d}newer 1");
         }
         target.run("DEL {a}balance");
-        target.each("CLUSTER", "DURABILITY", "HOLD-SLOTS", 1, target.run("CLUSTER KEYSLOT a"));
+        target.each("CLUSTER", "DURABILITY", "HOLD-SLOTS", 1000, target.run("CLUSTER KEYSLOT a"));
 
         assertThat(target.clusterctl(0, "recover", "--from", place, "--yes"))
                 .contains("and the log up to");
 
         assertThat(target.contents()).isEqualTo(source.contents());
+        assertThat(target.each("CHANGEFEED", "STATE"))
+                .as("a standby can see how much was recovered")
+                .anyMatch(state -> state.contains(";recovered=15495,"));
+        target.each("CHANGEFEED", "OFF");
     }
 
     @Test

@@ -3,6 +3,8 @@ package dev.dunlin.backup.archive;
 
 import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.StoredBackup;
+import dev.dunlin.backup.feed.Cursor;
+import dev.dunlin.backup.feed.FeedRules;
 import dev.dunlin.backup.feed.Write;
 import dev.dunlin.backup.load.Input;
 import dev.dunlin.backup.load.LogReplay;
@@ -15,6 +17,7 @@ import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.run.ScratchFile;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.SlotOrigin;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,6 +47,8 @@ public final class PointInTime implements Input, Closeable {
 
     /// Where each segment ends in the file.
     private final List<Long> ends = new ArrayList<>();
+
+    private List<SlotOrigin> origins = List.of();
 
     private PointInTime(Store store, RestorePoint point, Path scratch) throws IOException {
         this.log = new ArchiveLog(store);
@@ -155,6 +160,12 @@ public final class PointInTime implements Input, Closeable {
                             long untilMs = segment.index().untilMs();
                             file.write(bytes(), segment.object(), 0, segment.object().length);
                             ends.add(bytes() + segment.object().length);
+                            if (point.lastMarkMs() == RestorePoint.WHOLE_LOG
+                                    && segment.index().sequence() == newest) {
+                                origins =
+                                        new FeedRules(Cursor.parse(segment.index().cursor()))
+                                                .origins();
+                            }
                             phase.bytes().add(segment.object().length);
                             phase.done()
                                     .add(Math.max(0, untilMs - base.fromMs() - phase.done().sum()));
@@ -187,6 +198,11 @@ public final class PointInTime implements Input, Closeable {
     @Override
     public SlotSet slots() {
         return SlotSet.ALL;
+    }
+
+    @Override
+    public List<SlotOrigin> origins() {
+        return origins;
     }
 
     @Override

@@ -3,7 +3,9 @@ package dev.dunlin.backup.load;
 
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.SlotOrigin;
 import java.io.IOException;
+import java.util.List;
 
 /// The data of one shard or server. It is read twice: to check it, and to write it.
 public interface Input {
@@ -16,4 +18,9 @@ public interface Input {
 
     /// Passes everything to `replay`, and counts the bytes in `phase`.
     void read(Replay replay, Progress.Phase phase) throws IOException;
+
+    /// {@return up to where in the source's logs it has the writes of its slots; empty if that is not known}
+    default List<SlotOrigin> origins() {
+        return List.of();
+    }
 }

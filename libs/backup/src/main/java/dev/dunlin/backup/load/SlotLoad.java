@@ -4,12 +4,15 @@ package dev.dunlin.backup.load;
 import dev.dunlin.backup.configuration.StoredLibraries;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.FeedNotes;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -149,9 +152,36 @@ public final class SlotLoad {
         long evicted = Load.evicted(target) - evictedBefore;
         if (evicted > 0) {
             progress.note("warning: " + evicted + " keys were evicted to make room");
+        } else {
+            noteOrigins(shards, log);
         }
         StoredLibraries.reload(servers, shards, progress);
         return pass.tally();
+    }
+
+    /// A standby that has no later write then copies the slots without asking (ADR 71).
+    private void noteOrigins(List<Shard> shards, List<? extends Input> log) throws IOException {
+        for (Shard shard : shards) {
+            List<byte[]> origins =
+                    log.stream()
+                            .flatMap(input -> input.origins().stream())
+                            .map(origin -> origin.within(shard.slots().intersect(hold.slots())))
+                            .filter(origin -> !origin.slots().isEmpty())
+                            .limit(FeedNotes.RECOVERED_MAX)
+                            .map(origin -> origin.toString().getBytes(StandardCharsets.US_ASCII))
+                            .toList();
+            if (!origins.isEmpty()
+                    && servers.ask(
+                                    shard.address(),
+                                    link -> link.attempt("CHANGEFEED", "ON", "RECOVERED", origins))
+                            instanceof Link.Refusal refusal) {
+                progress.note(
+                        "a standby will ask before it follows again, because "
+                                + shard.address()
+                                + " has not recorded the end of the archive: "
+                                + refusal.text());
+            }
+        }
     }
 
     /// Lets clients use the slots.
