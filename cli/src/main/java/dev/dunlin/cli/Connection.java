@@ -62,8 +62,12 @@ public final class Connection implements AutoCloseable {
     /// line. The field keeps the logger, and so its level, from being garbage collected.
     private static final Logger GRPC = Logger.getLogger("io.grpc");
 
+    /// The same for Netty, which also has the connections to the nodes under `--seed`.
+    private static final Logger NETTY = Logger.getLogger("io.netty");
+
     static {
         GRPC.setLevel(Level.OFF);
+        NETTY.setLevel(Level.OFF);
         // Otherwise gRPC's copy of Netty would start Logback, which takes long.
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
     }
