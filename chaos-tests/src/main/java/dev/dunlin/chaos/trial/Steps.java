@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.trial;
 
+import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.Shell;
 import dev.dunlin.chaos.kubernetes.Namespace;
@@ -199,18 +200,7 @@ final class Steps {
     private static GapLimit drain(Trial trial) {
         String machine = Machines.toSpare(trial).orElseThrow();
         trial.inject(
-                () -> {
-                    trial.tell("kubectl drain " + machine);
-                    Shell.run(
-                            trial.settings().deadline(),
-                            Map.of(),
-                            List.of(
-                                    "kubectl",
-                                    "drain",
-                                    machine,
-                                    "--ignore-daemonsets",
-                                    "--delete-emptydir-data"));
-                },
+                () -> evictAll(trial, machine),
                 () -> {
                     trial.tell("kubectl uncordon " + machine);
                     Namespace.run("kubectl", "uncordon", machine);
@@ -220,6 +210,53 @@ final class Steps {
         trial.repair();
         trial.settle();
         return trial.planned();
+    }
+
+    /// A pod whose volume is tied to the machine cannot start elsewhere, so the budget releases no second one. kubernetes.md has the way on.
+    private static void evictAll(Trial trial, String machine) {
+        Duration deadline = trial.settings().deadline();
+        trial.tell("kubectl drain " + machine);
+        boolean ended =
+                Cluster.await(
+                        deadline,
+                        () -> {
+                            Shell.Result result =
+                                    Shell.attempt(
+                                            deadline,
+                                            Map.of(),
+                                            drainCommand(machine, "--timeout=30s"));
+                            if (result.succeeded()) {
+                                return true;
+                            }
+                            if (result.error().contains("more than one PodDisruptionBudget")) {
+                                throw new NotHealedException(
+                                        "the drain has failed: " + result.error().strip());
+                            }
+                            if (Release.in(trial.namespace()).nodes().stream()
+                                    .noneMatch(pod -> pod.machine().isEmpty())) {
+                                return false;
+                            }
+                            trial.tell("a pod is pending; kubectl drain --disable-eviction");
+                            Shell.run(
+                                    deadline,
+                                    Map.of(),
+                                    drainCommand(machine, "--disable-eviction"));
+                            return true;
+                        });
+        if (!ended) {
+            throw new NotHealedException(
+                    "the disruption budget does not let " + machine + " be drained");
+        }
+    }
+
+    private static List<String> drainCommand(String machine, String option) {
+        return List.of(
+                "kubectl",
+                "drain",
+                machine,
+                "--ignore-daemonsets",
+                "--delete-emptydir-data",
+                option);
     }
 
     private static GapLimit withoutControlPlane(Trial trial) {
