@@ -4,8 +4,9 @@ package dev.dunlin.node.command;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
-/// A call of each data command that changes something, for [WholeCommandsTest].
+/// A call of each data command that changes something, for [WholeCommandsTest] and [EveryWrite].
 final class WriteCases {
     /// Data commands that log nothing in a [CommandHarness] without a cluster.
     static final Set<String> NOT_LOGGED_HERE =
@@ -90,31 +91,47 @@ final class WriteCases {
         }
     }
 
+    /// {@return the lines, whose commands are separated by `; `}
+    static List<String> lines() {
+        return LINES.lines().toList();
+    }
+
     private static void run(LogCuts cuts, String line) {
+        run(line, cuts::run, cuts::read);
+    }
+
+    /// @param server runs each command
+    /// @param reader answers the reads from which some arguments come
+    static void run(String line, Consumer<List<String>> server, Reader reader) {
         for (String command : line.split("; ", -1)) {
             List<String> words = new ArrayList<>();
             for (String word : command.split(" ", -1)) {
-                words.addAll(expand(cuts, word));
+                words.addAll(expand(reader, word));
             }
-            cuts.run(words);
+            server.accept(words);
         }
     }
 
+    interface Reader {
+        Reply read(String... command);
+    }
+
     /// {@return the arguments that a word of a line stands for}
-    private static List<String> expand(LogCuts cuts, String word) {
+    private static List<String> expand(Reader server, String word) {
+
         String[] parts = word.split(":", -1);
         return switch (parts[0]) {
             case "TWO" -> List.of(TWO);
-            case "SHA" -> List.of(cuts.read("SCRIPT", "LOAD", TWO).string());
+            case "SHA" -> List.of(server.read("SCRIPT", "LOAD", TWO).string());
             case "LIBRARY" ->
                     List.of(
                             "#!lua name=l\nredis.register_function('two', function() "
                                     + TWO
                                     + " end)");
-            case "FUNCTIONS" -> List.of(cuts.read("FUNCTION", "DUMP").string());
-            case "DUMP" -> List.of(cuts.read("DUMP", parts[1]).string());
+            case "FUNCTIONS" -> List.of(server.read("FUNCTION", "DUMP").string());
+            case "DUMP" -> List.of(server.read("DUMP", parts[1]).string());
             case "CHUNK" -> {
-                List<Reply> chunk = cuts.read(parts[1] + ".SCANDUMP", parts[2], "0").elements();
+                List<Reply> chunk = server.read(parts[1] + ".SCANDUMP", parts[2], "0").elements();
                 yield List.of(chunk.getFirst().text(), chunk.getLast().string());
             }
             default -> List.of(word);
