@@ -88,11 +88,38 @@ class RestoreTest {
                     () -> target.at(node, "INFO", "clients").contains("blocked_clients:1"));
 
             assertThat(target.clusterctl(0, "restore", place, "--to-time", beforeRename))
-                    .doesNotContain("temporary node", "warning");
+                    .doesNotContain("temporary node", "leaves out");
 
             assertThatThrownBy(job::get).hasMessageContaining("LOADING");
         }
         assertThat(target.contents()).isEqualTo(contentsBeforeRename).containsKey("session");
+    }
+
+    @Test
+    void givenAReplicaAndAnArchive_whenTheirClusterIsRestored_thenBothGetOnlyTheResult()
+            throws Exception {
+        Path second = temp.resolve("second");
+        try (var primary = TestServers.ofOneShard(temp);
+                var replica =
+                        TestServers.ofReplica(temp, primary, "--notify-keyspace-events", "EA");
+                var listener = new RespClient(replica.port(0));
+                Background archive =
+                        primary.start("archive", second).awaitOutput("made the base backup")) {
+            listener.call("SUBSCRIBE", "__keyevent@0__:lpush");
+
+            assertThat(primary.clusterctl(0, "restore", place, "--to-time", beforeRename))
+                    .contains("copies the slots again");
+
+            assertThat(replica.contents()).isEqualTo(contentsBeforeRename);
+            assertThat(listener.call("PING")).as("no event comes before it").startsWith("pong");
+            archive.awaitOutput("cannot be restored");
+            between();
+            archive.stop();
+        }
+        assertThat(target.cli().run("history", second.toString(), "--command", "rpop").out())
+                .doesNotContain("jobs");
+        target.clusterctl(0, "restore", second, "--to-time", "latest");
+        assertThat(target.contents()).isEqualTo(contentsBeforeRename);
     }
 
     @Test
