@@ -71,8 +71,7 @@ public record Terminal(
         return confirm("Cluster " + cluster + ": " + question);
     }
 
-    /// The same without a cluster.
-    public boolean confirm(String question) {
+    private boolean confirm(String question) {
         err.print(question + " [y/N] ");
         err.flush();
         try {

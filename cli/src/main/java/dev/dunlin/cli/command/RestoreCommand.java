@@ -2,6 +2,7 @@
 package dev.dunlin.cli.command;
 
 import dev.dunlin.backup.Catalog;
+import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.archive.PointInTime;
 import dev.dunlin.backup.archive.RestoreTime;
@@ -135,6 +136,12 @@ final class RestoreCommand implements Callable<Integer> {
         StoredBackup backup = point == null ? new Catalog(store).chosenWhole() : point.backup();
         run.progress()
                 .note("reading " + backup.address() + " (" + Words.bytes(backup.bytes()) + ")");
+        ClusterTag own = ClusterTag.of(cluster.servers(session, run));
+        if (own.isKnown()) {
+            run.progress().note("the target is the cluster " + own.label());
+        }
+        backup.otherClusterWarning(own)
+                .ifPresent(warning -> run.progress().note("warning: " + warning));
         if (point == null && !configuration.only) {
             noteNewerLog(store, backup, run);
         }

@@ -6,6 +6,7 @@ import dev.dunlin.backup.load.KeyPattern;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.LoadOptions;
 import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.ClusterLabel;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.Terminal;
 import dev.dunlin.cli.command.session.Session;
@@ -95,7 +96,12 @@ public final class TargetOptions {
                         skipMemoryCheck,
                         dryRun,
                         acceptsNewerVersions(),
-                        count -> approve(session.terminal(), run, count));
+                        count ->
+                                approve(
+                                        session.terminal(),
+                                        run,
+                                        cluster.label(session, run),
+                                        count));
         var load = new Load(cluster.servers(session, run), options, run.progress());
         run.stateNow(() -> Results.stateOf(load, stateBefore));
         return load;
@@ -109,11 +115,11 @@ public final class TargetOptions {
         return "relaxed".equals(versionCheck);
     }
 
-    private void approve(Terminal terminal, DataRun run, long keys) {
+    private void approve(Terminal terminal, DataRun run, ClusterLabel target, long keys) {
         String toDelete = Words.count(keys, "key") + " of the target";
         if (!yes
                 && !(terminal.interactive()
-                        && run.ask(() -> terminal.confirm("Delete " + toDelete + "?")))) {
+                        && run.ask(() -> terminal.confirm(target, "Delete " + toDelete + "?")))) {
             throw new CliException(
                     ExitCode.NEEDS_APPROVAL,
                     "confirmation is needed to delete " + toDelete,
