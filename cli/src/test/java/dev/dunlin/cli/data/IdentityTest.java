@@ -88,6 +88,9 @@ class IdentityTest {
             assertThat(servers.clusterctl(0, "backup", place)).contains(label);
             assertThat(servers.clusterctl(0, "backup", place, "--list")).contains(label);
             assertThat(servers.clusterctl(0, "backup", place, "--list", "-o", "json")).contains(id);
+            assertThat(declined(servers, "restore", place, "--flush"))
+                    .contains("Cluster " + label + ": Delete")
+                    .doesNotContain("another");
             assertThat(servers.clusterctl(0, "name", "--unset")).isEqualTo("Id       " + id + "\n");
 
             servers.empty();
@@ -102,6 +105,9 @@ class IdentityTest {
                                                     Words.of("--replicas 2 --name test --yes"))))
                     .matches(result -> result.status() == 0);
 
+            assertThat(servers.clusterctl(0, "name")).contains("Name     test").doesNotContain(id);
+            assertThat(servers.clusterctl(0, "restore", place, "--with-config", "--yes"))
+                    .contains("is of another cluster, " + label);
             assertThat(servers.clusterctl(0, "name")).contains("Name     test").doesNotContain(id);
         }
     }
