@@ -156,7 +156,7 @@ class RestoreTest {
         assertThat(target.clusterctl(10, (Object) restore)).contains("2 keys");
         target.clusterctl(2, "restore", place, "--slots", "0-16384");
 
-        target.clusterctl(0, restore, "--yes");
+        assertThat(target.clusterctl(0, restore, "--yes")).contains("3 keys and 3 commands");
 
         assertThat(target.contents()).containsOnlyKeys("{b}balance", "{b}list", "{b}moved", "x");
         assertThat(target.run("GET {b}balance")).isEqualTo("150");

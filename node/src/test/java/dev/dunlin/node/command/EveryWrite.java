@@ -34,7 +34,7 @@ public final class EveryWrite {
 
     /// What the cases for one node lack. A node with all slots has none to trim, so it refuses TRIMSLOTS.
     private static final String IN_A_CLUSTER =
-            "SET {a}gone 1; CLUSTER FLUSHSLOT 15495; TRIMSLOTS RANGES 1 0 0; SET moved 1; MIGRATE 127.0.0.1 %s moved 0 60000; "
+            "SET {a}gone 1; CLUSTER FLUSHSLOT 15495; TRIMSLOTS RANGES 1 0 0; "
                     + "MSET w1 2 w2 1; RPUSH ids 1 2; SORT ids BY w* GET w* STORE sorted; FUNCTION LOAD LIBRARY; "
                     + "XADD capped MAXLEN ~ 1000 LIMIT 100 * f v";
 
@@ -68,7 +68,8 @@ public final class EveryWrite {
         List<String> lines = new ArrayList<>(WriteCases.lines());
         lines.sort(Comparator.comparing(line -> !line.contains("FLUSHALL")));
         run(lines.removeFirst());
-        lines.add(IN_A_CLUSTER.formatted(otherPort));
+        lines.add(IN_A_CLUSTER);
+        lines.add("SET moved 1; MIGRATE 127.0.0.1 " + otherPort + " moved 0 60000");
         for (String line : lines) {
             selectNext();
             run(line);

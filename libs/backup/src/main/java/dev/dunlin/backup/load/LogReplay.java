@@ -34,6 +34,10 @@ public final class LogReplay {
     private final Transaction transaction;
     private int database;
 
+    // Of the present command. It does not count if all its keys are in slots that are not loaded.
+    private int keysTaken;
+    private int keysElsewhere;
+
     LogReplay(Pass pass, Input input, Output out) {
         this.pass = pass;
         this.input = input;
@@ -85,15 +89,23 @@ public final class LogReplay {
                 case "PING", "REPLCONF", "PUBLISH", "SPUBLISH", "STOREDCONFIG" -> {}
                 case "SELECT" -> select(Integer.parseUnsignedInt(CommandText.word(command, 1)));
                 default -> {
-                    pass.tally().commands().increment();
-                    if (!SENT_BY_EXPIRY.contains(name)) {
-                        pass.tally().ofClients().increment();
-                    }
+                    keysTaken = 0;
+                    keysElsewhere = 0;
                     write(name, command);
+                    if (keysTaken > 0 || keysElsewhere == 0) {
+                        count(name);
+                    }
                 }
             }
         } catch (NumberFormatException _) {
             throw refused(command, "lacks a number");
+        }
+    }
+
+    private void count(String name) {
+        pass.tally().commands().increment();
+        if (!SENT_BY_EXPIRY.contains(name)) {
+            pass.tally().ofClients().increment();
         }
     }
 
@@ -216,7 +228,10 @@ public final class LogReplay {
 
     private void send(byte[] key, List<byte[]> command) throws IOException {
         int slot = Slot.ofKey(key);
-        if (input.slots().contains(slot) && pass.target().takesKeys(slot)) {
+        if (!pass.target().takesKeys(slot)) {
+            keysElsewhere++;
+        } else if (input.slots().contains(slot)) {
+            keysTaken++;
             transaction.add(new Output.Write(database, slot, pass.timed(command)));
         }
     }
