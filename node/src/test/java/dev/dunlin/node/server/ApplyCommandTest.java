@@ -58,4 +58,26 @@ class ApplyCommandTest {
             assertThat(line(node, "DBSIZE")).isEqualTo(":0");
         }
     }
+
+    @Test
+    void givenAPfaddThatFailsHalfway_whenItsLogIsApplied_thenTheResultIsTheSameWithoutAnError()
+            throws Exception {
+        // Its one run covers only half of the registers.
+        String damaged = "HYLL\u0001\0\0\0\0\0\0\0\0\0\0\u0080_\u00ff";
+        try (Node node = TestNodes.ready(dir)) {
+            int changed = 0;
+            for (int first = 0; first < 10; first++) {
+                String elements = first + " a b c d e f g h i j";
+                TestNodes.ask(node, "MSET", "sent", damaged, "applied", damaged);
+                assertThat(line(node, "PFADD sent " + elements)).startsWith("-INVALIDOBJ");
+                if (!line(node, "GET sent").equals("$" + damaged)) {
+                    changed++;
+                    assertThat(line(node, "CHANGEFEED APPLY 0 13 PFADD applied " + elements))
+                            .isEqualTo("+OK");
+                    assertThat(line(node, "GET applied")).isEqualTo(line(node, "GET sent"));
+                }
+            }
+            assertThat(changed).isPositive();
+        }
+    }
 }

@@ -69,7 +69,9 @@ public final class HyperLogLogCommands {
             target.invalidateCount();
             ctx.changed(args, 1, changes);
         }
-        if (corrupt) {
+        // A primary logs the command if it has changed the value before it met the damage. Its
+        // replica now has the same bytes.
+        if (corrupt && !(changes > 0 && ctx.client().fromPrimary())) {
             throw new CommandException(CORRUPT);
         }
         reply.integer(changes > 0);
