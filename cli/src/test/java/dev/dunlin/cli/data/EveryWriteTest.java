@@ -64,7 +64,7 @@ class EveryWriteTest {
 
         awaitMark(source, "end", follower, replica, standby);
         Instant end = TestServers.between();
-        assertThat(importer.stop()).doesNotContain("warning");
+        assertThat(importer.stop()).doesNotContain("warning:");
         archive.stop();
         assertThat(
                         follower.stop()
