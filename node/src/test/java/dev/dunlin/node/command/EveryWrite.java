@@ -28,6 +28,7 @@ public final class EveryWrite {
     private static final int FIRST_OWN_DATABASE = 10;
 
     private static final int PIPELINE = 50;
+    private static final int SKETCH_BYTES_MAX = 8 << 20;
 
     /// They would delete the data of the other families, or change more than data.
     private static final Set<String> LEFT_OUT = Set.of("CONFIG", "DEBUG", "FLUSHALL", "RESET");
@@ -98,8 +99,19 @@ public final class EveryWrite {
         for (String each : databases(node)) {
             node.call("SELECT", each);
             RandomCommands.keepForLong(node);
+            deleteHugeSketches();
         }
         requireEveryWrite();
+    }
+
+    /// A sketch is restored in one request, and the nodes of tests take none of 32 MB.
+    private void deleteHugeSketches() throws IOException {
+        for (String key : node.call("KEYS", "*").strings()) {
+            if (!PLAIN_TYPES.contains(node.call("TYPE", key).text())
+                    && node.call("MEMORY", "USAGE", key).integer() > SKETCH_BYTES_MAX) {
+                node.call("DEL", key);
+            }
+        }
     }
 
     private void selectNext() throws IOException {
