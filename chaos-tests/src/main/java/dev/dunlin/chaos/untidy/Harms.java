@@ -102,7 +102,7 @@ final class Harms {
         return Optional.of(node::start);
     }
 
-    /// Nodes that are cut off still reach each other, and go on if they are a majority.
+    /// Nodes that are cut off still reach each other, and go on if they are a majority. One that has returned reaches both sides.
     private Set<Link> linksTo(ChaosNode node) {
         return Stream.concat(
                         nodes.stream()
@@ -119,6 +119,17 @@ final class Harms {
             if (fateOf(node).back() == when && returns.containsKey(node)) {
                 Objects.requireNonNull(returns.remove(node)).run();
             }
+        }
+    }
+
+    /// Stops a node that is only cut off. It returns when it would have.
+    void stopAt(String address) {
+        ChaosNode node = nodes.get(addresses().indexOf(address));
+        Runnable reconnect = returns.get(node);
+        if (reconnect != null && node.isRunning()) {
+            node.kill();
+            reconnect.run();
+            returns.put(node, node::start);
         }
     }
 

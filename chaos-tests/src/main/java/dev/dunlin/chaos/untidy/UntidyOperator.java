@@ -23,6 +23,8 @@ final class UntidyOperator {
     private static final Pattern CANCEL =
             Pattern.compile("clusterctl workflow cancel (wf-\\d+), then");
 
+    private static final Pattern STOP = Pattern.compile("repair the network, or stop (\\S+)$");
+
     /// The slots whose data a recovery has chosen.
     final BitSet recovered = new BitSet();
 
@@ -32,6 +34,9 @@ final class UntidyOperator {
     private final Clusterctl clusterctl;
     private final Harms harms;
     private int interruptMs;
+
+    /// The node that the last check has advised to stop if nothing changes.
+    private String toStop = "";
 
     UntidyOperator(Clusterctl clusterctl, Harms harms, int interruptMs) {
         this.clusterctl = clusterctl;
@@ -49,9 +54,16 @@ final class UntidyOperator {
 
     /// {@return false, because only clients can tell that the cluster serves}
     private boolean followAdvice() {
-        List<String> command =
-                Advice.parse(clusterctl.run(List.of("check", "-o", "json")).output())
-                        .commandWith(harms::spare);
+        String findings = clusterctl.run(List.of("check", "-o", "json")).output();
+        Matcher stop =
+                STOP.matcher(Advice.document(findings).at("/status/findings/0/note").asText());
+        String named = stop.find() ? stop.group(1) : "";
+        if (!named.isEmpty() && named.equals(toStop)) {
+            commands.add("stop");
+            harms.stopAt(named);
+        }
+        toStop = named;
+        List<String> command = Advice.parse(findings).commandWith(harms::spare);
         if (command.isEmpty()) {
             return false;
         }

@@ -29,6 +29,10 @@ record RecoveryAdvice(Survivors survivors, Inventory inventory) {
                     loading.get().name()
                             + " is loading its data; run clusterctl check when it has loaded");
         }
+        Optional<String> reached = survivors.partlyReached();
+        if (reached.isPresent()) {
+            return Remedy.WATCH.noting(reached.get());
+        }
         List<ShardCopies> shards = inventory.shards();
         var holds = new Holds(snapshot);
         // The slots of a restore wait for the time that was chosen, and not for the newest data.

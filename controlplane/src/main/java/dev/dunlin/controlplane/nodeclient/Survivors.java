@@ -5,12 +5,14 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.CopyAge;
 import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.HistoryStamp;
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardCopy;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,34 @@ public record Survivors(ClusterSnapshot snapshot) {
     /// {@return whether the other nodes cannot reach a silent member either}
     public boolean isDown(ClusterNode node) {
         return !answers(node) && (!node.isUsable() || node.flags().isSuspected());
+    }
+
+    /// {@return that a member still reaches a node that others report as down, and what to do; empty if none does}
+    ///
+    /// That member would refuse to declare it lost, after the others have done so.
+    public Optional<String> partlyReached() {
+        for (ClusterNode down : silent()) {
+            for (HostPort member :
+                    isDown(down) ? snapshot.answering(_ -> true) : List.<HostPort>of()) {
+                boolean reaches =
+                        snapshot.answered(member).stream()
+                                .flatMap(answer -> answer.view().stream())
+                                .anyMatch(seen ->
+                                        seen.id().equals(down.id())
+                                                && seen.connected()
+                                                && !seen.flags().isFailed()
+                                                && !seen.flags().isSuspected());
+                if (reaches) {
+                    return Optional.of(
+                            member
+                                    + " still reaches "
+                                    + down.name()
+                                    + ", but other nodes do not; if that lasts for a node timeout, repair the network, or stop "
+                                    + down.name());
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     /// {@return whether a member runs, but knows that the cluster was recovered without it}

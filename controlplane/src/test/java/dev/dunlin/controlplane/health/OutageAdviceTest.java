@@ -36,6 +36,7 @@ class OutageAdviceTest {
     private final Map<Integer, String> down = new HashMap<>();
 
     private boolean noticed = true;
+    private int reachesAll = -1;
     private boolean lossless;
     private Map<String, String> infoOfFour = Map.of();
     private Map<String, String> infoOfAll = Map.of();
@@ -61,7 +62,7 @@ class OutageAdviceTest {
         String flags =
                 (node == self ? "myself," : "")
                         + (node <= 3 ? "master" : "slave")
-                        + (down.containsKey(node) && noticed ? ",fail" : "");
+                        + (down.containsKey(node) && noticed && self != reachesAll ? ",fail" : "");
         String rest =
                 node <= 3
                         ? "- 0 0 "
@@ -319,6 +320,16 @@ class OutageAdviceTest {
 
         down.put(4, "connection timed out");
         assertAdvice(Check.MAJORITY_LOST, "clusterctl recover");
+    }
+
+    @Test
+    void givenAMemberThatStillReachesANodeThatIsDown_whenRecovered_thenNoNodeIsDeclaredLost() {
+        lose(1, 2, 3);
+        reachesAll = 5;
+
+        assertThat(refusal(Recover.Missing.REFUSE))
+                .hasMessageContaining("192.0.2.5:6379 still reaches 192.0.2.1:6379");
+        assertThat(check().getFirst().remedy().note()).endsWith("or stop 192.0.2.1:6379");
     }
 
     @Test

@@ -112,6 +112,10 @@ public final class Recover {
     }
 
     private void plan(List<Survivors.Shard> shards) throws Refused {
+        Optional<String> reached = survivors.partlyReached();
+        if (reached.isPresent()) {
+            throw new Refused(Refused.Code.PRECONDITION, reached.get(), "the same command again");
+        }
         if (!lost.isEmpty()) {
             steps.add(new Step.DeclareLost(lost));
             warnOfSilentNodes();
