@@ -48,18 +48,21 @@ public final class Inventory {
                         .map(snapshot::infoOf)
                         .filter(info -> !info.isEmpty())
                         .toList();
-        // A node that was down or has joined since knows less, so the latest word on each place
-        // counts.
         Map<String, KnownCopy> latest = new TreeMap<>();
         for (Map<String, String> info : infos) {
             for (KnownCopy copy : KnownCopy.of(info)) {
-                latest.merge(
-                        copy.kind() + copy.place(),
-                        copy,
-                        (one, other) -> other.timeMs() > one.timeMs() ? other : one);
+                latest.merge(copy.kind() + copy.place(), copy, Inventory::better);
             }
         }
         known = List.copyOf(latest.values());
+    }
+
+    /// A node that was down or has joined since knows less, so the latest time counts. But a node that has never heard from a lost one reports
+    /// the time of the recovery for it.
+    private static KnownCopy better(KnownCopy one, KnownCopy other) {
+        return (other.timeMs() > one.timeMs()) == (one.kind() == KnownCopy.Kind.LOST_NODE)
+                ? one
+                : other;
     }
 
     /// {@return the Unix time by the nodes' clocks}
@@ -158,7 +161,8 @@ public final class Inventory {
         SlotSet slots = shard.primary().slots();
         List<Copy> all = new ArrayList<>();
         known(KnownCopy.Kind.LAST_SERVED)
-                .filter(size -> size.slots().intersects(slots) && !snapshot.serves(shard.primary()))
+                .filter(size ->
+                        size.slots().intersects(slots) && !hasServedItsData(shard.primary()))
                 .max(Comparator.comparingLong(KnownCopy::timeMs))
                 .ifPresent(size ->
                         all.add(copy(size, Copy.Kind.LAST_SIZE, Copy.State.READABLE, slots)));
@@ -209,6 +213,10 @@ public final class Inventory {
                         && survivor.state() == Copy.State.RESTARTED
                         && !shard.durability().inSync().isEmpty();
         return new ShardCopies(shard, survivor, complete, all);
+    }
+
+    private boolean hasServedItsData(ClusterNode primary) {
+        return survivors.answers(primary) && !CopyAge.of(snapshot.infoOf(primary)).fromFiles();
     }
 
     private static Copy copy(KnownCopy known, Copy.Kind kind, Copy.State state, SlotSet slots) {

@@ -88,7 +88,7 @@ final class DrillCluster {
                                 new SlotRange(
                                         i * Slot.COUNT / shards,
                                         (i + 1) * Slot.COUNT / shards - 1));
-                node.epoch = i + 1;
+                node.epoch = i + 1L;
                 node.record().lossless = lossless;
                 node.record().members.add(node.id);
             } else {
