@@ -318,6 +318,19 @@ export async function incident(tab, filesUrl) {
       acceptDataLoss: true,
       spares: [address(9)],
     });
+
+    // A new tab shows the last state when no node answers. The lost shard has no node in the new zone, so it does not count there.
+    const [last] = update(
+      nodes()
+        .slice(0, 6)
+        .map((node, n) => (n === 5 ? { ...node, zone: 'eu-1d' } : node)),
+    );
+    api['ConsoleService/Watch'] = [{ timeMs: `${NOW + 9000}`, samples: last?.samples, lastAnswered: { ...last, samples: [] } }];
+    await tab.page.reload();
+    await tab.go('Topology');
+    await tab.see('The control plane cannot reach any node.');
+    const zone = tab.page.locator('.card').filter({ hasText: 'Zone eu-1d' }).last();
+    await zone.getByText('Every shard has a copy elsewhere').waitFor();
   } finally {
     await tab.page.close();
     server.close();

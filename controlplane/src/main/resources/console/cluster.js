@@ -45,8 +45,9 @@ export function shardsOf(status) {
 /** @param {Api.ClusterStatus} status */
 export const owningShards = (status) => shardsOf(status).filter((shard) => shard.primary.slotCount > 0);
 
-/** The shards that have no working copy outside a zone. @param {Shard[]} shards @param {string} zone */
-export const onlyIn = (shards, zone) => shards.filter((shard) => !shard.nodes.some((node) => node.zone !== zone && hasCopy(node)));
+/** The shards that have a node in a zone, and no working copy outside it. @param {Shard[]} shards @param {string} zone */
+export const onlyIn = (shards, zone) =>
+  shards.filter(({ nodes }) => nodes.some((node) => node.zone === zone) && !nodes.some((node) => node.zone !== zone && hasCopy(node)));
 
 /** @param {Shard[]} shards */
 export const withOneCopy = (shards) => shards.filter((shard) => shard.nodes.filter(hasCopy).length < 2);

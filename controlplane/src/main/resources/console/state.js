@@ -77,9 +77,10 @@ function onUpdate(update) {
   const firstNewMs = Number(update.samples[0]?.timeMs ?? Infinity);
   state.samples = [...state.samples.filter((sample) => Number(sample.timeMs) < firstNewMs), ...update.samples].slice(-SAMPLES_MAX);
   state.link = update.status ? 'live' : 'no-nodes';
-  if (update.status) {
-    state.status = update.status;
-    state.statusMs = Number(update.timeMs);
+  const answered = update.lastAnswered ?? update;
+  if (answered.status) {
+    state.status = answered.status;
+    state.statusMs = Number(answered.timeMs);
   }
   redraw();
 }

@@ -73,6 +73,8 @@ final class ConsoleFeed {
                             upkeep.get(),
                             changes.drained(snapshot)));
             sample(poll.unixMs(), snapshot, update.getStatus());
+        } else if (latest.hasStatus() || latest.hasLastAnswered()) {
+            update.setLastAnswered(latest.hasStatus() ? latest : latest.getLastAnswered());
         }
         polledNs = System.nanoTime();
         latest = update.build();
