@@ -108,8 +108,12 @@ class OutageAdviceTest {
                             ? new Report.Answered(
                                     view(node), info(node), Map.of("cluster_state", "ok"))
                             : new Report.Silent(
-                                    new NodeException(
-                                            address, NodeException.Reason.UNREACHABLE, reason)));
+                                    reason.startsWith("WRONGPASS")
+                                            ? NodeException.replied(address, reason)
+                                            : new NodeException(
+                                                    address,
+                                                    NodeException.Reason.UNREACHABLE,
+                                                    reason)));
         }
         return new ClusterSnapshot(new Topology(view(0)), reports);
     }
@@ -330,6 +334,14 @@ class OutageAdviceTest {
         assertThat(refusal(Recover.Missing.REFUSE))
                 .hasMessageContaining("192.0.2.5:6379 still reaches 192.0.2.1:6379");
         assertThat(check().getFirst().remedy().note()).endsWith("or stop 192.0.2.1:6379");
+    }
+
+    @Test
+    void givenANodeWithAnotherPassword_whenRecovered_thenTheRefusalNamesThePassword() {
+        noticed = false;
+        down.put(1, "WRONGPASS invalid username-password pair");
+
+        assertThat(refusal(Recover.Missing.REFUSE).nextCommand()).contains("--password-file");
     }
 
     @Test

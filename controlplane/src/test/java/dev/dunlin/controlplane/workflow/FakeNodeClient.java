@@ -355,6 +355,10 @@ public final class FakeNodeClient implements NodeClient {
                             node.record().lossless && !node.record().members.contains(node.id),
                             node,
                             "This replica is not in the in-sync set");
+                    FakeRecords.refuseIf(
+                            mode == FailoverMode.TAKEOVER && node.record().wanted != null,
+                            node,
+                            "TAKEOVER could lose writes of this lossless shard");
                     FakeCluster.Node old = cluster.byId(node.primary);
                     node.primary = null;
                     node.slots = old.slots;

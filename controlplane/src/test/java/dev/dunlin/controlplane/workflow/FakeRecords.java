@@ -151,7 +151,10 @@ public final class FakeRecords {
     void acceptLoss(FakeCluster.Node node) throws NodeException {
         Shard shard = node.data.record;
         FakeCluster.Node primary = node.primary == null ? node : cluster.byId(node.primary);
-        refuseIf(!shard.lossless, node, "This shard is not in lossless mode");
+        refuseIf(
+                !shard.lossless && shard.wanted == null,
+                node,
+                "This shard is not in lossless mode");
         refuseIf(
                 primary.up && shard.members.contains(primary.id),
                 node,

@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Recover;
@@ -22,6 +23,23 @@ class RecoveryPlanTest {
             cluster.at(port).up = !down;
             cluster.at(port).failed = down;
         }
+    }
+
+    @Test
+    void givenAShardThatSwitchesItsDurability_whenItsPrimaryIsLost_thenItsReplicaTakesOver()
+            throws Exception {
+        var drill = new DrillCluster(3, false, DrillCluster.Bug.NONE);
+        drill.write();
+        drill.members.getFirst().record().wanted = new Durability(true, 1);
+        drill.members.subList(0, 3).forEach(primary -> drill.stop(primary, true));
+        drill.settle();
+
+        try (var harness = new Harness(temp, drill.fake)) {
+            harness.complete(
+                    new Recoveries(harness.changes).plan(Recover.Missing.REFUSE, List.of()));
+        }
+
+        assertThat(drill.servesAll()).isTrue();
     }
 
     @Test

@@ -150,7 +150,8 @@ public final class DurabilitySteps {
                 && !new Survivors(snapshot).lacksKeepers(shard);
     }
 
-    private boolean isDue() {
+    /// {@return whether it is time to send the command, or to repeat it}
+    boolean isDue() {
         long nowNs = context.pacer().nowNs();
         if (nowNs - dueNs < 0) {
             return false;

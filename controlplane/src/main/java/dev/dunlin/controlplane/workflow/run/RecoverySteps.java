@@ -82,6 +82,7 @@ final class RecoverySteps {
 
     static void takeOver(StepContext context, Step.TakeOver step)
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
+        var durability = new DurabilitySteps(context);
         context.await(
                 step.text(),
                 () -> {
@@ -91,10 +92,10 @@ final class RecoverySteps {
                     HostPort address = step.replica().address();
                     // During a switch of the durability, the shard has a record, and refuses a
                     // takeover.
-                    if (DurabilityStatus.of(context.client().info(address)).hasRecord()) {
-                        context.client().acceptLoss(address);
-                    } else {
+                    if (!DurabilityStatus.of(context.client().info(address)).hasRecord()) {
                         context.client().failover(address, NodeClient.FailoverMode.TAKEOVER);
+                    } else if (durability.isDue()) {
+                        context.client().acceptLoss(address);
                     }
                     return "the replica has not taken over yet";
                 });
