@@ -10,7 +10,6 @@ import dev.dunlin.backup.archive.ArchiveIndex;
 import dev.dunlin.backup.archive.ArchiveLog;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.store.Store;
-import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.command.options.DataOptions;
 import dev.dunlin.cli.command.options.EncryptionOptions;
@@ -142,7 +141,7 @@ final class BackupCommand implements Callable<Integer> {
             }
             return Results.made(made, List.of(), run.seconds());
         }
-        report(run).made(store.address(""), KnownCopy.Kind.BACKUP, made);
+        report(run).made(store.address(""), made);
         run.stateNow(() -> made.stored().address() + " is complete, but older backups are left");
         List<String> deleted = List.of();
         if (prunes() && made.keys() == 0) {

@@ -18,8 +18,16 @@ import java.util.List;
 /// Thread: the caller's.
 public record BackupReport(Servers servers, Progress progress) {
     /// @param place the address of the store
-    /// @param kind that of the place
-    public void made(String place, KnownCopy.Kind kind, Backup.Made backup) {
+    public void made(String place, Backup.Made backup) {
+        report(place, KnownCopy.Kind.BACKUP, backup);
+    }
+
+    /// Same, for a base backup of an archive.
+    public void madeBase(String place, Backup.Made backup) {
+        report(place, KnownCopy.Kind.ARCHIVE, backup);
+    }
+
+    private void report(String place, KnownCopy.Kind kind, Backup.Made backup) {
         List<List<Object>> commands = new ArrayList<>();
         commands.add(
                 List.of(

@@ -14,7 +14,6 @@ import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Task;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
-import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.feed.LogPosition;
 import java.io.Closeable;
 import java.io.IOException;
@@ -102,8 +101,7 @@ final class Bases implements Closeable {
                                         .prune(
                                                 new Retention(Integer.MAX_VALUE, Duration.ZERO),
                                                 made.stored());
-                        new BackupReport(servers, quiet)
-                                .made(store.address(""), KnownCopy.Kind.ARCHIVE, made);
+                        new BackupReport(servers, quiet).madeBase(store.address(""), made);
                         return made;
                     });
         }
