@@ -280,10 +280,12 @@ final class DrillCluster {
                 fake.forgetEverywhere(node);
             }
         }
+        // A node that is down has not got a change of the setting.
+        boolean allVote = up().noneMatch(node -> node.voters().equals("primaries"));
         List<FakeCluster.Node> voters =
                 disks.keySet().stream()
                         .filter(this::isMember)
-                        .filter(node -> node.voters().equals("all") || !node.slots.isEmpty())
+                        .filter(node -> allVote || !node.slots.isEmpty())
                         .toList();
         boolean majority = 2 * voters.stream().filter(node -> node.up).count() > voters.size();
         if (majority) {
@@ -322,9 +324,7 @@ final class DrillCluster {
     /// A replica that has restarted does not run for election, unless a restarted primary finds it ahead or it is in the in-sync set.
     private void elect(FakeCluster.Node primary) {
         FakeRecords.Shard record = primary.record();
-        if (record.lossless
-                && 2 * record.keepers.stream().filter(id -> !fake.byId(id).failed).count()
-                        <= record.keepers.size()) {
+        if (record.lossless && !fake.records.hasKeepers(record)) {
             return;
         }
         up().filter(node -> node != primary && headOf(node) == primary && mayLead(node))

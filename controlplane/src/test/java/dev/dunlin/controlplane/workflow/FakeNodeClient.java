@@ -131,7 +131,9 @@ public final class FakeNodeClient implements NodeClient {
         }
         boolean now = calls == faultAtCall;
         FakeCluster.Node node = cluster.nodes.get(address);
-        if (now && fault == Fault.CRASH_BEFORE) {
+        // A node that is down gives no answer to wait for.
+        boolean down = node == null || !node.up;
+        if (now && (fault == Fault.CRASH_BEFORE || (fault == Fault.CRASH_AFTER && down))) {
             dead = true;
             throw new Crash();
         }

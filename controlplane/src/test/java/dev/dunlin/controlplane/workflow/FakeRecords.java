@@ -156,7 +156,9 @@ public final class FakeRecords {
                 node,
                 "This shard is not in lossless mode");
         refuseIf(
-                primary.up && shard.members.contains(primary.id),
+                primary.up
+                        && shard.members.contains(primary.id)
+                        && (primary != node || hasKeepers(shard)),
                 node,
                 "This shard has a working primary, so there is no loss to accept");
         shard.members.clear();
@@ -165,6 +167,11 @@ public final class FakeRecords {
         if (primary != node) {
             cluster.failOver(primary);
         }
+    }
+
+    boolean hasKeepers(Shard shard) {
+        return 2 * shard.keepers.stream().filter(id -> !cluster.byId(id).failed).count()
+                > shard.keepers.size();
     }
 
     /// Refuses FORGET and RESET of a member or keeper.
