@@ -34,16 +34,16 @@ public final class Results {
         StoredBackup backup = made.stored();
         var text =
                 new StringBuilder(
-                        "Backed up %s of %s (%s) in %s to %s\n"
+                        "Backed up %s of %s (%s) in %s%s to %s\n"
                                 .formatted(
                                         Words.count(made.keys(), "key"),
                                         Words.count(backup.shards(), "shard"),
                                         Words.bytes(backup.bytes()),
                                         Words.duration(seconds),
+                                        backup.cluster().isKnown()
+                                                ? " from the cluster " + backup.cluster().label()
+                                                : "",
                                         backup.address()));
-        if (backup.cluster().isKnown()) {
-            text.append("It is of the cluster ").append(backup.cluster().label()).append('\n');
-        }
         if (backup.isNamedPartial()) {
             text.append("The backup is partial: it lacks the slots ")
                     .append(backup.missingSlots())

@@ -106,6 +106,9 @@ class RestoreTest {
                 Background archive =
                         primary.start("archive", second).awaitOutput("made the base backup")) {
             listener.call("SUBSCRIBE", "__keyevent@0__:lpush");
+            Await.until(
+                    "the archive has reported",
+                    () -> primary.at(0, "INFO", "cluster").contains("archive_lag_ms"));
 
             assertThat(primary.clusterctl(0, "restore", place, "--to-time", beforeRename))
                     .contains("copies the slots again");
