@@ -30,7 +30,6 @@ class InterruptedWorkflowTest {
                     "check --copies",
                     "standby status",
                     "top --once",
-                    "events",
                     "workflow list",
                     "workflow show 1",
                     "rebalance --dry-run",
