@@ -165,7 +165,7 @@ class ArchiveTest {
         String place = "s3://" + SeaweedFs.BUCKET + "/shop";
         Cli cli = target.cli();
         variables.forEach(cli::with);
-        Function<Instant, Cli.Result> restore =
+        Function<Object, Cli.Result> restore =
                 time ->
                         cli.run(
                                 Programs.words(
@@ -226,10 +226,11 @@ class ArchiveTest {
                                         "--seed",
                                         source.address()))
                         .awaitOutput("deleting the base backup");
-        Instant late = between();
+        source.run("INCR number");
         third.stop();
         assertThat(restore.apply(whileDown).err()).contains("does not have the time");
-        assertThat(restore.apply(late)).matches(result -> result.status() == 0);
+        // It keeps less than a second, so any fixed time may be gone by now.
+        assertThat(restore.apply("latest")).matches(result -> result.status() == 0);
         assertThat(target.contents()).isEqualTo(source.contents());
     }
 

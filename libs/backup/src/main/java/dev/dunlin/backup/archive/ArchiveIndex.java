@@ -82,6 +82,11 @@ public record ArchiveIndex(
         return intervals;
     }
 
+    /// {@return whether some time can be restored from this base}
+    boolean restoresFrom(String name) {
+        return !onlyWith(Set.of(name)).restorable().isEmpty();
+    }
+
     /// {@return the base from which a restorable time is reached soonest}
     Base baseFor(long timeMs) {
         return bases.stream().filter(base -> base.fromMs() <= timeMs).toList().getLast();

@@ -91,6 +91,7 @@ final class ArchiveSink implements Sink {
         upload(object);
         previousSum = Segment.sum(object);
         stored = index;
+        bases.onStored(index);
         segment = new Segment();
     }
 

@@ -41,6 +41,7 @@ final class Bases implements Closeable {
     private @Nullable Task<Backup.Made> backup;
     private volatile List<LogPosition> snapshots = List.of();
     private @Nullable Task<String> deletion;
+    private Backup.@Nullable Made unannounced;
     private long nextTryNs = System.nanoTime();
 
     Bases(Servers servers, Store store, Archiver.Options options, Notices notices) {
@@ -126,13 +127,22 @@ final class Bases implements Closeable {
             return index;
         }
         end(Duration.ZERO);
-        notices.info(
-                "made the base backup "
-                        + made.stored().address()
-                        + " with "
-                        + made.keys()
-                        + " keys");
+        unannounced = made;
         return index.withBase(check.base(made.stored().name()));
+    }
+
+    /// Called when the store has a segment. Scripts wait for this line, so a kill after it must not lose the base.
+    void onStored(ArchiveIndex index) {
+        Backup.Made made = unannounced;
+        if (made != null && index.restoresFrom(made.stored().name())) {
+            unannounced = null;
+            notices.info(
+                    "made the base backup "
+                            + made.stored().address()
+                            + " with "
+                            + made.keys()
+                            + " keys");
+        }
     }
 
     private void beginDeletion(ArchiveIndex index) {
