@@ -115,18 +115,29 @@ public record Cursor(
                 fields.all("kept", SlotSet::parse).stream().reduce(SlotSet.EMPTY, SlotSet::union));
     }
 
+    /// {@return the stored form of several cursors}
     public static String text(List<Cursor> cursors) {
-        return cursors.stream().map(Cursor::toString).collect(Collectors.joining("&"));
+        return cursors.stream().map(Cursor::encode).collect(Collectors.joining("&"));
     }
 
     @Override
     public String toString() {
+        return encode();
+    }
+
+    /// {@return the form that archives and standbys store} Earlier releases skip a field that they do not know.
+    public String encode() {
         var fields = new Fields().add("slots", slots);
         positions.forEach((feed, position) ->
                 fields.add(
                         "feed",
-                        feed + "/" + position + "/" + following.getOrDefault(feed, SlotSet.EMPTY)));
-        fields.addAll("stopped", stopped).addAll("origin", origins);
+                        feed
+                                + "/"
+                                + position.encode()
+                                + "/"
+                                + following.getOrDefault(feed, SlotSet.EMPTY)));
+        stopped.forEach(stop -> fields.add("stopped", stop.encode()));
+        fields.addAll("origin", origins);
         return (kept.isEmpty() ? fields : fields.add("kept", kept)).toString();
     }
 }

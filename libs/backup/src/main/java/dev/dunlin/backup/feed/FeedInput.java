@@ -24,6 +24,15 @@ import org.jspecify.annotations.Nullable;
 /// A snapshot replaces the stale slots exactly at its offset. So the log rests while the snapshot is downloaded, is read up to that offset,
 /// and rests again while the keys are written. It is received all the while.
 ///
+/// | From | To | When |
+/// |---|---|---|
+/// | Disconnected | Tailing | a primary has answered since the last connection ended |
+/// | Tailing | Downloading | slots are stale, and the sink lets them be replaced |
+/// | Downloading | Loading | the log is read up to the snapshot, and no other feed loads |
+/// | Downloading | Tailing | the download fails, or the snapshot is refused or of no use |
+/// | Loading | Tailing | all keys are written |
+/// | Tailing, Downloading | Disconnected | the connection has ended, or the primary was replaced |
+///
 /// Thread: the follower's.
 final class FeedInput implements Closeable {
     /// How long a mark waits for a feed that makes no progress. Its slots are copied then.
@@ -32,24 +41,30 @@ final class FeedInput implements Closeable {
     private static final Duration COPY_PAUSE = Duration.ofSeconds(2);
     private static final Duration REFUSED_COPY_PAUSE = Duration.ofMinutes(5);
 
+    private record Connection(LogTail tail, FeedRecords records) {}
+
+    private sealed interface State {}
+
+    /// @param sinceNs only what a primary has said after this time may explain the end of the last connection
+    private record Disconnected(long sinceNs) implements State {}
+
+    private record Tailing(Connection log) implements State {}
+
+    private record Downloading(Connection log, SlotCopy copy) implements State {}
+
+    /// @param slots those whose keys are being written
+    /// @param sinceMs up to when they had all writes before
+    private record Loading(Connection log, SlotCopy copy, SlotSet slots, long sinceMs)
+            implements State {}
+
     private final String id;
     private final Follower follower;
     private final FeedRules rules;
     private final Sink sink;
     private final Notices notices;
 
-    private @Nullable LogTail tail;
-    private @Nullable FeedRecords records;
-    private @Nullable SlotCopy copy;
-
-    /// The slots whose keys are being written, and up to when they had all writes before.
-    private SlotSet loading = SlotSet.EMPTY;
-
-    private long loadingSinceMs;
-
-    /// Only what a primary has said after this time may explain the end of the last connection.
-    private long disconnectedNs = System.nanoTime() - Duration.ofSeconds(1).toNanos();
-
+    private State state = new Disconnected(System.nanoTime() - Duration.ofSeconds(1).toNanos());
+    private boolean marked;
     private long nextCopyNs = System.nanoTime();
     private long progressNs = System.nanoTime();
 
@@ -68,20 +83,23 @@ final class FeedInput implements Closeable {
     }
 
     boolean isLoading() {
-        return !loading.isEmpty();
+        return state instanceof Loading;
     }
 
     boolean isIdle() {
-        return tail == null && copy == null;
+        return state instanceof Disconnected;
     }
 
     /// {@return when it has last read a record, or now while it copies}
     long progressNs() {
-        return copy != null ? System.nanoTime() : progressNs;
+        return state instanceof Downloading || isLoading() ? System.nanoTime() : progressNs;
     }
 
+    /// {@return whether a mark has changed the feed's state since the last call}
     boolean takeMarked() {
-        return records != null && records.takeMarked();
+        boolean was = marked;
+        marked = false;
+        return was;
     }
 
     /// Does the next piece of work.
@@ -89,55 +107,61 @@ final class FeedInput implements Closeable {
     /// @param primary null if no node has the feed at present
     /// @return whether more is ready
     boolean advance(@Nullable NodeReport primary) throws IOException {
-        if (isLoading()) {
-            return load(requireNonNull(copy));
+        return switch (state) {
+            case Disconnected(long sinceNs) ->
+                    primary != null
+                            && primary.askedNs() - sinceNs > 0
+                            && connect(primary)
+                            && advance(primary);
+            case Tailing(Connection log) -> tail(log, primary);
+            case Downloading downloading -> download(downloading, primary);
+            case Loading loading -> load(loading);
+        };
+    }
+
+    private boolean tail(Connection log, @Nullable NodeReport primary) throws IOException {
+        OptionalLong fork = forkOffset(primary);
+        if (fork.isEmpty() && primary != null && primary.feed().serves()) {
+            copyIfStale(log, primary);
         }
-        if (tail == null && primary != null && primary.askedNs() - disconnectedNs > 0) {
-            connect(primary);
+        return state instanceof Tailing && readUpTo(log, Long.MAX_VALUE, fork);
+    }
+
+    /// {@return where a new primary has left the history that is being read; empty if there is none}
+    private OptionalLong forkOffset(@Nullable NodeReport primary) {
+        String history = position().history();
+        return primary != null
+                        && primary.feed().serves()
+                        && !primary.state().history().equals(history)
+                ? OptionalLong.of(primary.state().endOf(history))
+                : OptionalLong.empty();
+    }
+
+    /// {@return whether more is ready}
+    ///
+    /// @param fork what the old primary has sent after this offset counts for nothing
+    private boolean readUpTo(Connection log, long limit, OptionalLong fork) throws IOException {
+        boolean atLimit = read(log, Math.min(limit, fork.orElse(limit)));
+        IOException end = log.tail().end();
+        if (end != null) {
+            notices.warn(end);
         }
-        LogTail open = tail;
-        if (open == null) {
+        if (end != null || (fork.isPresent() && (atLimit || !log.tail().hasMore()))) {
+            close();
             return false;
         }
-        FeedPosition position = position();
-        // What an old primary has sent after the election counts for nothing.
-        boolean replaced =
-                primary != null
-                        && primary.feed().serves()
-                        && !primary.state().history().equals(position.history());
-        long limit =
-                primary != null && replaced
-                        ? primary.state().endOf(position.history())
-                        : Long.MAX_VALUE;
-        if (copy == null && !replaced && primary != null && primary.feed().serves()) {
-            copyIfStale(primary);
-        }
-        if (copy != null) {
-            LogPosition taken = snapshotPosition(copy);
-            if (taken == null && copy != null && !replaced) {
-                return false;
-            }
-            if (taken != null && taken.offset() == position.offset()) {
-                return beginLoad(requireNonNull(copy));
-            }
-            limit = Math.min(limit, taken == null ? limit : taken.offset());
-        }
-        boolean atLimit = read(open, limit);
-        IOException end = open.end();
-        if (end != null || (replaced && (atLimit || !open.hasMore()))) {
-            disconnect(end);
-        }
-        return tail != null && waitingNs.isEmpty() && (open.hasMore() || atLimit);
+        return waitingNs.isEmpty() && (log.tail().hasMore() || atLimit);
     }
 
     private FeedPosition position() {
         return requireNonNull(rules.position(id));
     }
 
-    private void connect(NodeReport primary) throws IOException {
+    /// {@return false if this node may not be the real primary}
+    private boolean connect(NodeReport primary) throws IOException {
         FeedRules.Start start = rules.connect(primary.feed());
         if (start == null) {
-            return;
+            return false;
         }
         if (start.restart() == FeedRules.Restart.GAP) {
             notices.info(
@@ -150,44 +174,37 @@ final class FeedInput implements Closeable {
                             + primary.address()
                             + " may lack writes of its shard's former primary, so its slots need a new copy");
         }
-        tail =
+        var tail =
                 new LogTail(
                         follower.servers(),
                         primary.address(),
                         start.from(),
                         follower.scratch(),
                         follower::wake);
-        records = new FeedRecords(id, rules, sink, notices);
+        state = new Tailing(new Connection(tail, new FeedRecords(id, rules, sink, notices)));
         mayBeStale = true;
-    }
-
-    private void disconnect(@Nullable IOException cause) throws IOException {
-        if (cause != null) {
-            notices.warn(cause);
-        }
-        close();
-        disconnectedNs = System.nanoTime();
-        waitingNs = OptionalLong.empty();
+        return true;
     }
 
     /// {@return whether the next record would pass `limit`}
-    private boolean read(LogTail open, long limit) throws IOException {
-        FeedRecords out = requireNonNull(records);
-        ArrayDeque<LogRecord> ready = open.records();
+    private boolean read(Connection log, long limit) throws IOException {
+        FeedRecords out = log.records();
+        ArrayDeque<LogRecord> ready = log.tail().records();
         for (LogRecord record = ready.peek(); record != null; record = ready.peek()) {
             if (record.endOffset() > limit) {
                 return true;
             }
-            FeedState state = FeedRecords.stateOf(record);
-            if (state != null && mustWait(state)) {
+            FeedState mark = FeedRecords.stateOf(record);
+            if (mark != null && mustWait(mark)) {
                 return false;
             }
             ready.remove();
             progressNs = System.nanoTime();
-            if (state == null) {
+            if (mark == null) {
                 out.accept(record);
             } else {
-                out.onState(record, state);
+                out.onState(record, mark);
+                marked = true;
                 mayBeStale = true;
                 follower.wake();
             }
@@ -211,7 +228,7 @@ final class FeedInput implements Closeable {
         mayBeStale = true;
     }
 
-    private void copyIfStale(NodeReport primary) throws IOException {
+    private void copyIfStale(Connection log, NodeReport primary) throws IOException {
         mayBeStale = mayBeStale && !rules.stale(id).isEmpty();
         SlotSet stale = mayBeStale ? replaceable() : SlotSet.EMPTY;
         if (stale.isEmpty()) {
@@ -224,7 +241,10 @@ final class FeedInput implements Closeable {
             sink.copied(stale, sinceMs, position().timeMs());
         } else if (System.nanoTime() - nextCopyNs >= 0) {
             notices.info("copying the slots " + stale + " from " + primary.address());
-            copy = new SlotCopy(follower.servers(), primary.address(), follower.scratch(), notices);
+            var copy =
+                    new SlotCopy(
+                            follower.servers(), primary.address(), follower.scratch(), notices);
+            state = new Downloading(log, copy);
         }
     }
 
@@ -232,63 +252,70 @@ final class FeedInput implements Closeable {
         return sink.replaceable(rules, id, follower.source());
     }
 
-    /// {@return where the snapshot was taken; null while it is downloaded, and if it is given up}
-    private @Nullable LogPosition snapshotPosition(SlotCopy open) throws IOException {
+    private boolean download(Downloading now, @Nullable NodeReport primary) throws IOException {
+        OptionalLong fork = forkOffset(primary);
+        LogPosition taken;
         try {
-            LogPosition taken = open.position();
-            if (taken == null
-                    || (taken.history().equals(position().history())
-                            && taken.offset() >= position().offset())) {
-                return taken;
-            }
+            taken = now.copy().position();
         } catch (BackupException e) {
             notices.warn(e);
+            endCopy(now.log(), now.copy(), COPY_PAUSE);
+            return true;
         }
-        endCopy(COPY_PAUSE);
-        return null;
+        if (taken == null) {
+            return fork.isPresent() && readUpTo(now.log(), Long.MAX_VALUE, fork);
+        }
+        FeedPosition position = position();
+        if (!taken.history().equals(position.history()) || taken.offset() < position.offset()) {
+            endCopy(now.log(), now.copy(), COPY_PAUSE);
+            return true;
+        }
+        return taken.offset() == position.offset()
+                ? beginLoad(now.log(), now.copy())
+                : readUpTo(now.log(), taken.offset(), fork);
     }
 
     /// Only one feed loads at a time, because two may claim the same slots.
-    private boolean beginLoad(SlotCopy open) throws IOException {
+    private boolean beginLoad(Connection log, SlotCopy copy) throws IOException {
         if (follower.isLoading()) {
             return false;
         }
         SlotSet stale = replaceable();
         String refusal =
-                stale.isEmpty() ? null : sink.refusesCopy(rules, stale, open.keysIn(stale));
+                stale.isEmpty() ? null : sink.refusesCopy(rules, stale, copy.keysIn(stale));
         if (refusal != null) {
             notices.info("warning: " + refusal);
         }
         if (stale.isEmpty() || refusal != null) {
-            endCopy(refusal == null ? COPY_PAUSE : REFUSED_COPY_PAUSE);
+            endCopy(log, copy, refusal == null ? COPY_PAUSE : REFUSED_COPY_PAUSE);
             return true;
         }
         List<Write> first = new ArrayList<>(List.of(Write.OnSlots.clear(stale)));
         if (rules.everComplete().isEmpty()) {
             first.add(new Write.OnSlots(0, SlotSet.ALL, ValueCommands.words("FUNCTION", "FLUSH")));
         }
-        loading = stale;
-        loadingSinceMs = rules.timeMs(stale);
+        state = new Loading(log, copy, stale, rules.timeMs(stale));
         rules.beginCopy(id, stale);
         add(first);
-        open.read(stale, follower::wake);
+        copy.read(stale, follower::wake);
         return true;
     }
 
-    private boolean load(SlotCopy open) throws IOException {
-        List<Write> writes = open.poll();
+    private boolean load(Loading now) throws IOException {
+        List<Write> writes = now.copy().poll();
         if (writes != null) {
             add(writes);
             return true;
         }
-        if (!open.isRead()) {
+        if (!now.copy().isRead()) {
             return false;
         }
-        rules.endCopy(id, loading);
-        sink.copied(loading, loadingSinceMs, position().timeMs());
-        notices.info("copied " + open.keysIn(loading) + " keys of the slots " + loading);
+        rules.endCopy(id, now.slots());
+        sink.copied(now.slots(), now.sinceMs(), position().timeMs());
+        notices.info(
+                "copied " + now.copy().keysIn(now.slots()) + " keys of the slots " + now.slots());
         follower.copied();
-        endCopy(COPY_PAUSE);
+        endCopy(now.log(), now.copy(), COPY_PAUSE);
         return true;
     }
 
@@ -297,23 +324,29 @@ final class FeedInput implements Closeable {
         sink.add(new Change(id, position.offset(), position.timeMs(), writes));
     }
 
-    private void endCopy(Duration pause) throws IOException {
-        SlotCopy ended = copy;
-        copy = null;
-        loading = SlotSet.EMPTY;
+    private void endCopy(Connection log, SlotCopy copy, Duration pause) throws IOException {
+        state = new Tailing(log);
         nextCopyNs = System.nanoTime() + pause.toNanos();
-        if (ended != null) {
-            ended.close();
+        copy.close();
+    }
+
+    /// Ends the connection and the copy. The next [#advance] may connect again.
+    @Override
+    public void close() throws IOException {
+        State ended = state;
+        state = new Disconnected(System.nanoTime());
+        waitingNs = OptionalLong.empty();
+        switch (ended) {
+            case Disconnected _ -> {}
+            case Tailing(Connection log) -> log.tail().close();
+            case Downloading(Connection log, SlotCopy copy) -> close(log, copy);
+            case Loading loading -> close(loading.log(), loading.copy());
         }
     }
 
-    @Override
-    public void close() throws IOException {
-        try (LogTail _ = tail) {
-            tail = null;
-            if (copy != null) {
-                endCopy(Duration.ZERO);
-            }
+    private static void close(Connection log, SlotCopy copy) throws IOException {
+        try (LogTail _ = log.tail()) {
+            copy.close();
         }
     }
 }

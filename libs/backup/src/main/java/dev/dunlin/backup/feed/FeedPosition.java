@@ -9,15 +9,20 @@ import dev.dunlin.base.feed.Fields;
 ///
 /// @param history the replication id
 /// @param offset the end of the last record
-/// @param written the end of the last record that files keep too. A log that ends between this and `offset` lacks no write
+/// @param persistedOffset the end of the last record that files keep too; see [Feed]
 /// @param database the one that is selected there
 /// @param timeMs the newest time of a mark
 /// @param claimed the slots that the log owns there
 public record FeedPosition(
-        String history, long offset, long written, int database, long timeMs, SlotSet claimed) {
+        String history,
+        long offset,
+        long persistedOffset,
+        int database,
+        long timeMs,
+        SlotSet claimed) {
     /// {@return whether a log has all writes up to here}
     boolean isIn(FeedState log) {
-        return log.endOf(history) >= written;
+        return log.endOf(history) >= persistedOffset;
     }
 
     static FeedPosition parse(String text) {
@@ -31,9 +36,18 @@ public record FeedPosition(
                 SlotSet.parse(parts[5]));
     }
 
-    @Override
-    public String toString() {
-        return history + "," + offset + "," + written + "," + database + "," + timeMs + ","
+    /// {@return the stored form} Earlier releases read it, so it cannot get another part.
+    String encode() {
+        return history
+                + ","
+                + offset
+                + ","
+                + persistedOffset
+                + ","
+                + database
+                + ","
+                + timeMs
+                + ","
                 + claimed;
     }
 }

@@ -26,7 +26,6 @@ final class FeedRecords {
     private final Sink sink;
     private final Notices notices;
     private int database;
-    private boolean marked;
 
     FeedRecords(String id, FeedRules rules, Sink sink, Notices notices) {
         this.id = id;
@@ -34,13 +33,6 @@ final class FeedRecords {
         this.sink = sink;
         this.notices = notices;
         database = requireNonNull(rules.position(id)).database();
-    }
-
-    /// {@return whether a mark has changed the feed's state since the last call}
-    boolean takeMarked() {
-        boolean was = marked;
-        marked = false;
-        return was;
     }
 
     /// {@return the state that a record announces, or null}
@@ -60,7 +52,6 @@ final class FeedRecords {
 
     void onState(LogRecord record, FeedState state) {
         rules.onState(id, record.endOffset(), state);
-        marked = true;
     }
 
     /// Takes any record but a state.

@@ -65,7 +65,9 @@ public final class FeedRules {
             cursor.positions()
                     .forEach((id, position) ->
                             earliest.merge(
-                                    id, position, (a, b) -> a.written() <= b.written() ? a : b));
+                                    id,
+                                    position,
+                                    (a, b) -> a.persistedOffset() <= b.persistedOffset() ? a : b));
         }
         earliest.forEach((id, position) -> feeds.put(id, new Feed(position)));
         for (Cursor cursor : cursors) {
@@ -84,7 +86,7 @@ public final class FeedRules {
 
     private void resume(Feed feed, Cursor cursor, FeedPosition position, SlotSet following) {
         // Two histories may have different writes at the same offsets. Only the primary can tell.
-        if (position.written() > feed.offset || !position.history().equals(feed.history)) {
+        if (position.persistedOffset() > feed.offset || !position.history().equals(feed.history)) {
             feed.addAhead(cursor.slots(), position);
         }
         feed.following = feed.following.union(following);
@@ -163,10 +165,9 @@ public final class FeedRules {
         }
         boolean forks = feed.following.intersects(lost);
         stop(log.id(), feed.following.intersect(lost), StoppedSlots.INTERRUPTED);
-        feed.offset = Math.min(feed.offset, log.endOf(feed.history));
-        feed.removeAhead(forked.or(each -> each.position().written() <= feed.offset));
         changes += feed.history.equals(log.history()) ? 0 : 1;
-        feed.history = log.history();
+        feed.continueIn(log);
+        feed.removeAhead(forked.or(each -> each.position().persistedOffset() <= feed.offset));
         return new Start(new LogPosition(feed.history, feed.offset), forks ? Restart.FORK : null);
     }
 
@@ -235,20 +236,20 @@ public final class FeedRules {
         }
     }
 
-    /// @param kept whether files keep the mark
-    public void onTime(String id, long endOffset, int database, long timeMs, boolean kept) {
+    /// @param persisted whether files keep the mark
+    public void onTime(String id, long endOffset, int database, long timeMs, boolean persisted) {
         Feed feed = feed(id);
         feed.timeMs = Math.max(feed.timeMs, timeMs);
         feed.database = database;
-        feed.advance(endOffset, kept);
+        feed.advance(endOffset, persisted);
     }
 
     /// {@return the writes of a record that are to be applied; null if there are none}
     ///
     /// @param database the one that is selected after the record
-    /// @param kept whether files keep the record
+    /// @param persisted whether files keep the record
     public @Nullable Change onWrites(
-            String id, long endOffset, int database, List<Write> writes, boolean kept) {
+            String id, long endOffset, int database, List<Write> writes, boolean persisted) {
         Feed feed = feed(id);
         List<Write> wanted = new ArrayList<>(writes.size());
         for (Write write : writes) {
@@ -268,7 +269,7 @@ public final class FeedRules {
             }
         }
         feed.database = database;
-        feed.advance(endOffset, kept);
+        feed.advance(endOffset, persisted);
         return wanted.isEmpty() ? null : new Change(id, endOffset, feed.timeMs, wanted);
     }
 

@@ -29,8 +29,8 @@ public record StoppedSlots(SlotSet slots, long timeMs, String token, boolean com
                 Boolean.parseBoolean(parts[3]));
     }
 
-    @Override
-    public String toString() {
+    /// {@return the stored form} Earlier releases read it, so it cannot get another part.
+    String encode() {
         return slots + "," + timeMs + "," + token + "," + complete;
     }
 }
