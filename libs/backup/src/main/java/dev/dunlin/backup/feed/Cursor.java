@@ -23,20 +23,22 @@ import java.util.stream.Stream;
 /// @param following by feed, the slots that have all of its writes up to its position
 /// @param origins where the stopped slots have stopped. Earlier releases have stored none
 /// @param kept the stopped slots that are not copied, because they may have writes that the source lacks
+/// @param incomplete the slots that lack keys in the source itself. Earlier releases have stored none
 public record Cursor(
         SlotSet slots,
         SortedMap<String, FeedPosition> positions,
         SortedMap<String, SlotSet> following,
         List<StoppedSlots> stopped,
         List<SlotOrigin> origins,
-        SlotSet kept) {
+        SlotSet kept,
+        List<IncompleteSlots> incomplete) {
     /// A cursor that does not say where its stopped slots have stopped.
     public Cursor(
             SlotSet slots,
             SortedMap<String, FeedPosition> positions,
             SortedMap<String, SlotSet> following,
             List<StoppedSlots> stopped) {
-        this(slots, positions, following, stopped, List.of(), SlotSet.EMPTY);
+        this(slots, positions, following, stopped, List.of(), SlotSet.EMPTY, List.of());
     }
 
     /// {@return the cursor of a demoted cluster, whose data equals that of the other at its promotion}
@@ -76,7 +78,8 @@ public record Cursor(
                         .map(origin -> origin.within(wanted))
                         .filter(origin -> !origin.slots().isEmpty())
                         .toList(),
-                kept.intersect(wanted));
+                kept.intersect(wanted),
+                IncompleteSlots.within(incomplete, wanted));
     }
 
     /// {@return whether its slots have all writes of a log that gets no more}
@@ -112,7 +115,8 @@ public record Cursor(
                 following,
                 fields.all("stopped", StoppedSlots::parse),
                 fields.all("origin", SlotOrigin::parse),
-                fields.all("kept", SlotSet::parse).stream().reduce(SlotSet.EMPTY, SlotSet::union));
+                fields.all("kept", SlotSet::parse).stream().reduce(SlotSet.EMPTY, SlotSet::union),
+                fields.all("incomplete", IncompleteSlots::parse));
     }
 
     /// {@return the stored form of several cursors}
@@ -138,6 +142,7 @@ public record Cursor(
                                 + following.getOrDefault(feed, SlotSet.EMPTY)));
         stopped.forEach(stop -> fields.add("stopped", stop.encode()));
         fields.addAll("origin", origins);
+        incomplete.forEach(each -> fields.add("incomplete", each.encode()));
         return (kept.isEmpty() ? fields : fields.add("kept", kept)).toString();
     }
 }

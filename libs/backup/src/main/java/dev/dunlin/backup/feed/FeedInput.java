@@ -181,7 +181,10 @@ final class FeedInput implements Closeable {
                         start.from(),
                         follower.scratch(),
                         follower::wake);
-        state = new Tailing(new Connection(tail, new FeedRecords(id, rules, sink, notices)));
+        state =
+                new Tailing(
+                        new Connection(
+                                tail, new FeedRecords(primary.feed(), rules, sink, notices)));
         mayBeStale = true;
         return true;
     }
@@ -237,8 +240,7 @@ final class FeedInput implements Closeable {
         if (!sink.needsCopies()) {
             long sinceMs = rules.timeMs(stale);
             rules.beginCopy(id, stale);
-            rules.endCopy(id, stale);
-            sink.copied(stale, sinceMs, position().timeMs());
+            log.records().onCopied(stale, sinceMs);
         } else if (System.nanoTime() - nextCopyNs >= 0) {
             notices.info("copying the slots " + stale + " from " + primary.address());
             var copy =
@@ -310,8 +312,7 @@ final class FeedInput implements Closeable {
         if (!now.copy().isRead()) {
             return false;
         }
-        rules.endCopy(id, now.slots());
-        sink.copied(now.slots(), now.sinceMs(), position().timeMs());
+        now.log().records().onCopied(now.slots(), now.sinceMs());
         notices.info(
                 "copied " + now.copy().keysIn(now.slots()) + " keys of the slots " + now.slots());
         follower.copied();

@@ -7,8 +7,12 @@ import static java.util.Objects.requireNonNull;
 import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.backup.log.LogRecord;
 import dev.dunlin.backup.run.Notices;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedMarks;
+import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FeedState;
+import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.feed.StandbyPosition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,12 +31,24 @@ final class FeedRecords {
     private final Notices notices;
     private int database;
 
-    FeedRecords(String id, FeedRules rules, Sink sink, Notices notices) {
-        this.id = id;
+    /// The slots that the shard has no complete copy of, if it is a standby. Those of other shards are among them.
+    private SlotSet incomplete;
+
+    /// @param primary what it has said before the connection. That holds at a later snapshot, unless a mark changes it
+    FeedRecords(FeedReport primary, FeedRules rules, Sink sink, Notices notices) {
+        this.id = primary.state().id();
         this.rules = rules;
         this.sink = sink;
         this.notices = notices;
         database = requireNonNull(rules.position(id)).database();
+        incomplete =
+                isStandby(primary.state())
+                        ? primary.position().incomplete(SlotSet.ALL)
+                        : SlotSet.EMPTY;
+    }
+
+    private static boolean isStandby(FeedState state) {
+        return state.pairing().role() == Pairing.Role.STANDBY;
     }
 
     /// {@return the state that a record announces, or null}
@@ -42,7 +58,10 @@ final class FeedRecords {
     }
 
     private static String markOf(LogRecord record) {
-        List<byte[]> words = record.transaction() ? List.of() : record.commands().getFirst();
+        return record.transaction() ? "" : markOf(record.commands().getFirst());
+    }
+
+    private static String markOf(List<byte[]> words) {
         return words.size() == 3
                         && words.getFirst().length == "REPLCONF".length()
                         && CommandText.name(words).equals("REPLCONF")
@@ -52,6 +71,41 @@ final class FeedRecords {
 
     void onState(LogRecord record, FeedState state) {
         rules.onState(id, record.endOffset(), state);
+        // After a promotion, the keys that a shard has are all that there are.
+        if (!isStandby(state)) {
+            onIncomplete(SlotSet.EMPTY);
+        }
+    }
+
+    /// These slots now have what the shard has at the feed's position.
+    ///
+    /// @param sinceMs up to when they had all writes before
+    void onCopied(SlotSet slots, long sinceMs) {
+        rules.endCopy(id, slots);
+        sink.copied(slots, sinceMs, timeMs());
+        onIncomplete(incomplete);
+    }
+
+    /// The role need not be known. A shard that is no standby logs a position only right before a state, which ends
+    /// the gap at the time at which it has begun.
+    private void onMark(String mark) {
+        String position = FeedMarks.textOf(FeedMarks.POSITION, mark);
+        if (position != null) {
+            onIncomplete(StandbyPosition.parse(position).incomplete(SlotSet.ALL));
+        }
+    }
+
+    private void onIncomplete(SlotSet slots) {
+        incomplete = slots;
+        for (IncompleteSlots ended : rules.onIncomplete(id, slots)) {
+            if (ended.sinceMs() < timeMs()) {
+                sink.copied(ended.slots(), ended.sinceMs(), timeMs());
+            }
+        }
+    }
+
+    private long timeMs() {
+        return requireNonNull(rules.position(id)).timeMs();
     }
 
     /// Takes any record but a state.
@@ -78,6 +132,8 @@ final class FeedRecords {
                 Write write = Write.of(database, words);
                 if (write != null) {
                     writes.add(write);
+                } else {
+                    onMark(markOf(words));
                 }
             }
         }

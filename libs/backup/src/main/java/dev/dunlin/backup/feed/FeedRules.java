@@ -49,13 +49,17 @@ public final class FeedRules {
     private final List<StoppedSlots> stopped = new ArrayList<>();
     private final List<SlotOrigin> stoppedAt = new ArrayList<>();
 
+    /// No slot is in two entries. An entry stays when its slots migrate, as their position in a standby does.
+    private final List<IncompleteSlots> incomplete = new ArrayList<>();
+
     /// See [Cursor#kept].
     private SlotSet kept = SlotSet.EMPTY;
 
     /// The slots that another feed has taken over from theirs, whose mark of release was never read.
     private SlotSet releasedUnseen = SlotSet.EMPTY;
 
-    /// Counts the times that slots have stopped or begun to follow a feed, and that a feed has got another history.
+    /// Counts the times that slots have stopped or begun to follow a feed or have become incomplete in the source, and
+    /// that a feed has got another history.
     private long changes;
 
     /// Continues where the slots of each cursor have stopped. Each feed is read again from the lowest of their positions.
@@ -80,6 +84,7 @@ public final class FeedRules {
                                     cursor.following().getOrDefault(id, SlotSet.EMPTY)));
             stopped.addAll(cursor.stopped());
             stoppedAt.addAll(cursor.origins());
+            incomplete.addAll(cursor.incomplete());
             kept = kept.union(cursor.kept());
         }
     }
@@ -273,6 +278,38 @@ public final class FeedRules {
         return wanted.isEmpty() ? null : new Change(id, endOffset, feed.timeMs, wanted);
     }
 
+    // ---- A source that is a standby ----
+
+    /// From here on, the shard of a feed has all keys of its slots except for these. The time of incomplete slots
+    /// stands still.
+    ///
+    /// @return the slots that were incomplete up to here
+    List<IncompleteSlots> onIncomplete(String id, SlotSet slots) {
+        Feed feed = feed(id);
+        SlotSet concerned = feed.following.minus(feed.skipped());
+        SlotSet begun = concerned.intersect(slots).minus(incompleteInSource());
+        if (!begun.isEmpty()) {
+            incomplete.add(new IncompleteSlots(begun, feed.timeMs));
+            changes++;
+        }
+        return removeIncomplete(concerned.minus(slots));
+    }
+
+    private List<IncompleteSlots> removeIncomplete(SlotSet slots) {
+        List<IncompleteSlots> removed = IncompleteSlots.within(incomplete, slots);
+        List<IncompleteSlots> rest = IncompleteSlots.within(incomplete, slots.complement());
+        incomplete.clear();
+        incomplete.addAll(rest);
+        return removed;
+    }
+
+    /// {@return the slots that lack keys in the source itself, which is a standby}
+    public SlotSet incompleteInSource() {
+        return incomplete.stream()
+                .map(IncompleteSlots::slots)
+                .reduce(SlotSet.EMPTY, SlotSet::union);
+    }
+
     // ---- Copies ----
 
     /// {@return the slots that a feed owns, and that must be copied from it}
@@ -315,7 +352,8 @@ public final class FeedRules {
 
     /// The keys of these slots are about to be replaced by those of a snapshot at the feed's position.
     public void beginCopy(String id, SlotSet slots) {
-        long sinceMs = times(slots).min().orElse(0);
+        long sinceMs = timeMs(slots);
+        var _ = removeIncomplete(slots);
         Feed from = feed(id);
         from.timeMs = Math.max(from.timeMs, times(slots).max().orElse(0));
         feeds.values().forEach(feed -> feed.following = feed.following.minus(slots));
@@ -389,7 +427,10 @@ public final class FeedRules {
 
     /// {@return up to which Unix time all of these slots have had every write} Those that were never complete do not count.
     public long timeMs(SlotSet slots) {
-        return times(slots).min().orElse(0);
+        LongStream incompleteSince =
+                IncompleteSlots.within(incomplete, slots).stream()
+                        .mapToLong(IncompleteSlots::sinceMs);
+        return LongStream.concat(times(slots), incompleteSince).min().orElse(0);
     }
 
     /// {@return the Unix time after which none of these slots has a write}
@@ -441,6 +482,7 @@ public final class FeedRules {
             positions.put(entry.getKey(), feed.positionOf(first));
             following.put(entry.getKey(), feed.following);
         }
-        return new Cursor(slots, positions, following, stopped, stoppedAt, kept).within(same);
+        return new Cursor(slots, positions, following, stopped, stoppedAt, kept, incomplete)
+                .within(same);
     }
 }

@@ -39,6 +39,7 @@ public interface Sink {
         return null;
     }
 
-    /// Slots have been copied. The sink lacks their data for the times from `sinceMs` up to `untilMs`.
+    /// Slots have been copied: from the source, or to a source that is a standby. The sink lacks their data for the
+    /// times from `sinceMs` up to `untilMs`.
     default void copied(SlotSet slots, long sinceMs, long untilMs) {}
 }
