@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane;
 
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.http.HttpPages;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.controlplane.console.ConsoleOptions;
 import dev.dunlin.controlplane.console.ConsoleServer;
@@ -31,8 +32,8 @@ import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.Round;
 import dev.dunlin.controlplane.observe.ClusterMetrics;
 import dev.dunlin.controlplane.observe.ClusterPoller;
+import dev.dunlin.controlplane.observe.ControlPlanePages;
 import dev.dunlin.controlplane.observe.Gauges;
-import dev.dunlin.controlplane.observe.HttpPages;
 import dev.dunlin.controlplane.observe.SecretMetrics;
 import dev.dunlin.controlplane.observe.WorkflowMetrics;
 import dev.dunlin.controlplane.reconcile.Layout;
@@ -187,7 +188,11 @@ public final class ControlPlane implements AutoCloseable {
         CallMetrics callMetrics = null;
         if (httpAddress != null) {
             var registry = new PrometheusRegistry();
-            pages = new HttpPages(httpAddress, registry, () -> ready);
+            pages =
+                    new HttpPages(
+                            "--http-listen",
+                            httpAddress,
+                            new ControlPlanePages(registry, () -> ready));
             var gauges = new Gauges(registry);
             ClusterMetrics.register(gauges, poller);
             WorkflowMetrics.register(gauges, runner);

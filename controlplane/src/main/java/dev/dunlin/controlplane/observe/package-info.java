@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Monitoring of the control plane: metrics, health probes and the log format.
 ///
-/// Read [HttpPages] first, then [ClusterMetrics], then [ClusterPoller].
+/// Read [ControlPlanePages] first, then [ClusterMetrics], then [ClusterPoller].
 @NullMarked
 package dev.dunlin.controlplane.observe;
 

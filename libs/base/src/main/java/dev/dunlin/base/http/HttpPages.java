@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.controlplane.observe;
+package dev.dunlin.base.http;
 
 import static java.net.HttpURLConnection.HTTP_BAD_METHOD;
 import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
@@ -9,14 +9,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,20 +31,32 @@ public final class HttpPages implements AutoCloseable {
                     "sun.net.httpserver.maxReqTime", "5",
                     "sun.net.httpserver.maxRspTime", "30");
 
-    private final PrometheusRegistry registry;
-    private final BooleanSupplier ready;
+    private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
+    /// What the pages say. Any thread asks.
+    public interface Source {
+        /// {@return why the process should be restarted, if it should}
+        Optional<String> whyNotLive();
+
+        Optional<String> whyNotReady();
+
+        /// {@return the metrics in Prometheus's text format}
+        byte[] metrics() throws IOException;
+    }
+
+    private final Source source;
     private final HttpServer server;
 
     /// Begins to serve. Throws [IOException] when the address cannot be used.
-    public HttpPages(InetSocketAddress address, PrometheusRegistry registry, BooleanSupplier ready)
-            throws IOException {
-        this.registry = registry;
-        this.ready = ready;
+    ///
+    /// @param option names the address in that error
+    public HttpPages(String option, InetSocketAddress address, Source source) throws IOException {
+        this.source = source;
         LIMITS.forEach(System.getProperties()::putIfAbsent);
         try {
             server = HttpServer.create(address, 0);
         } catch (IOException e) {
-            throw new IOException("--http-listen " + address + " cannot be used", e);
+            throw new IOException(option + " " + address + " cannot be used", e);
         }
         server.createContext("/", this::answer);
         server.setExecutor(Thread::startVirtualThread);
@@ -65,27 +74,17 @@ public final class HttpPages implements AutoCloseable {
                 return;
             }
             switch (exchange.getRequestURI().getPath()) {
-                case "/metrics" -> metrics(exchange);
-                case "/live" -> line(exchange, HTTP_OK, "live");
-                case "/ready" -> readiness(exchange);
+                case "/metrics" -> send(exchange, HTTP_OK, METRICS_TYPE, source.metrics());
+                case "/live" -> probe(exchange, source.whyNotLive(), "live");
+                case "/ready" -> probe(exchange, source.whyNotReady(), "ready");
                 default -> line(exchange, HTTP_NOT_FOUND, "there are /metrics, /live and /ready");
             }
         }
     }
 
-    private void readiness(HttpExchange exchange) throws IOException {
-        if (ready.getAsBoolean()) {
-            line(exchange, HTTP_OK, "ready");
-        } else {
-            line(exchange, HTTP_UNAVAILABLE, "starting or stopping");
-        }
-    }
-
-    private void metrics(HttpExchange exchange) throws IOException {
-        var writer = PrometheusTextFormatWriter.create();
-        var text = new ByteArrayOutputStream();
-        writer.write(text, registry.scrape());
-        send(exchange, HTTP_OK, writer.getContentType(), text.toByteArray());
+    private static void probe(HttpExchange exchange, Optional<String> failure, String success)
+            throws IOException {
+        line(exchange, failure.isEmpty() ? HTTP_OK : HTTP_UNAVAILABLE, failure.orElse(success));
     }
 
     private static void line(HttpExchange exchange, int status, String text) throws IOException {
