@@ -50,9 +50,6 @@ public final class ClusterWatch implements Closeable {
     private final Map<HostPort, BackupException> failures = new ConcurrentHashMap<>();
     private final AtomicLong listingNs = new AtomicLong(System.nanoTime() - AGE_MAX.toNanos());
 
-    /// Whether a seed has ever accepted a connection.
-    private volatile boolean reached;
-
     public ClusterWatch(Servers cluster) {
         servers = cluster.impatient(SILENCE_MAX);
         servers.seeds().forEach(seed -> start(() -> pollSeed(seed)));
@@ -87,13 +84,16 @@ public final class ClusterWatch implements Closeable {
     /// @return empty if it is stopped first
     public Optional<ClusterReport> awaitWholeUnless(
             BooleanSupplier stopped, Progress progress, Notices notices) throws IOException {
+        long beganNs = System.nanoTime();
         while (!stopped.getAsBoolean()) {
             try {
-                return Optional.of(reached ? awaitWholeBriefly() : awaitWhole(progress));
+                return Optional.of(awaitWholeBriefly());
             } catch (BackupException e) {
-                if (!e.mayPass() || !reached) {
+                boolean late = System.nanoTime() - beganNs >= servers.retryTimeout().toNanos();
+                if (!e.mayPass() || (late && !servers.wasReached())) {
                     throw e;
                 }
+                progress.detail(String.valueOf(e.getMessage()));
                 notices.warn(e);
             }
         }
@@ -147,7 +147,6 @@ public final class ClusterWatch implements Closeable {
         while (!threads.isShutdown()) {
             if (System.nanoTime() - listingNs.get() >= AGE_MAX.toNanos()) {
                 try (Link link = servers.connect(seed)) {
-                    reached = true;
                     NodeReport _ = NodeReport.ask(link);
                     list(link);
                     failures.remove(seed);

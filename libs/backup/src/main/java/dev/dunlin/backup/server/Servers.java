@@ -22,8 +22,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster or a single server, and the credentials and connections for it.
@@ -44,8 +44,8 @@ public final class Servers implements Closeable {
     private volatile List<HostPort> knownNodes = List.of();
     private final Duration silenceMax;
     private final String user;
-    private final List<String> passwords;
-    private final @Nullable SSLContext tls;
+    private final Credentials credentials;
+    private final AtomicBoolean reached;
     private final Duration retryTimeout;
     private final Map<HostPort, Link> links = new HashMap<>();
 
@@ -63,8 +63,8 @@ public final class Servers implements Closeable {
             this.seeds.add(seed);
         }
         this.user = login.user();
-        this.passwords = login.passwords().all();
-        this.tls = login.tls() == null ? null : login.tls().load().context();
+        this.credentials = new Credentials(login);
+        this.reached = new AtomicBoolean();
         this.retryTimeout = retryTimeout;
         this.silenceMax = SILENCE_MAX;
     }
@@ -72,8 +72,8 @@ public final class Servers implements Closeable {
     private Servers(Servers other, Duration silenceMax) {
         this.seeds.addAll(other.seeds);
         this.user = other.user;
-        this.passwords = other.passwords;
-        this.tls = other.tls;
+        this.credentials = other.credentials;
+        this.reached = other.reached;
         this.retryTimeout = other.retryTimeout;
         this.silenceMax = silenceMax;
     }
@@ -97,11 +97,25 @@ public final class Servers implements Closeable {
         return user.isEmpty() ? "default" : user;
     }
 
+    public Credentials credentials() {
+        return credentials;
+    }
+
+    /// {@return whether a server has ever accepted a connection} If none has, the options may be wrong.
+    public boolean wasReached() {
+        return reached.get();
+    }
+
+    public Duration retryTimeout() {
+        return retryTimeout;
+    }
+
     /// {@return a new connection, which the caller closes}
     public Link connect(HostPort address) throws IOException {
-        var link = new Link(address, tls, silenceMax);
+        var link = new Link(address, credentials.tls(), silenceMax);
         try {
             logIn(link);
+            reached.set(true);
             return link;
         } catch (IOException e) {
             link.close();
@@ -111,7 +125,7 @@ public final class Servers implements Closeable {
 
     private void logIn(Link link) throws IOException {
         Object reply = "";
-        for (String password : passwords) {
+        for (String password : credentials.passwords()) {
             reply =
                     link.attempt(
                             "AUTH",
@@ -214,7 +228,7 @@ public final class Servers implements Closeable {
 
     /// {@return null if the primary is gone, or has only slots that wait for a backup} It counts as gone only if the seed cannot reach it either.
     private @Nullable Shard survivor(HostPort address, ClusterNode node) throws IOException {
-        if (!node.isUsable() || node.flags().isSuspected()) {
+        if (!isReachable(node)) {
             return null;
         }
         return ask(
@@ -236,10 +250,20 @@ public final class Servers implements Closeable {
         if (ask(seed, Link::info).number("cluster_enabled") == 0) {
             return List.of();
         }
-        return ask(seed, Servers::nodes).stream()
-                .filter(node -> node.isUsable() && !node.flags().isSuspected())
+        return members(seed, ask(seed, Servers::nodes));
+    }
+
+    /// {@return the addresses of the nodes that a seed lists and can reach}
+    public static List<HostPort> members(HostPort seed, List<ClusterNode> nodes) {
+        return nodes.stream()
+                .filter(Servers::isReachable)
                 .map(node -> node.address() == null ? seed : node.address())
                 .toList();
+    }
+
+    /// A node that has never met another one does not know its own address.
+    private static boolean isReachable(ClusterNode node) {
+        return node.flags().isMyself() || (node.isUsable() && !node.flags().isSuspected());
     }
 
     /// {@return the addresses of the replicas of a cluster's shard that have not failed}

@@ -35,6 +35,16 @@ public final class Renewal<T> {
         this.current = current;
     }
 
+    /// {@return the newest content that was valid}
+    public T current() {
+        return current;
+    }
+
+    /// {@return why the last [#check] could not use the files, if it could not}
+    public Optional<String> problem() {
+        return problem.isEmpty() ? Optional.empty() : Optional.of(problem);
+    }
+
     /// Reads the files again.
     ///
     /// @return the content of the files, if it is new and valid
