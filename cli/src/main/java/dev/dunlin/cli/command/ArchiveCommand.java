@@ -2,10 +2,14 @@
 package dev.dunlin.cli.command;
 
 import dev.dunlin.backup.archive.Archiver;
+import dev.dunlin.backup.run.Resources;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.backup.service.FollowerService;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.command.options.DataOptions;
 import dev.dunlin.cli.command.options.EncryptionOptions;
+import dev.dunlin.cli.command.options.ServiceOptions;
 import dev.dunlin.cli.command.options.StoreOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.data.DataRun;
@@ -14,6 +18,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,6 +73,7 @@ final class ArchiveCommand implements Callable<Integer> {
                     "Only tell the nodes that the archive has ended, which ends its alert. Deletes nothing.")
     boolean end;
 
+    @Mixin ServiceOptions service = new ServiceOptions();
     @Mixin StoreOptions store = new StoreOptions();
 
     @Mixin EncryptionOptions encryption = new EncryptionOptions();
@@ -83,6 +89,10 @@ final class ArchiveCommand implements Callable<Integer> {
         if (end == (place != null)) {
             throw CliException.usage("name either a PLACE or --end", "clusterctl archive PLACE");
         }
+        if (end && service.isGiven()) {
+            throw CliException.usage(
+                    "--end does not take --http-port and --http-bind", "clusterctl archive --end");
+        }
         if (!(keepDays > 0
                 && keepDays <= DAYS_MAX
                 && baseHours > 0
@@ -95,27 +105,44 @@ final class ArchiveCommand implements Callable<Integer> {
     }
 
     private Results.Result work(DataRun run) throws IOException {
-        if (place == null) {
-            Archiver.end(cluster.servers(session, run), run.progress());
+        Servers servers = cluster.servers(session, run);
+        String named = place;
+        if (named == null) {
+            Archiver.end(servers, run.progress());
+            FollowerService.endArchive(servers);
             return Results.line("Archive", "The cluster has no archive any more");
         }
-        Store opened =
-                store.store(place, session.environment(), run, encryption.sse, encryption.kmsKeyId);
-        var archiver =
-                new Archiver(
-                        cluster.servers(session, run),
-                        opened,
-                        new Archiver.Options(hours(24 * keepDays), hours(baseHours)),
-                        DataOptions.scratch(session.environment()),
-                        run.progress());
-        run.stateNow(() -> "the archive keeps what it has");
-        run.onSignal(() -> {
-            archiver.stop();
-            return true;
-        });
-        return Results.withArchive(
-                Results.line("Archive", "Stopped archiving to " + opened.address("")),
-                Optional.of(archiver.run()));
+        run.stateNow("the archive keeps what it has");
+        return service.run(
+                        run,
+                        FollowerService.ofArchive(servers, run.progress()),
+                        stop -> archive(named, servers, run, stop))
+                .orElseGet(() -> Results.line("Archive", "Stopped before archiving could begin"));
+    }
+
+    private Results.Result archive(
+            String named, Servers servers, DataRun run, Consumer<Runnable> stop)
+            throws IOException {
+        try (var open = new Resources()) {
+            Store opened =
+                    store.store(
+                            named,
+                            session.environment(),
+                            open,
+                            encryption.sse,
+                            encryption.kmsKeyId);
+            var archiver =
+                    new Archiver(
+                            servers,
+                            opened,
+                            new Archiver.Options(hours(24 * keepDays), hours(baseHours)),
+                            DataOptions.scratch(session.environment()),
+                            run.progress());
+            stop.accept(archiver::stop);
+            return Results.withArchive(
+                    Results.line("Archive", "Stopped archiving to " + opened.address("")),
+                    Optional.of(archiver.run()));
+        }
     }
 
     private static Duration hours(double count) {

@@ -6,6 +6,7 @@ import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.backup.KnownCopies;
 import dev.dunlin.node.backup.LastBackup;
+import dev.dunlin.node.backup.ServiceReports;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Settings;
@@ -166,6 +167,8 @@ public interface NodeServices {
     LastBackup lastBackup();
 
     KnownCopies knownCopies();
+
+    ServiceReports serviceReports();
 
     DataTime dataTime();
 

@@ -6,6 +6,7 @@ import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.backup.KnownCopies;
 import dev.dunlin.node.backup.LastBackup;
+import dev.dunlin.node.backup.ServiceReports;
 import dev.dunlin.node.client.BusyClients;
 import dev.dunlin.node.client.ClientMemory;
 import dev.dunlin.node.client.ClientRegistry;
@@ -100,6 +101,7 @@ final class NodeParts {
     final HeldSlots heldSlots;
     final LastBackup lastBackup;
     final KnownCopies knownCopies;
+    final ServiceReports serviceReports;
     final DataTime dataTime;
     final HotSettings hotSettings;
     final boolean clustered;
@@ -200,6 +202,7 @@ final class NodeParts {
         heldSlots = new HeldSlots(settings);
         lastBackup = new LastBackup(settings);
         knownCopies = new KnownCopies(settings, wallClock::millis);
+        serviceReports = new ServiceReports(settings, wallClock::millis);
         NetworkDirectives.offerStandaloneDatabases(settings);
         hotSettings = new HotSettings(settings);
         transport = Transport.choose(settings.get(Directives.IO_TRANSPORT));

@@ -6,6 +6,7 @@ import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.backup.KnownCopies;
 import dev.dunlin.node.backup.LastBackup;
+import dev.dunlin.node.backup.ServiceReports;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandTable;
@@ -263,6 +264,11 @@ final class WiredServices implements NodeServices {
     @Override
     public KnownCopies knownCopies() {
         return parts.knownCopies;
+    }
+
+    @Override
+    public ServiceReports serviceReports() {
+        return parts.serviceReports;
     }
 
     @Override

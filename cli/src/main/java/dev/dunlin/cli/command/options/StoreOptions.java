@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.options;
 
+import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.store.DirectoryStore;
 import dev.dunlin.backup.store.S3Options;
 import dev.dunlin.backup.store.S3Store;
@@ -39,15 +40,25 @@ public final class StoreOptions {
             @Nullable String sse,
             @Nullable String kmsKeyId)
             throws IOException {
+        return store(place, environment, run.open(), sse, kmsKeyId);
+    }
+
+    /// Same, for a store that is closed with `open`.
+    public Store store(
+            String place,
+            Environment environment,
+            Resources open,
+            @Nullable String sse,
+            @Nullable String kmsKeyId)
+            throws IOException {
         var options = new S3Options(endpoint, addressing, sse, kmsKeyId);
         if (place.contains("://")) {
-            return run.open()
-                    .add(
-                            new S3Store(
-                                    place,
-                                    options,
-                                    environment.variables(),
-                                    DataOptions.scratch(environment)));
+            return open.add(
+                    new S3Store(
+                            place,
+                            options,
+                            environment.variables(),
+                            DataOptions.scratch(environment)));
         }
         if (place.isEmpty() || !options.equals(S3Options.NONE)) {
             throw CliException.usage(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.run;
 
+import dev.dunlin.base.service.Problem;
 import java.io.IOException;
 
 /// Why a backup, restore or import cannot continue, and what its user can do about it.
@@ -43,6 +44,10 @@ public final class BackupException extends IOException {
     /// {@return whether it is about a node or a connection that may be back soon}
     public boolean mayPass() {
         return kind == Kind.UNSETTLED || kind == Kind.LOST;
+    }
+
+    public Problem problem() {
+        return new Problem(Problem.Kind.ERROR, String.valueOf(getMessage()), next);
     }
 
     public Kind kind() {

@@ -1,14 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.run;
 
+import dev.dunlin.base.service.Problem;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
-/// Reports the problems of a command that runs until it is stopped. One that lasts is repeated only now and then.
+/// Takes the progress and the problems of a command that runs until it is stopped, for its log and its [Health].
+/// The log repeats a lasting problem only now and then.
+///
+/// A follower has stalled unless it keeps calling [#advanced], [#preparing] or [#waiting].
 ///
 /// Thread: any.
 public final class Notices {
@@ -16,6 +21,7 @@ public final class Notices {
 
     private final Progress progress;
     private final Map<String, Long> shownNs = new HashMap<>();
+    private final HealthRules rules = new HealthRules(nowMs());
 
     public Notices(Progress progress) {
         this.progress = progress;
@@ -33,11 +39,66 @@ public final class Notices {
         }
     }
 
-    public void warn(IOException failure) {
+    /// Something has failed, and will be retried.
+    public synchronized void warn(IOException failure) {
         BackupException known = BackupException.of(failure);
+        rules.failed(known.problem(), known.mayPass(), nowMs());
         repeated(
                 "warning: "
                         + known.getMessage()
                         + (known.mayPass() ? "" : ". Next: " + known.next()));
+    }
+
+    /// Same, with a text that includes the next step.
+    public void warn(String what) {
+        failed("warning: ", what);
+    }
+
+    /// The work cannot go on until something else changes.
+    public void blocked(String reason) {
+        failed("waiting: ", reason);
+    }
+
+    private synchronized void failed(String prefix, String text) {
+        String[] parts = text.split("\\.? Next: ", 2);
+        rules.failed(
+                new Problem(Problem.Kind.ERROR, parts[0], parts.length > 1 ? parts[1] : ""),
+                false,
+                nowMs());
+        repeated(prefix + text);
+    }
+
+    /// The copy has all writes up to this Unix time. It is progress only if the time has risen.
+    public synchronized void advanced(long untilMs) {
+        rules.advanced(untilMs, nowMs());
+    }
+
+    /// A first base backup or a copy of slots is running.
+    public synchronized void preparing(String what) {
+        rules.preparing(what, nowMs());
+    }
+
+    /// There is no work for this follower, and nothing is wrong with that.
+    public synchronized void waiting(String reason) {
+        rules.waiting(reason, nowMs());
+    }
+
+    /// Reports a problem until [#clear] is called with its name.
+    public synchronized void raise(String name, Problem.Kind kind, String what, String next) {
+        if (rules.raise(name, new Problem(kind, what, next))) {
+            repeated("warning: " + what + (next.isEmpty() ? "" : ". Next: " + next));
+        }
+    }
+
+    public synchronized void clear(String name) {
+        rules.clear(name).ifPresent(problem -> repeated("resolved: " + problem.what()));
+    }
+
+    public synchronized Health health() {
+        return rules.health(nowMs());
+    }
+
+    private static long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 }

@@ -25,6 +25,7 @@ public final class Progress {
     }
 
     private final Consumer<String> notes;
+    private final Notices notices = new Notices(this);
     private volatile Phase phase = new Phase("connecting", 0);
     private volatile String detail = "";
 
@@ -50,6 +51,10 @@ public final class Progress {
 
     public void detail(String text) {
         detail = text;
+    }
+
+    public Notices notices() {
+        return notices;
     }
 
     public void note(String line) {

@@ -5,6 +5,7 @@ import dev.dunlin.base.cluster.BackupStatus;
 import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.service.ServiceReport;
 import dev.dunlin.node.backup.HoldState;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
@@ -21,6 +22,7 @@ import java.io.IOException;
 /// REPLCONF dunlin-backup-made unix-time place place
 /// REPLCONF dunlin-backup-failed unix-time
 /// REPLCONF dunlin-copy text                      a backup or an archive, as a KnownCopy
+/// REPLCONF dunlin-service text                   a follower or a rehearsal, as a ServiceReport
 /// ```
 ///
 /// Thread: handlers run on the node's loop.
@@ -72,12 +74,13 @@ final class BackupCommands {
         reply.ok();
     }
 
-    /// {@return whether these arguments of REPLCONF report a backup}
+    /// {@return whether these arguments of REPLCONF are one of the reports}
     static boolean isReport(Args args) {
         return (args.count() == 5 && args.is(1, BackupStatus.MADE_OPTION) && args.is(3, "place"))
                 || (args.count() == 3
                         && (args.is(1, BackupStatus.FAILED_OPTION)
-                                || args.is(1, KnownCopy.OPTION)));
+                                || args.is(1, KnownCopy.OPTION)
+                                || args.is(1, ServiceReport.OPTION)));
     }
 
     static void report(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -86,6 +89,9 @@ final class BackupCommands {
             ctx.services().lastBackup().made(positive(args, 2), args.text(4));
         } else if (args.is(1, KnownCopy.OPTION)) {
             ctx.services().knownCopies().add(storedCopy(args));
+        } else if (args.is(1, ServiceReport.OPTION)) {
+            CommandException.check(args.bytes(2) <= ServiceReport.TEXT_BYTES_MAX, RespError.SYNTAX);
+            ctx.services().serviceReports().add(FeedCommands.parsed(args, 2, ServiceReport::parse));
         } else {
             ctx.services().lastBackup().failed(positive(args, 2));
         }
@@ -106,6 +112,7 @@ final class BackupCommands {
     static void forget(CommandContext ctx) {
         ctx.services().lastBackup().forget();
         ctx.services().knownCopies().forget();
+        ctx.services().serviceReports().forget();
         store(ctx, HoldState.NONE);
     }
 
