@@ -107,7 +107,7 @@ public final class ChangeFeed {
     }
 
     /// {@return the command that logs a mark}
-    public static byte[][] mark(String name, Object text) {
+    public static byte[][] mark(String name, String text) {
         return new byte[][] {REPLCONF, CAPA, (name + ":" + text).getBytes(ISO_8859_1)};
     }
 
@@ -126,7 +126,7 @@ public final class ChangeFeed {
         long unixMs = host.unixMs();
         if (Math.abs(unixMs - writtenAtMs) >= FeedMarks.TIME_STEP_MS) {
             writtenAtMs = unixMs;
-            log.propagate(database, mark(FeedMarks.TIME, unixMs));
+            log.propagate(database, mark(FeedMarks.TIME, Long.toString(unixMs)));
         }
     }
 
@@ -187,7 +187,7 @@ public final class ChangeFeed {
         long unixMs = host.unixMs();
         if (Math.abs(unixMs - Math.max(writtenAtMs, idleAtMs)) >= IDLE_MARK_MS) {
             idleAtMs = unixMs;
-            byte[][] words = mark(FeedMarks.IDLE, unixMs);
+            byte[][] words = mark(FeedMarks.IDLE, Long.toString(unixMs));
             log.startControl(words.length);
             Arrays.stream(words).forEach(log::bulk);
             log.endControl();
@@ -261,14 +261,14 @@ public final class ChangeFeed {
         data.position(
                 data.position()
                         .replacing(slots, new StandbyPosition(Ids.random(random), other.parts())));
-        log.propagate(0, mark(FeedMarks.POSITION, data.position()));
+        log.propagate(0, mark(FeedMarks.POSITION, data.position().encode()));
     }
 
     private void store(FeedState next) {
         FeedState before = data.state();
         data.state(before.owned().isEmpty() && next.isOn() ? next.beginningAt(here()) : next);
         unlogged = false;
-        log.propagate(0, mark(FeedMarks.STATE, data.state()));
+        log.propagate(0, mark(FeedMarks.STATE, data.state().encode()));
         replication.asPrimary().sendToFollowersNow();
         if (!before.pairing().equals(next.pairing())) {
             LOG.info(

@@ -52,7 +52,7 @@ record Acceptance(long untilMs, long storedMs) {
 
     /// {@return the text of cursors, with the time that must be stored}
     String addTo(String cursors) {
-        return storedMs < 0 ? cursors : cursors + ";" + new Fields().add(FIELD, storedMs);
+        return storedMs < 0 ? cursors : cursors + ";" + new Fields().add(FIELD, storedMs).encode();
     }
 
     /// {@return the ways on for a standby whose newest write has this time}

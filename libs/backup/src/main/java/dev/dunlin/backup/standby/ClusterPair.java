@@ -86,7 +86,11 @@ final class ClusterPair implements Closeable {
         for (NodeReport shard : source.report().owners()) {
             if (shard.feed().serves() && shard.pairing().role() == Pairing.Role.ACTIVE) {
                 Object[] command = {
-                    "STANDBY", "PAIR", shard.pairing(), untilMs, FollowerNote.encode(address)
+                    "STANDBY",
+                    "PAIR",
+                    shard.pairing().encode(),
+                    untilMs,
+                    FollowerNote.encode(address)
                 };
                 // An earlier release refuses it, and so does a shard that takes no writes now.
                 Object _ = source.servers().ask(shard.address(), link -> link.attempt(command));

@@ -86,8 +86,9 @@ final class ShardLink {
         long askedNs = System.nanoTime();
         link.send(
                 pairs || demotes
-                        ? ValueCommands.words("STANDBY", pairs ? "PAIR" : "DEMOTE", next)
-                        : ValueCommands.words("STANDBY", "ROLE", now, next, position));
+                        ? ValueCommands.words("STANDBY", pairs ? "PAIR" : "DEMOTE", next.encode())
+                        : ValueCommands.words(
+                                "STANDBY", "ROLE", now.encode(), next.encode(), position.encode()));
         link.send(ValueCommands.words("CHANGEFEED", "STATE"));
         link.flush();
         Object changed = link.reply();

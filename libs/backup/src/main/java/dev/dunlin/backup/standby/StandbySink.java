@@ -159,7 +159,12 @@ final class StandbySink implements Sink {
                                                 Cursor.text(rules.cursors(shard.slots))))));
         List<byte[]> batch =
                 ValueCommands.words(
-                        "STANDBY", "APPLY", pairing, shard.version, shard.slots, position);
+                        "STANDBY",
+                        "APPLY",
+                        pairing.encode(),
+                        shard.version,
+                        shard.slots,
+                        position.encode());
         batch.addAll(shard.writes);
         shard.writes.clear();
         shard.version = position.version();

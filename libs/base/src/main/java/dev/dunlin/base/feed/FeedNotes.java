@@ -49,6 +49,6 @@ public record FeedNotes(FollowerNote standby, List<SlotOrigin> recovered) {
         if (!standby.equals(FollowerNote.NONE)) {
             fields.add("standby", standby.untilMs() + "," + FollowerNote.encode(standby.place()));
         }
-        return fields.addAll("recovered", recovered);
+        return fields.addAll("recovered", recovered, SlotOrigin::encode);
     }
 }

@@ -37,7 +37,7 @@ public record FeedReport(
             int replicasOnline,
             boolean migrating) {}
 
-    /// @throws IllegalArgumentException if it is not a text of [#toString]
+    /// @throws IllegalArgumentException if it is not a text of [#encode]
     public static FeedReport parse(String text) {
         String[] lines = Fields.split(text, "\n", 3);
         Fields fields = Fields.parse(lines[0]);
@@ -61,8 +61,8 @@ public record FeedReport(
                         fields.flag("migrating")));
     }
 
-    @Override
-    public String toString() {
+    /// {@return the text that is stored and sent}
+    public String encode() {
         return new Fields()
                         .add("primary", primary)
                         .add("slots", slots)
@@ -78,9 +78,15 @@ public record FeedReport(
                         .add("replicas", shape.replicas)
                         .add("replicas-online", shape.replicasOnline)
                         .add("migrating", shape.migrating)
+                        .encode()
                 + "\n"
-                + state
+                + state.encode()
                 + "\n"
-                + position;
+                + position.encode();
+    }
+
+    @Override
+    public String toString() {
+        return encode();
     }
 }

@@ -205,7 +205,7 @@ public record FeedState(
                 id, slots, valid, since, history, ancestors, automatic, pairing, archivedMs, notes);
     }
 
-    /// @throws IllegalArgumentException if it is not a text of [#toString]
+    /// @throws IllegalArgumentException if it is not a text of [#encode]
     public static FeedState parse(String text) {
         if (text.isEmpty()) {
             return OFF;
@@ -224,8 +224,8 @@ public record FeedState(
                 FeedNotes.of(fields));
     }
 
-    @Override
-    public String toString() {
+    /// {@return the text that is stored and sent}
+    public String encode() {
         if (!isOn()) {
             return "";
         }
@@ -233,13 +233,18 @@ public record FeedState(
                 new Fields()
                         .add("id", id)
                         .add("owned", owned)
-                        .addAll("handover", handovers)
-                        .add("since", since)
+                        .addAll("handover", handovers, Handover::encode)
+                        .add("since", since.encode())
                         .add("history", history)
-                        .addAll("ancestor", ancestors)
+                        .addAll("ancestor", ancestors, LogPosition::encode)
                         .addAll("automatic", automatic)
-                        .add("pairing", pairing)
+                        .add("pairing", pairing.encode())
                         .add("archived", archivedMs);
-        return notes.addTo(fields).toString();
+        return notes.addTo(fields).encode();
+    }
+
+    @Override
+    public String toString() {
+        return encode();
     }
 }

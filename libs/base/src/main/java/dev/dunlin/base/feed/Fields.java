@@ -43,6 +43,10 @@ public final class Fields {
         return this;
     }
 
+    public <T> Fields addAll(String name, Collection<T> values, Function<T, String> encoder) {
+        return addAll(name, values.stream().map(encoder).toList());
+    }
+
     public <T> List<T> all(String name, Function<String, T> parser) {
         return pairs.stream()
                 .filter(pair -> pair.getKey().equals(name))
@@ -70,10 +74,15 @@ public final class Fields {
         return SlotSet.parse(text(name));
     }
 
-    @Override
-    public String toString() {
+    /// {@return the text that is stored and sent}
+    public String encode() {
         return pairs.stream()
                 .map(pair -> pair.getKey() + "=" + pair.getValue())
                 .collect(Collectors.joining(";"));
+    }
+
+    @Override
+    public String toString() {
+        return encode();
     }
 }

@@ -22,8 +22,13 @@ public record Handover(SlotSet slots, String feed, long offset, String token) {
         return new Handover(SlotSet.parse(parts[0]), parts[1], Long.parseLong(parts[2]), parts[3]);
     }
 
+    /// {@return the text that is stored and sent}
+    public String encode() {
+        return slots + "," + feed + "," + offset + "," + token;
+    }
+
     @Override
     public String toString() {
-        return slots + "," + feed + "," + offset + "," + token;
+        return encode();
     }
 }

@@ -10,8 +10,13 @@ public record LogPosition(String history, long offset) {
         return new LogPosition(parts[0], Long.parseLong(parts[1]));
     }
 
+    /// {@return the text that is stored and sent}
+    public String encode() {
+        return history + "@" + offset;
+    }
+
     @Override
     public String toString() {
-        return history + "@" + offset;
+        return encode();
     }
 }

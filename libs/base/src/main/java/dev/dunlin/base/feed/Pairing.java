@@ -55,8 +55,13 @@ public record Pairing(String id, Role role, long generation, boolean forced) {
                 Boolean.parseBoolean(parts[3]));
     }
 
+    /// {@return the text that is stored and sent}
+    public String encode() {
+        return id + "," + role.word() + "," + generation + "," + forced;
+    }
+
     @Override
     public String toString() {
-        return id + "," + role.word() + "," + generation + "," + forced;
+        return encode();
     }
 }

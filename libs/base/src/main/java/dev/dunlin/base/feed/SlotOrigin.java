@@ -29,8 +29,13 @@ public record SlotOrigin(SlotSet slots, String feed, LogPosition position) {
         return new SlotOrigin(SlotSet.parse(parts[0]), parts[1], LogPosition.parse(parts[2]));
     }
 
+    /// {@return the text that is stored and sent}
+    public String encode() {
+        return slots + "," + feed + "," + position.encode();
+    }
+
     @Override
     public String toString() {
-        return slots + "," + feed + "," + position;
+        return encode();
     }
 }

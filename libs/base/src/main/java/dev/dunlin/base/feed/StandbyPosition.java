@@ -38,9 +38,14 @@ public record StandbyPosition(String version, List<Part> parts) {
                     values[3]);
         }
 
+        /// {@return the text that is stored and sent}
+        public String encode() {
+            return slots + "," + timeMs + "," + incomplete + "," + cursor;
+        }
+
         @Override
         public String toString() {
-            return slots + "," + timeMs + "," + incomplete + "," + cursor;
+            return encode();
         }
     }
 
@@ -86,15 +91,21 @@ public record StandbyPosition(String version, List<Part> parts) {
                 .orElse(0);
     }
 
-    /// @throws IllegalArgumentException if it is not a text of [#toString]
+    /// @throws IllegalArgumentException if it is not a text of [#encode]
     public static StandbyPosition parse(String text) {
         List<String> values = List.of(text.split("\\|", -1));
         return new StandbyPosition(
                 values.getFirst(), values.stream().skip(1).map(Part::parse).toList());
     }
 
+    /// {@return the text that is stored and sent}
+    public String encode() {
+        return version
+                + parts.stream().map(part -> "|" + part.encode()).collect(Collectors.joining());
+    }
+
     @Override
     public String toString() {
-        return version + parts.stream().map(part -> "|" + part).collect(Collectors.joining());
+        return encode();
     }
 }

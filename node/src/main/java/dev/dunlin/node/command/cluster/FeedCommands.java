@@ -130,8 +130,7 @@ public final class FeedCommands {
                                 Math.max(0, log.streamDb()),
                                 log.backlogFirstByte() - 1,
                                 services.exactTime().toEpochMilli(),
-                                shape)
-                        .toString());
+                                shape).encode());
     }
 
     private static void on(CommandContext ctx, Args args, ReplyWriter reply) {

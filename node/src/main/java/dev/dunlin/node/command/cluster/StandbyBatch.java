@@ -82,7 +82,9 @@ final class StandbyBatch {
                             data.position()
                                     .within(data.state().handedOver())
                                     .replacing(slots, next.within(batch.failed.complement())));
-                    ctx.runner().logInside(ChangeFeed.mark(FeedMarks.POSITION, data.position()));
+                    ctx.runner()
+                            .logInside(
+                                    ChangeFeed.mark(FeedMarks.POSITION, data.position().encode()));
                 });
         ctx.effects().none();
         if (batch.failed.isEmpty()) {

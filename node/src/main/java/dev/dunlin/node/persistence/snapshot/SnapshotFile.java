@@ -75,8 +75,8 @@ final class SnapshotFile implements AutoCloseable {
             writer.aux(OpenSlots.NAME, open.text(open.marks().keySet()));
         }
         if (keyspace.feed().isOn()) {
-            writer.aux(FeedMarks.STATE, keyspace.feed().state().toString());
-            writer.aux(FeedMarks.POSITION, keyspace.feed().position().toString());
+            writer.aux(FeedMarks.STATE, keyspace.feed().state().encode());
+            writer.aux(FeedMarks.POSITION, keyspace.feed().position().encode());
         }
         form.functions().forEach(writer::function);
     }
