@@ -289,19 +289,30 @@ public final class ChangeFeed {
         if (!data.isOn()) {
             replication.asPrimary().startBacklog();
             begun.clear();
-            store(FeedState.of(Ids.random(random), here().history()));
+            store(FeedState.of(Ids.random(random), here().history()).noting(data.state().notes()));
             replication.keepForFollowers(backlogBytes());
             LOG.info("change feed switched on id={}", data.state().id());
         }
         refresh();
     }
 
-    /// Switches the feed off. Unlike the other changes, this may happen on a replica that is about to leave its shard.
+    /// Forgets the whole state. Unlike the other changes, this may happen on a replica that leaves its shard.
     public void switchOff() {
+        switchOff(FeedState.OFF);
+    }
+
+    /// Switches the feed off in a shard that stays in its cluster.
+    public void end() {
+        switchOff(data.state().switchedOff());
+    }
+
+    private void switchOff(FeedState next) {
         if (data.isOn()) {
-            data.state(FeedState.OFF);
-            unlogged = true;
             LOG.info("change feed switched off");
+        }
+        if (!data.state().equals(next)) {
+            data.state(next);
+            unlogged = true;
         }
         refresh();
     }

@@ -101,7 +101,7 @@ public record PairStatus(
                 feed.slots().toString(),
                 node.pairing().role().word(),
                 feed.position().timeMs(feed.slots()),
-                FeedStatus.of(feed.state(), feed.position(), feed.timeMs()).lagMs(),
+                FeedStatus.of(feed.state(), feed.position(), feed.timeMs(), false).lagMs(),
                 incomplete.toString(),
                 incomplete.count());
     }

@@ -45,7 +45,7 @@ public final class Promotion {
             }
             approval.accept(PairStatus.of(report));
             stateNow.accept("some shards may be promoted; the same command promotes the others");
-            Pairing promoted = next(role);
+            Pairing promoted = role.promotedByForce();
             List<ShardLink> shards =
                     servers.withRetries(
                             progress,
@@ -57,15 +57,6 @@ public final class Promotion {
             ShardLink.requireAllSlots(shards);
             return PairStatus.of(ClusterReport.of(after, null));
         }
-    }
-
-    /// A demoted cluster skips a generation, because a switchover may have given that to the other one.
-    static Pairing next(Pairing role) {
-        return switch (role.role()) {
-            case ACTIVE -> role;
-            case DEMOTED -> role.next(Pairing.Role.ACTIVE, true).next(Pairing.Role.ACTIVE, true);
-            case STANDBY, NONE -> role.next(Pairing.Role.ACTIVE, true);
-        };
     }
 
     /// Makes an active cluster forget its standby. Its feed stays on only for an archive.

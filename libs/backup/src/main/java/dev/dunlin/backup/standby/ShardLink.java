@@ -81,12 +81,11 @@ final class ShardLink {
     /// Changes the role with the subcommand that needs the fewest rights. [#awaitDurable] must follow.
     NodeReport beginChange(Pairing next, StandbyPosition position) throws IOException {
         Pairing now = report.pairing();
-        boolean pairs = now.equals(Pairing.NONE) && next.role() == Pairing.Role.ACTIVE;
-        boolean demotes = next.role() == Pairing.Role.DEMOTED && now.role() != Pairing.Role.STANDBY;
+        Pairing.Verb verb = now.verbFor(next);
         long askedNs = System.nanoTime();
         link.send(
-                pairs || demotes
-                        ? ValueCommands.words("STANDBY", pairs ? "PAIR" : "DEMOTE", next.encode())
+                verb != Pairing.Verb.ROLE
+                        ? ValueCommands.words("STANDBY", verb.name(), next.encode())
                         : ValueCommands.words(
                                 "STANDBY", "ROLE", now.encode(), next.encode(), position.encode()));
         link.send(ValueCommands.words("CHANGEFEED", "STATE"));

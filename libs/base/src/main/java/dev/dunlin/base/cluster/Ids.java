@@ -11,7 +11,7 @@ public final class Ids {
 
     private Ids() {}
 
-    static boolean valid(CharSequence text) {
+    public static boolean valid(CharSequence text) {
         if (text.length() != BYTES) {
             return false;
         }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /// The marks that a primary logs while its change feed is on. Each is `REPLCONF capa NAME:TEXT`, which Redis, Valkey and earlier
 /// releases accept and ignore. [#STATE] and [#POSITION] are also fields of RDB files.
 public final class FeedMarks {
-    /// A [FeedState], or nothing if the feed is off.
+    /// A [FeedState], which has no id or no text if the feed is off.
     public static final String STATE = "change-feed";
 
     /// A [StandbyPosition]. It is in one transaction with the writes that lead to it.

@@ -8,14 +8,35 @@ import java.util.stream.Stream;
 /// What `clusterctl` has stored with a feed about other copies of its data. Earlier releases drop it.
 ///
 /// @param recovered what a recovery has loaded into slots of this shard from an archive, the newest first
-public record FeedNotes(FollowerNote standby, List<SlotOrigin> recovered) {
-    static final FeedNotes NONE = new FeedNotes(FollowerNote.NONE, List.of());
+public record FeedNotes(
+        FollowerNote standby, List<SlotOrigin> recovered, Partner partner, PartnerAnswer answer) {
+    static final FeedNotes NONE =
+            new FeedNotes(FollowerNote.NONE, List.of(), Partner.UNKNOWN, PartnerAnswer.NOT_ASKED);
 
     /// Without its entry, a standby asks before it copies the slots.
     public static final int RECOVERED_MAX = 16;
 
     public FeedNotes withStandby(FollowerNote next) {
-        return new FeedNotes(next, recovered);
+        return new FeedNotes(next, recovered, partner, answer);
+    }
+
+    public FeedNotes naming(Partner named) {
+        return new FeedNotes(standby, recovered, partner.merge(named), answer);
+    }
+
+    public FeedNotes answered(PartnerAnswer next) {
+        return new FeedNotes(standby, recovered, partner, answer.then(next));
+    }
+
+    /// {@return what stays valid when the role changes} The partner does so within its pair.
+    FeedNotes after(Pairing before, Pairing next) {
+        return next.equals(before)
+                ? this
+                : new FeedNotes(
+                        FollowerNote.NONE,
+                        recovered,
+                        next.id().equals(before.id()) ? partner : Partner.UNKNOWN,
+                        next.equals(Pairing.NONE) ? PartnerAnswer.ENDED : PartnerAnswer.NOT_ASKED);
     }
 
     /// {@return the notes after a recovery has loaded these copies}
@@ -29,7 +50,9 @@ public record FeedNotes(FollowerNote standby, List<SlotOrigin> recovered) {
                                 recovered.stream().map(old -> old.within(slots.complement())))
                         .filter(origin -> !origin.slots().isEmpty())
                         .limit(RECOVERED_MAX)
-                        .toList());
+                        .toList(),
+                partner,
+                answer);
     }
 
     static FeedNotes of(Fields fields) {
@@ -37,7 +60,11 @@ public record FeedNotes(FollowerNote standby, List<SlotOrigin> recovered) {
                 fields.all("standby", FeedNotes::parseStandby).stream()
                         .findAny()
                         .orElse(FollowerNote.NONE),
-                fields.all("recovered", SlotOrigin::parse));
+                fields.all("recovered", SlotOrigin::parse),
+                fields.optional("partner").map(Partner::parse).orElse(Partner.UNKNOWN),
+                fields.optional("answer")
+                        .flatMap(PartnerAnswer::parse)
+                        .orElse(PartnerAnswer.NOT_ASKED));
     }
 
     private static FollowerNote parseStandby(String text) {
@@ -48,6 +75,12 @@ public record FeedNotes(FollowerNote standby, List<SlotOrigin> recovered) {
     Fields addTo(Fields fields) {
         if (!standby.equals(FollowerNote.NONE)) {
             fields.add("standby", standby.untilMs() + "," + FollowerNote.encode(standby.place()));
+        }
+        if (partner.isKnown()) {
+            fields.add("partner", partner.encode());
+        }
+        if (answer != PartnerAnswer.NOT_ASKED) {
+            fields.add("answer", answer.encode());
         }
         return fields.addAll("recovered", recovered, SlotOrigin::encode);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.feed;
 
+import dev.dunlin.base.cluster.Ids;
 import dev.dunlin.base.cluster.SlotSet;
 
 /// The reply to `CHANGEFEED STATE`: a node's feed and its log at one instant.
@@ -21,7 +22,65 @@ public record FeedReport(
         int database,
         long backlogStart,
         long timeMs,
-        Shape shape) {
+        Shape shape,
+        Member member) {
+
+    /// The report of a release that does not know the members of a pair.
+    public FeedReport(
+            FeedState state,
+            StandbyPosition position,
+            boolean primary,
+            SlotSet slots,
+            boolean serves,
+            long offset,
+            int database,
+            long backlogStart,
+            long timeMs,
+            Shape shape) {
+        this(
+                state,
+                position,
+                primary,
+                slots,
+                serves,
+                offset,
+                database,
+                backlogStart,
+                timeMs,
+                shape,
+                Member.UNAWARE);
+    }
+
+    /// What tells a member of a pair from another cluster.
+    ///
+    /// @param aware false for an earlier release, which says none of this and stores no [Partner]
+    /// @param clusterId empty until the cluster has drawn it
+    /// @param asksPartner `standby-ask-partner`
+    /// @param empty whether the node is known to have no keys
+    public record Member(boolean aware, String clusterId, boolean asksPartner, boolean empty) {
+        public static final Member UNAWARE = new Member(false, "", false, false);
+
+        public Member {
+            if (!clusterId.isEmpty() && !Ids.valid(clusterId)) {
+                throw new IllegalArgumentException("not the id of a cluster");
+            }
+        }
+
+        private static Member of(Fields fields) {
+            return fields.optional("cluster")
+                    .map(id ->
+                            new Member(true, id, fields.flag("asks-partner"), fields.flag("empty")))
+                    .orElse(UNAWARE);
+        }
+
+        private Fields addTo(Fields fields) {
+            return aware
+                    ? fields.add("cluster", clusterId)
+                            .add("asks-partner", asksPartner)
+                            .add("empty", empty)
+                    : fields;
+        }
+    }
 
     /// What decides whether a node fits its partner, and whether its role can change now.
     ///
@@ -58,12 +117,14 @@ public record FeedReport(
                         fields.flag("lossless"),
                         (int) fields.number("replicas"),
                         (int) fields.number("replicas-online"),
-                        fields.flag("migrating")));
+                        fields.flag("migrating")),
+                Member.of(fields));
     }
 
     /// {@return the text that is stored and sent}
     public String encode() {
-        return new Fields()
+        Fields fields =
+                new Fields()
                         .add("primary", primary)
                         .add("slots", slots)
                         .add("serves", serves)
@@ -77,12 +138,8 @@ public record FeedReport(
                         .add("lossless", shape.lossless)
                         .add("replicas", shape.replicas)
                         .add("replicas-online", shape.replicasOnline)
-                        .add("migrating", shape.migrating)
-                        .encode()
-                + "\n"
-                + state.encode()
-                + "\n"
-                + position.encode();
+                        .add("migrating", shape.migrating);
+        return member.addTo(fields).encode() + "\n" + state.encode() + "\n" + position.encode();
     }
 
     @Override

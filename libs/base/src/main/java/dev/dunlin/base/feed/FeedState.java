@@ -54,6 +54,11 @@ public record FeedState(
         return !id.isEmpty();
     }
 
+    /// {@return the state without a feed} Only the [PartnerAnswer] stays.
+    public FeedState switchedOff() {
+        return OFF.noting(FeedNotes.NONE.answered(notes.answer()));
+    }
+
     /// {@return the state in which the log owns exactly `slots`} A handover stays in the mark that takes its slots, and while they migrate.
     public FeedState owning(SlotSet slots, SlotSet migrating) {
         SlotSet pending = migrating.union(slots).minus(owned);
@@ -132,7 +137,7 @@ public record FeedState(
 
     /// With another role or generation, what was noted about the standby is void.
     public FeedState paired(Pairing next) {
-        FeedNotes valid = next.equals(pairing) ? notes : notes.withStandby(FollowerNote.NONE);
+        FeedNotes valid = notes.after(pairing, next);
         return new FeedState(
                 id,
                 owned,
@@ -226,7 +231,7 @@ public record FeedState(
 
     /// {@return the text that is stored and sent}
     public String encode() {
-        if (!isOn()) {
+        if (equals(OFF)) {
             return "";
         }
         Fields fields =

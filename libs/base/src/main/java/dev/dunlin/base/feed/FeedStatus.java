@@ -12,24 +12,34 @@ import java.util.stream.Stream;
 /// @param incompleteSlots how many slots of a standby lack keys
 /// @param archiveLagMs the same as `lagMs` for the archive; -1 without one
 /// @param standby what an active shard was told about its standby
+/// @param partnerId the id of the pair's other cluster; empty if it is not known
+/// @param answer [PartnerAnswer#CLEAR] unless the shard has no role, and must ask its partner
 public record FeedStatus(
         Pairing.Role role,
         long generation,
         long lagMs,
         int incompleteSlots,
         long archiveLagMs,
-        FollowerNote standby) {
+        FollowerNote standby,
+        String partnerId,
+        PartnerAnswer answer) {
     public static final FeedStatus NONE =
-            new FeedStatus(Pairing.Role.NONE, 0, -1, 0, -1, FollowerNote.NONE);
+            new FeedStatus(
+                    Pairing.Role.NONE, 0, -1, 0, -1, FollowerNote.NONE, "", PartnerAnswer.CLEAR);
 
     private static final String ROLE = "standby_role";
     private static final String GENERATION = "standby_generation";
     private static final String LAG = "standby_lag_ms";
     private static final String INCOMPLETE = "standby_incomplete_slots";
     private static final String ARCHIVE_LAG = "archive_lag_ms";
+    private static final String PARTNER = "standby_partner_id";
+    private static final String ANSWER = "standby_partner_answer";
 
     /// A shard without slots has no lag.
-    public static FeedStatus of(FeedState state, StandbyPosition position, long unixMs) {
+    ///
+    /// @param asksPartner `standby-ask-partner`
+    public static FeedStatus of(
+            FeedState state, StandbyPosition position, long unixMs, boolean asksPartner) {
         boolean standby = state.pairing().role() == Pairing.Role.STANDBY;
         return new FeedStatus(
                 state.pairing().role(),
@@ -37,7 +47,20 @@ public record FeedStatus(
                 age(standby ? position.timeMs(state.owned()) : 0, unixMs),
                 standby ? position.incomplete(state.owned()).count() : 0,
                 age(state.owned().isEmpty() ? 0 : state.archivedMs(), unixMs),
-                state.notes().standby());
+                state.notes().standby(),
+                state.notes().partner().clusterId(),
+                answerOf(state, asksPartner));
+    }
+
+    /// {@return the answer that counts for `/active`}
+    public static PartnerAnswer answerOf(FeedState state, boolean asksPartner) {
+        return asksPartner && state.pairing().equals(Pairing.NONE)
+                ? state.notes().answer()
+                : PartnerAnswer.CLEAR;
+    }
+
+    public boolean isFenced() {
+        return role == Pairing.FENCED.role() && generation == Pairing.FENCED.generation();
     }
 
     private static long age(long timeMs, long unixMs) {
@@ -57,7 +80,9 @@ public record FeedStatus(
                 Info.number(info, LAG, -1),
                 (int) Info.number(info, INCOMPLETE, 0),
                 Info.number(info, ARCHIVE_LAG, -1),
-                FollowerNote.NONE);
+                FollowerNote.NONE,
+                info.getOrDefault(PARTNER, ""),
+                PartnerAnswer.parse(info.getOrDefault(ANSWER, "")).orElse(PartnerAnswer.CLEAR));
     }
 
     /// {@return the fields of INFO; none without a standby and an archive}
@@ -73,6 +98,12 @@ public record FeedStatus(
         }
         if (archiveLagMs >= 0) {
             fields.put(ARCHIVE_LAG, Long.toString(archiveLagMs));
+        }
+        if (!partnerId.isEmpty()) {
+            fields.put(PARTNER, partnerId);
+        }
+        if (answer != PartnerAnswer.CLEAR) {
+            fields.put(ANSWER, answer.encode());
         }
         fields.putAll(standby.fields());
         return fields;

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -52,6 +53,11 @@ public final class Fields {
                 .filter(pair -> pair.getKey().equals(name))
                 .map(pair -> parser.apply(pair.getValue()))
                 .toList();
+    }
+
+    /// {@return the value of a field that earlier releases leave out}
+    public Optional<String> optional(String name) {
+        return all(name, Function.identity()).stream().findFirst();
     }
 
     public String text(String name) {

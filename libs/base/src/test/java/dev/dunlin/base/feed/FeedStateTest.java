@@ -70,6 +70,6 @@ class FeedStateTest {
     }
 
     private static Map<String, String> info(FeedState state) {
-        return FeedStatus.of(state, StandbyPosition.NONE, 0).fields();
+        return FeedStatus.of(state, StandbyPosition.NONE, 0, false).fields();
     }
 }

@@ -11,10 +11,13 @@ import static dev.dunlin.node.command.args.Flag.NO_MULTI;
 import static dev.dunlin.node.command.args.Flag.SKIP_SLOWLOG;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
+import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.feed.FeedNotes;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FollowerNote;
 import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.feed.Partner;
+import dev.dunlin.base.feed.PartnerAnswer;
 import dev.dunlin.base.feed.SlotOrigin;
 import dev.dunlin.base.feed.StandbyPosition;
 import dev.dunlin.node.cluster.ClusterMember;
@@ -24,6 +27,7 @@ import dev.dunlin.node.command.NodeServices;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.docs.HelpText;
+import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.ReplicationLog;
@@ -32,6 +36,7 @@ import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.FeedData;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /// CHANGEFEED and STANDBY, which `clusterctl archive` and `clusterctl standby` send (ADR 63).
@@ -130,7 +135,18 @@ public final class FeedCommands {
                                 Math.max(0, log.streamDb()),
                                 log.backlogFirstByte() - 1,
                                 services.exactTime().toEpochMilli(),
-                                shape).encode());
+                                shape,
+                                memberOf(ctx, member))
+                        .encode());
+    }
+
+    private static FeedReport.Member memberOf(CommandContext ctx, ClusterMember member) {
+        ClusterIdentity identity = member.view().identity();
+        return new FeedReport.Member(
+                true,
+                identity == null ? "" : identity.id(),
+                ctx.services().settings().get(Directives.STANDBY_ASK_PARTNER),
+                ctx.keyspace().isEmpty());
     }
 
     private static void on(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -155,7 +171,7 @@ public final class FeedCommands {
     private static void off(CommandContext ctx, Args args, ReplyWriter reply) {
         ChangeFeed feed = changeable(ctx);
         CommandException.check(pairing(ctx).equals(Pairing.NONE), OTHER_ROLE);
-        feed.switchOff();
+        feed.end();
         changed(ctx, reply);
     }
 
@@ -171,11 +187,20 @@ public final class FeedCommands {
     /// Makes a shard without a role a part of an active cluster. It needs fewer rights than ROLE, because it changes nothing for clients.
     private static void pair(CommandContext ctx, Args args, ReplyWriter reply) {
         Pairing next = parsed(args, 2, Pairing::parse);
+        if (args.count() == 5 && (args.is(3, "partner") || args.is(3, "answer"))) {
+            notePartner(ctx, args, next, reply);
+            return;
+        }
         CommandException.check(next.role() == Pairing.Role.ACTIVE, RespError.SYNTAX);
         if (args.count() > 3) {
             noteStandby(ctx, args, next, reply);
         } else {
-            changeRole(ctx, pairing(ctx).equals(Pairing.NONE), next, StandbyPosition.NONE, reply);
+            changeRole(
+                    ctx,
+                    pairing(ctx).allows(Pairing.Verb.PAIR, next),
+                    next,
+                    StandbyPosition.NONE,
+                    reply);
         }
     }
 
@@ -190,25 +215,51 @@ public final class FeedCommands {
         reply.ok();
     }
 
+    /// A member of a pair stores who the other one is. A shard without a role stores what the other has answered.
+    private static void notePartner(
+            CommandContext ctx, Args args, Pairing expected, ReplyWriter reply) {
+        UnaryOperator<FeedNotes> change;
+        if (args.is(3, "partner")) {
+            Partner partner = parsed(args, 4, Partner::parse);
+            CommandException.check(expected.isInPair() && partner.isKnown(), RespError.SYNTAX);
+            change = notes -> notes.naming(partner);
+        } else {
+            PartnerAnswer answer =
+                    PartnerAnswer.parse(args.text(4))
+                            .orElseThrow(() -> new CommandException(RespError.SYNTAX));
+            CommandException.check(expected.equals(Pairing.NONE), RespError.SYNTAX);
+            change = notes -> notes.answered(answer);
+        }
+        ChangeFeed feed = changeable(ctx);
+        CommandException.check(pairing(ctx).equals(expected), OTHER_ROLE);
+        feed.note(change);
+        changed(ctx, reply);
+    }
+
     /// Stops the writes of an active shard, for a switchover or because the other cluster has a later generation.
     private static void demote(CommandContext ctx, Args args, ReplyWriter reply) {
         Pairing next = parsed(args, 2, Pairing::parse);
         CommandException.check(next.role() == Pairing.Role.DEMOTED, RespError.SYNTAX);
-        Pairing now = pairing(ctx);
-        boolean allowed =
-                now.equals(Pairing.NONE)
-                        || (now.id().equals(next.id())
-                                && now.role() != Pairing.Role.STANDBY
-                                && now.generation() <= next.generation());
-        changeRole(ctx, allowed, next, StandbyPosition.NONE, reply);
+        changeRole(
+                ctx,
+                pairing(ctx).allows(Pairing.Verb.DEMOTE, next),
+                next,
+                StandbyPosition.NONE,
+                reply);
     }
 
     private static void role(CommandContext ctx, Args args, ReplyWriter reply) {
         CommandException.check(args.count() <= 5, RespError.SYNTAX);
+        Pairing expected = parsed(args, 2, Pairing::parse);
+        Pairing next = parsed(args, 3, Pairing::parse);
+        // A shard without slots is left out of changes, so its role may be any earlier one.
+        boolean allowed =
+                expected.allows(Pairing.Verb.ROLE, next)
+                        || ClusterCommands.member(ctx).view().me().slots().isEmpty();
         changeRole(
                 ctx,
-                pairing(ctx).equals(parsed(args, 2, Pairing::parse)),
-                parsed(args, 3, Pairing::parse),
+                allowed && pairing(ctx).equals(expected),
+                next,
                 args.count() == 5 ? parsed(args, 4, StandbyPosition::parse) : StandbyPosition.NONE,
                 reply);
     }
@@ -259,13 +310,16 @@ public final class FeedCommands {
                 "STANDBY",
                 List.of(
                         "PAIR <pairing> [<unix-time-milliseconds> <address>]",
-                                "    Make a shard without a role a part of an active cluster, or record how far its standby is. clusterctl standby sends these subcommands.",
-                        "DEMOTE <pairing>", "    Stop the writes of an active shard.",
+                        "    Make a shard without a role a part of an active cluster, or record how far its standby is. clusterctl standby sends these subcommands.",
+                        "PAIR <pairing> (PARTNER <partner>|ANSWER <answer>)",
+                        "    Record which cluster the other one is, or what it has answered.",
+                        "DEMOTE <pairing>",
+                        "    Stop the writes of an active shard.",
                         "ROLE <expected-pairing> <pairing> [<position>]",
-                                "    Give the shard any other role.",
+                        "    Give the shard any other role.",
                         "APPLY <pairing> <expected-version> <slots> <position> [<db> <count> <word> ...]",
-                                "    Apply writes of the source, and store the position after them.",
+                        "    Apply writes of the source, and store the position after them.",
                         "CLEAR <slots> <db>",
-                                "    Delete the keys of slots. Allowed only within APPLY."));
+                        "    Delete the keys of slots. Allowed only within APPLY."));
     }
 }

@@ -427,7 +427,8 @@ public final class NodeFacts implements InfoFacts {
                         FeedStatus.of(
                                 ctx.keyspace().feed().state(),
                                 ctx.keyspace().feed().position(),
-                                services.exactTime().toEpochMilli()))
+                                services.exactTime().toEpochMilli(),
+                                settings.get(Directives.STANDBY_ASK_PARTNER)))
                 : null;
     }
 

@@ -2,6 +2,7 @@
 package dev.dunlin.node.persistence.snapshot;
 
 import dev.dunlin.base.feed.FeedMarks;
+import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.node.config.Version;
@@ -74,7 +75,7 @@ final class SnapshotFile implements AutoCloseable {
         if (!open.marks().isEmpty()) {
             writer.aux(OpenSlots.NAME, open.text(open.marks().keySet()));
         }
-        if (keyspace.feed().isOn()) {
+        if (!keyspace.feed().state().equals(FeedState.OFF)) {
             writer.aux(FeedMarks.STATE, keyspace.feed().state().encode());
             writer.aux(FeedMarks.POSITION, keyspace.feed().position().encode());
         }
