@@ -18,6 +18,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Nodes and a control plane as processes, with every lock that docs/control-plane.md describes. Each secret begins with [#PLANTED].
 final class LockedCluster implements AutoCloseable {
@@ -184,11 +186,32 @@ final class LockedCluster implements AutoCloseable {
                 HttpResponse.BodyHandlers.ofString());
     }
 
-    void awaitMetric(String sample) throws Exception {
-        Await.until(
-                sample,
-                TIMEOUT_MS,
-                () -> page("/metrics").body().contains("\ndunlin_controlplane_" + sample));
+    /// {@return the first page of metrics that has all these samples}
+    String awaitMetric(String... samples) {
+        var metrics = new StringBuilder();
+        Supplier<List<String>> missing =
+                () ->
+                        Stream.of(samples)
+                                .filter(sample ->
+                                        metrics.indexOf("\ndunlin_controlplane_" + sample) < 0)
+                                .toList();
+        try {
+            Await.until(
+                    "the metrics have all samples",
+                    TIMEOUT_MS,
+                    () -> {
+                        metrics.replace(0, metrics.length(), page("/metrics").body());
+                        return missing.get().isEmpty();
+                    });
+        } catch (AssertionError e) {
+            throw new AssertionError(
+                    missing.get()
+                            + " are not in:\n"
+                            + metrics.toString()
+                                    .replaceAll("(?m)^(#.*|.*call_duration.*|.* 0\\.0)\n", ""),
+                    e);
+        }
+        return metrics.toString();
     }
 
     String log() throws IOException {

@@ -260,18 +260,18 @@ class LockedClusterTest {
 
     private void metricsAreThoseThatOthersName() throws Exception {
         cluster.processes.get(2).destroyForcibly();
-        cluster.awaitMetric("nodes{role=\"primary\",state=\"down\"} 1");
-        String metrics = cluster.page("/metrics").body();
-        assertThat(Programs.succeed(Programs.builder("promtool", "check", "metrics"), metrics))
-                .isEmpty();
-        assertThat(metrics)
-                .doesNotContain(PLANTED)
-                .contains(
+        // The page may still show a poll from the time when the nodes' certificates were refused.
+        String metrics =
+                cluster.awaitMetric(
+                        "nodes{role=\"primary\",state=\"down\"} 1",
                         "cluster_healthy 0",
                         "slots{state=\"assigned\"} 16384",
                         "findings{check=\"node_unreachable\",severity=\"error\"} 1",
                         "workflows{kind=\"failover\",state=\"succeeded\"} 2",
                         "calls_total{code=\"PERMISSION_DENIED\",method=\"PlanService/Propose\"} 1");
+        assertThat(Programs.succeed(Programs.builder("promtool", "check", "metrics"), metrics))
+                .isEmpty();
+        assertThat(metrics).doesNotContain(PLANTED);
         Path chart = Path.of("../deploy/helm/dunlin/files");
         for (Path file :
                 List.of(
