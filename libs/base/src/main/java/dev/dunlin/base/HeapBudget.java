@@ -5,7 +5,7 @@ package dev.dunlin.base;
 ///
 /// ```
 /// 0 ................. 1/3 ........................... 2/3 ............... the whole heap
-///   state that is kept  |  what a running command needs  |  never given out
+///   state that is kept  |  what a running command needs  |  never given to clients
 ///   (HeapAccount)       |  (hasRoom)                     |
 /// ```
 ///
@@ -63,14 +63,24 @@ public final class HeapBudget {
 
     /// {@return whether so many bytes may be taken now} Collects garbage before it returns false.
     public static boolean hasRoom(long bytes) {
-        if (bytes < UNCHECKED_BYTES || bytes <= freeBytes()) {
+        return hasRoom(bytes, 0);
+    }
+
+    /// {@return how much of the last third a replicated command may take}
+    public static long replicaReserveBytes() {
+        return MAX_BYTES / 8;
+    }
+
+    /// Same as [#hasRoom(long)], if `reserveBytes` of the last third may be taken too.
+    public static boolean hasRoom(long bytes, long reserveBytes) {
+        if (bytes < UNCHECKED_BYTES || bytes <= freeBytes() + reserveBytes) {
             return true;
         }
-        if (bytes > usableBytes()) {
+        if (bytes > usableBytes() + reserveBytes) {
             return false;
         }
         collectGarbage();
-        return bytes <= freeBytes();
+        return bytes <= freeBytes() + reserveBytes;
     }
 
     /// Stops the process until all garbage is collected. The JVM then returns unused heap to the system.

@@ -427,7 +427,17 @@ public final class CommandRunner {
             if (args.isLong() || heapOverfull || ctx.replicaKeys().isFull()) {
                 requireRoom(client, command, args, listening);
             }
-            command.handler().run(ctx, args, reply);
+            try {
+                command.handler().run(ctx, args, reply);
+            } catch (CommandException e) {
+                if (e.error() != HeapRoom.FULL
+                        || !client.fromPrimary()
+                        || ctx.dirty() != dirtyBefore) {
+                    throw e;
+                }
+                reply.rewind(mark);
+                HeapRoom.withReserve(() -> command.handler().run(ctx, args, reply));
+            }
             failure = null;
             if (reply.errors() != errorsBefore && !command.isExec()) {
                 // Such as a script that returns an error.

@@ -25,6 +25,8 @@ public final class HeapRoom {
     /// What it takes to sort or log an element: an object that refers to it, and places in lists.
     public static final int ELEMENT_BYTES = 40;
 
+    private static final ScopedValue<Long> RESERVE_BYTES = ScopedValue.newInstance();
+
     private long elements;
     private long uncheckedBytes;
 
@@ -43,7 +45,15 @@ public final class HeapRoom {
 
     /// @throws CommandException unless so many bytes are free
     public static void require(long bytes) {
-        CommandException.check(HeapBudget.hasRoom(bytes), FULL);
+        if (bytes >= UNCHECKED_BYTES) {
+            CommandException.check(HeapBudget.hasRoom(bytes, RESERVE_BYTES.orElse(0L)), FULL);
+        }
+    }
+
+    /// Runs a command that a primary has accepted, with more room than a client's command gets. Otherwise a write that
+    /// just fits there would make a replica diverge whose heap is slightly fuller.
+    public static void withReserve(Runnable command) {
+        ScopedValue.where(RESERVE_BYTES, HeapBudget.replicaReserveBytes()).run(command);
     }
 
     /// Refuses what a client wants to keep until a later command, unless its account has room. The caller then charges the account.
@@ -55,7 +65,8 @@ public final class HeapRoom {
     ///
     /// @throws CommandException unless there is room for it
     public static byte[] copy(long address, int bytes) {
-        require(bytes);
+        // One array must fit into the old generation, so the reserve does not count.
+        CommandException.check(HeapBudget.hasRoom(bytes), FULL);
         byte[] copy = new byte[bytes];
         Memory.copyOut(address, copy, 0, bytes);
         return copy;
