@@ -42,6 +42,7 @@ public record CommandLine(int nodes, Settings settings) {
                     NetworkDirectives.EXTERNAL_PORT,
                     NetworkDirectives.TLS_EXTERNAL_PORT,
                     Directives.HTTP_PORT,
+                    Directives.HTTP_ACTIVE_PORT,
                     Directives.CLUSTER_PORT,
                     Directives.CLUSTER_ANNOUNCE_PORT,
                     Directives.CLUSTER_ANNOUNCE_TLS_PORT,

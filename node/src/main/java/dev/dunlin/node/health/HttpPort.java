@@ -25,6 +25,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -84,26 +85,30 @@ public final class HttpPort implements AutoCloseable {
             return new Answer(HttpResponseStatus.SERVICE_UNAVAILABLE, reason);
         }
 
+        /// {@return the same status, with a text that says nothing about the node}
+        public Answer withoutReason() {
+            return new Answer(status, status.reasonPhrase());
+        }
+
         public boolean isOk() {
             return status.equals(HttpResponseStatus.OK);
         }
     }
 
+    /// A port and its pages, by path.
+    public record Site(int port, Map<String, Page> pages) {}
+
     private final EventLoopGroup group;
-    private final Map<String, Page> pages;
-    private final ArrayDeque<Channel> connections = new ArrayDeque<>();
-    private final Listeners listeners;
+    private final List<Listeners> listeners = new ArrayList<>();
     private final AtomicBoolean failed = new AtomicBoolean();
 
-    private HttpPort(
-            EventLoopGroup group,
-            Transport transport,
-            List<String> addresses,
-            int port,
-            Map<String, Page> pages)
-            throws IOException {
+    private HttpPort(EventLoopGroup group) {
         this.group = group;
-        this.pages = Map.copyOf(pages);
+    }
+
+    private void listen(Transport transport, List<String> addresses, Site site) throws IOException {
+        // Each port has its own limit, so that callers from outside cannot displace the probes.
+        var connections = new ArrayDeque<Channel>();
         var bootstrap =
                 new ServerBootstrap()
                         .group(group, group)
@@ -113,32 +118,33 @@ public final class HttpPort implements AutoCloseable {
                                 new ChannelInitializer<>() {
                                     @Override
                                     protected void initChannel(Channel channel) {
-                                        accept(channel);
+                                        accept(channel, connections, site);
                                     }
                                 });
-        listeners = Listeners.open(bootstrap, addresses, port);
+        listeners.add(Listeners.open(bootstrap, addresses, site.port()));
     }
 
     /// @param addresses in the form of the `bind` directive
-    /// @param pages by path
+    /// @param sites at least one
     /// @throws IOException naming the address that could not be bound
-    public static HttpPort open(
-            Transport transport, List<String> addresses, int port, Map<String, Page> pages)
+    public static HttpPort open(Transport transport, List<String> addresses, List<Site> sites)
             throws IOException {
-        EventLoopGroup group = transport.singleThread("http-" + port);
+        var server = new HttpPort(transport.singleThread("http-" + sites.getFirst().port()));
         boolean opened = false;
         try {
-            var server = new HttpPort(group, transport, addresses, port, pages);
+            for (Site site : sites) {
+                server.listen(transport, addresses, site);
+            }
             opened = true;
             return server;
         } finally {
             if (!opened) {
-                group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+                server.close();
             }
         }
     }
 
-    private void accept(Channel channel) {
+    private void accept(Channel channel, ArrayDeque<Channel> connections, Site site) {
         if (connections.size() >= CONNECTIONS_MAX) {
             connections.remove().close();
         }
@@ -155,10 +161,10 @@ public final class HttpPort implements AutoCloseable {
                 new HttpDecoderConfig()
                         .setMaxInitialLineLength(LINE_BYTES_MAX)
                         .setMaxHeaderSize(HEADER_BYTES_MAX);
-        channel.pipeline().addLast(new HttpServerCodec(config), new Connection());
+        channel.pipeline().addLast(new HttpServerCodec(config), new Connection(site));
     }
 
-    private Page page(HttpRequest request) {
+    private static Page page(Site site, HttpRequest request) {
         if (request.decoderResult().isFailure()) {
             return refusal(HttpResponseStatus.BAD_REQUEST, "not a request");
         }
@@ -167,7 +173,7 @@ public final class HttpPort implements AutoCloseable {
         }
         String uri = request.uri();
         int query = uri.indexOf('?');
-        Page page = pages.get(query < 0 ? uri : uri.substring(0, query));
+        Page page = site.pages().get(query < 0 ? uri : uri.substring(0, query));
         return page == null ? refusal(HttpResponseStatus.NOT_FOUND, "no such page") : page;
     }
 
@@ -184,7 +190,12 @@ public final class HttpPort implements AutoCloseable {
 
     /// Answers the first request and ignores anything after it.
     private final class Connection extends SimpleChannelInboundHandler<HttpObject> {
+        private final Site site;
         private boolean answered;
+
+        Connection(Site site) {
+            this.site = site;
+        }
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, HttpObject received) {
@@ -193,7 +204,7 @@ public final class HttpPort implements AutoCloseable {
             }
             answered = true;
             boolean headOnly = request.method().equals(HttpMethod.HEAD);
-            page(request)
+            page(site, request)
                     .get(context.executor())
                     .exceptionally(HttpPort.this::failure)
                     .thenAccept(answer -> send(context, answer, headOnly));
@@ -221,7 +232,7 @@ public final class HttpPort implements AutoCloseable {
 
     @Override
     public void close() {
-        listeners.close();
+        listeners.forEach(Listeners::close);
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 }

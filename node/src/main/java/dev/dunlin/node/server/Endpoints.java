@@ -7,6 +7,7 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.health.HttpPort;
 import dev.dunlin.node.health.HttpPort.Page;
+import dev.dunlin.node.health.HttpPort.Site;
 import dev.dunlin.node.health.NodeHealth;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.loop.Transport;
@@ -14,6 +15,7 @@ import dev.dunlin.node.metrics.MetricsPage;
 import dev.dunlin.node.metrics.Reading;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class Endpoints {
     private Endpoints() {}
 
-    /// {@return the open port, or null if the node has none}
+    /// {@return the server, or null if the node has no HTTP port}
     static @Nullable HttpPort open(
             Transport transport,
             NodeLoop loop,
@@ -33,9 +35,25 @@ final class Endpoints {
             throws IOException {
         Settings settings = context.services().settings();
         int port = settings.get(Directives.HTTP_PORT);
-        if (port == 0) {
-            return null;
+        int activePort = settings.get(Directives.HTTP_ACTIVE_PORT);
+        List<Site> sites = new ArrayList<>();
+        if (port != 0) {
+            sites.add(new Site(port, allPages(loop, context, health, certificates)));
         }
+        if (activePort != 0) {
+            Page active = Page.of(() -> health.active().withoutReason());
+            sites.add(new Site(activePort, Map.of("/active", active)));
+        }
+        return sites.isEmpty()
+                ? null
+                : HttpPort.open(transport, settings.get(Directives.BIND), sites);
+    }
+
+    private static Map<String, Page> allPages(
+            NodeLoop loop,
+            CommandContext context,
+            NodeHealth health,
+            Supplier<List<X509Certificate>> certificates) {
         var metrics =
                 new MetricsPage(
                         loop,
@@ -45,18 +63,14 @@ final class Endpoints {
                                         new NodeFacts(context),
                                         context.services(),
                                         certificates.get()));
-        return HttpPort.open(
-                transport,
-                settings.get(Directives.BIND),
-                port,
-                Map.of(
-                        "/live",
-                        Page.of(health::live),
-                        "/ready",
-                        Page.of(health::ready),
-                        "/active",
-                        Page.of(health::active),
-                        "/metrics",
-                        metrics));
+        return Map.of(
+                "/live",
+                Page.of(health::live),
+                "/ready",
+                Page.of(health::ready),
+                "/active",
+                Page.of(health::active),
+                "/metrics",
+                metrics);
     }
 }

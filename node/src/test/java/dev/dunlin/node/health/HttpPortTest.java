@@ -61,6 +61,23 @@ class HttpPortTest {
     }
 
     @Test
+    void givenAnActivePort_whenAsked_thenItServesNoOtherPageAndNoReason() throws Exception {
+        int activePort = Ports.free();
+        try (Node node = start("cluster-enabled", "yes", "http-active-port", "" + activePort)) {
+            assertThat(get("/metrics")).startsWith(OK);
+            port = activePort;
+            assertThat(get("/active")).isEqualTo(UNAVAILABLE + " | Service Unavailable\n");
+            for (String path : List.of("/metrics", "/ready", "/live")) {
+                assertThat(get(path)).startsWith("HTTP/1.1 404");
+            }
+
+            ask(node, "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+
+            Await.until("active", () -> get("/active").startsWith(OK));
+        }
+    }
+
+    @Test
     void givenNoDirective_whenStarted_thenThereIsNoHttpPort() throws Exception {
         try (Node node = TestNodes.start(dir)) {
             assertThat(ask(node, "CONFIG", "GET", "http-port")).isEqualTo("[$http-port $0]");
