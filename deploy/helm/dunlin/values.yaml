@@ -85,7 +85,7 @@ tls:
 
 metrics:
   serviceMonitor:
-    # -- Have the Prometheus Operator scrape nodes and control plane.
+    # -- Have the Prometheus Operator scrape nodes, control plane and followers.
     enabled: false
     # -- Time between two scrapes, such as 30s; empty means Prometheus's default.
     interval: ""
@@ -143,6 +143,7 @@ backup:
   # -- Backups that are younger than so many days stay as well.
   keepDays: 0
   # -- Instead of `s3`: a PersistentVolumeClaim for the backups of this release alone.
+  # -- With an archive it should be ReadWriteMany. Otherwise only pods on the archiver's machine can mount it.
   existingClaim: ""
   # -- Annotations that give the pods that back up and restore an IAM role. The chart puts them on a service account whose name ends in -backup.
   serviceAccountAnnotations: {}
@@ -172,19 +173,51 @@ backup:
       memory: 256Mi
     limits:
       memory: 1Gi
+  # -- Labels of the pods of all Jobs: backup, restore, import, rejoin and rehearsal.
+  podLabels: {}
+  # -- Their annotations.
+  podAnnotations: {}
+  # -- Their affinity. Each list in it replaces the chart's list of the same name.
+  affinity: {}
+  scratch:
+    # -- Size of a volume for each pod's temporary files, which is deleted with the pod; empty means the machine's disk.
+    size: ""
+    # -- Its storage class; empty means the cluster's default.
+    storageClass: ""
 
 archive:
-  # -- Keep every write in the directory `archive` of the place under `backup`, so that any second can be restored.
+  # -- Keep every write in the place under `backup`, so that any second can be restored.
   enabled: false
+  # -- Its directory in that place. A release that has lost its volumes is another cluster, and needs a new one.
+  directory: archive
   # -- How many days back times stay restorable.
   keepDays: 7
   # -- Hours between two base backups.
   baseHours: 6
-  # -- With 2, the second pod waits, and takes over when the first one stops. Both may run on the same machine.
+  # -- Further options of `clusterctl archive`, such as [--verify-hours=48].
+  args: []
+  # -- With 2, the second pod waits, and takes over when the first one stops. They prefer different machines.
   pods: 1
+  # -- Labels of these pods.
+  podLabels: {}
+  # -- Their annotations.
+  podAnnotations: {}
+  # -- Their affinity. Each list in it replaces the chart's list of the same name.
+  affinity: {}
+  scratch:
+    # -- Size of a volume for each pod's temporary files, which is deleted with the pod; empty means the machine's disk.
+    size: ""
+    # -- Its storage class; empty means the cluster's default.
+    storageClass: ""
+  rehearsal:
+    # -- When to restore the newest time into a temporary node, as a cron schedule; empty means never.
+    schedule: ""
+    # -- Further options of `clusterctl rehearse`, such as [--replay-memory=128].
+    args: []
 
 standby:
   # -- HOST:PORT of the other region's cluster. Unless `active` is set, this release becomes its standby.
+  # -- A cluster without a role passes /active only after its follower has tried to ask that one.
   from: ""
   # -- Set it in the region that is active at first. It follows only after a switchover.
   active: false
@@ -194,8 +227,22 @@ standby:
   linkArgs: []
   # -- Further options of `clusterctl standby follow`, such as [--accept-source].
   args: []
-  # -- With 2, the second pod waits, and takes over when the first one stops. Both may run on the same machine.
+  # -- With 2, the second pod waits, and takes over when the first one stops. They prefer different machines.
   pods: 1
+  # -- Labels of these pods.
+  podLabels: {}
+  # -- Their annotations.
+  podAnnotations: {}
+  # -- Their affinity. Each list in it replaces the chart's list of the same name.
+  affinity: {}
+  scratch:
+    # -- Size of a volume for each pod's temporary files, which is deleted with the pod; empty means the machine's disk.
+    size: ""
+    # -- Its storage class; empty means the cluster's default.
+    storageClass: ""
+  # -- Whether they are ready only while they pass /ready. A wrong login then stops their rollout, but `helm --wait`
+  # -- fails while the other region cannot be reached.
+  readyNeedsPartner: false
   # -- After a forced promotion of the other cluster: a Job saves this one in the directory `rejoin` of the place under `backup`, and makes it the standby. Unset it afterwards.
   rejoin: false
 
@@ -206,6 +253,8 @@ restore:
   backup: ""
   # -- Instead: the time to restore from the archive, such as "2026-03-01T10:15:00Z".
   toTime: ""
+  # -- The directory of that archive; empty means `archive.directory`.
+  archiveDirectory: ""
   # -- Further options of `clusterctl restore`. A cluster that has keys is refused without [--merge] or [--flush, --yes].
   args: []
 
@@ -239,6 +288,10 @@ controlPlane:
   tokensSecret: ""
   # -- Its key with those lines.
   tokensKey: tokens
+  # -- Labels of its pod.
+  podLabels: {}
+  # -- Annotations of its pod.
+  podAnnotations: {}
   # -- Resources of its container.
   resources:
     requests:
@@ -294,6 +347,19 @@ external:
   sourceRanges: []
   # -- Cluster or Local. Local keeps the client's address, but a machine then forwards only to its own pods. Empty means Local if networkPolicy.external is used.
   trafficPolicy: ""
+
+activeCheck:
+  # -- A Service, whose name ends in -active, for the health check of a DNS service or a global load balancer.
+  # -- It serves only /active: no metrics, and no data.
+  enabled: false
+  # -- NodePort, at `external.nodePortBase` + 8; LoadBalancer; or ClusterIP, for an Ingress of your own.
+  type: NodePort
+  # -- Port of that Service and of the nodes.
+  port: 8081
+  # -- Annotations of that Service.
+  annotations: {}
+  # -- With LoadBalancer, the CIDRs that may connect; empty means all.
+  sourceRanges: []
 
 topology:
   # -- Keep pods of one shard on different machines: required, preferred or none. Unless it is none, all pods are spread where possible.

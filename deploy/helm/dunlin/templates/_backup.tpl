@@ -12,6 +12,10 @@
 {{- $s3.url | default "/backups" | trimSuffix "/" -}}
 {{- end -}}
 
+{{- define "dunlin.archivePlace" -}}
+{{- include "dunlin.backupPlace" . }}/{{ (.Values.archive).directory | default "archive" -}}
+{{- end -}}
+
 {{/* The service account of the pods that back up and restore; empty means that of the nodes. */}}
 {{- define "dunlin.backupAccount" -}}
 {{- $backup := .Values.backup | default dict -}}
@@ -32,6 +36,8 @@
 {{/*
 The pod that runs clusterctl's `command` with `args`. It gets the `claim` as /backups or /files, the `secret` as /etc/peer, and the Secret `link`
 as /etc/link. With `noStore`, it has no access to the backups. `options` become the file /etc/options/all, for `kubectl exec`.
+`values` has its labels, annotations, affinity and scratch volume; the default is the section `backup`. A follower has
+`readiness`, which is the health check that makes its pod ready.
 */}}
 {{- define "dunlin.dataPod" -}}
 {{- $root := .root -}}
@@ -43,13 +49,17 @@ as /etc/link. With `noStore`, it has no access to the backups. `options` become 
 {{- $resources := $backup.resources | default (fromYaml "{requests: {cpu: 500m, memory: 256Mi}, limits: {memory: 1Gi}}") -}}
 {{- $heapMiB := div (include "dunlin.bytes" $resources.limits.memory | int64) 2097152 -}}
 {{- $secrets := dict "root" $root "component" .command -}}
+{{- $values := .values | default $backup -}}
+{{- $labels := include "dunlin.selector" $root | fromYaml -}}
+{{- $_ := set $labels "app.kubernetes.io/component" (.component | default .command) -}}
+{{- $annotations := empty .options | ternary (dict) (dict "options" (join "\n" .options)) -}}
+{{- $storeKeys := and $s3.url $s3.existingSecret -}}
 metadata:
   labels:
-    {{- include "dunlin.selector" $root | nindent 4 }}
-    app.kubernetes.io/component: {{ .component | default .command }}
-  {{- with .options }}
+    {{- merge $labels ($values.podLabels | default dict) | toYaml | nindent 4 }}
+  {{- with merge $annotations ($values.podAnnotations | default dict) }}
   annotations:
-    options: {{ join "\n" . | quote }}
+    {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
   restartPolicy: {{ .restartPolicy | default "Never" }}
@@ -60,6 +70,10 @@ spec:
   terminationGracePeriodSeconds: 3600
   {{- end }}
   {{- include "dunlin.podCommon" $root | nindent 2 }}
+  {{- with merge (deepCopy ($values.affinity | default dict)) (include "dunlin.dataAffinity" . | fromYaml) }}
+  affinity:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
   containers:
     - name: {{ .command }}
       image: {{ include "dunlin.image" $root }}
@@ -74,11 +88,15 @@ spec:
         {{- end }}
         - {{ include "dunlin.seedArg" $root }}
         - --wait=900
+        {{- if .readiness }}
+        - --http-port={{ include "dunlin.httpPort" $root }}
+        - --http-bind=0.0.0.0
+        {{- end }}
         {{- if $s3.url }}
         {{- with $s3.addressing }}
         - --s3-addressing={{ . }}
         {{- end }}
-        {{- if has .command (list "backup" "archive") }}
+        {{- if $writes }}
         {{- with $s3.sse }}
         - "--s3-sse={{ . }}"
         {{- end }}
@@ -99,6 +117,11 @@ spec:
       env:
         - name: AWS_REGION
           value: {{ $s3.region | default "us-east-1" | quote }}
+        {{- if $storeKeys }}
+        # Kubernetes renews these files, but no variables.
+        - name: DUNLIN_S3_KEYS_DIR
+          value: /etc/store
+        {{- end }}
         {{- with $s3.endpoint }}
         {{- /* Without keys, STS may be needed, and AWS_ENDPOINT_URL would apply to that too. */}}
         - name: {{ empty $s3.existingSecret | ternary "AWS_ENDPOINT_URL_S3" "AWS_ENDPOINT_URL" }}
@@ -108,6 +131,9 @@ spec:
         - name: AWS_CA_BUNDLE
           value: /etc/peer/ca.crt
         {{- end }}
+      {{- end }}
+      {{- if .readiness }}
+      {{- include "dunlin.followerProbes" . | nindent 6 }}
       {{- end }}
       terminationMessagePolicy: FallbackToLogsOnError
       resources:
@@ -130,6 +156,11 @@ spec:
           mountPath: /etc/peer
           readOnly: true
         {{- end }}
+        {{- if $storeKeys }}
+        - name: store
+          mountPath: /etc/store
+          readOnly: true
+        {{- end }}
         {{- if .link }}
         - name: link
           mountPath: /etc/link
@@ -142,7 +173,7 @@ spec:
         {{- end }}
   volumes:
     - name: tmp
-      emptyDir: {}
+      {{- include "dunlin.scratchVolume" ($values.scratch | default dict) | nindent 6 }}
     {{- with include "dunlin.secretVolume" $secrets }}
     {{- . | nindent 4 }}
     {{- end }}
@@ -153,6 +184,12 @@ spec:
     {{- end }}
     {{- with .secret }}
     - name: peer
+      secret:
+        secretName: {{ . | quote }}
+        defaultMode: 288 # 0440
+    {{- end }}
+    {{- with $storeKeys }}
+    - name: store
       secret:
         secretName: {{ . | quote }}
         defaultMode: 288 # 0440
@@ -168,6 +205,75 @@ spec:
       downwardAPI:
         items: [{path: all, fieldRef: {fieldPath: "metadata.annotations['options']"}}]
     {{- end }}
+{{- end -}}
+
+{{/* The kubelet does not count deleted files that are still open, so a size limit on an emptyDir would not hold. */}}
+{{- define "dunlin.scratchVolume" -}}
+{{- if .size -}}
+ephemeral:
+  volumeClaimTemplate:
+    spec:
+      accessModes: [ReadWriteOnce]
+      {{- with .storageClass }}
+      storageClassName: {{ . | quote }}
+      {{- end }}
+      resources:
+        requests:
+          storage: {{ .size | quote }}
+{{- else if .storageClass -}}
+{{- fail "scratch.storageClass has no effect yet: set scratch.size beside it, or remove it." -}}
+{{- else -}}
+emptyDir: {}
+{{- end -}}
+{{- end -}}
+
+{{/* The port has the same name as that of the nodes, so the ServiceMonitor finds it too. */}}
+{{- define "dunlin.followerProbes" -}}
+{{- $probes := .root.Values.probes -}}
+ports:
+  - name: http
+    containerPort: {{ include "dunlin.httpPort" .root }}
+startupProbe:
+  {{- include "dunlin.probe" (dict "check" "live") | nindent 2 }}
+  periodSeconds: 1
+  timeoutSeconds: {{ $probes.timeoutSeconds }}
+  failureThreshold: {{ $probes.startupSecondsMin }}
+livenessProbe:
+  {{- include "dunlin.probe" (dict "check" "live") | nindent 2 }}
+  periodSeconds: {{ $probes.periodSeconds }}
+  timeoutSeconds: {{ $probes.timeoutSeconds }}
+  failureThreshold: {{ $probes.livenessFailures }}
+readinessProbe:
+  {{- include "dunlin.probe" (dict "check" .readiness) | nindent 2 }}
+  periodSeconds: {{ $probes.readinessPeriodSeconds | default 2 }}
+  timeoutSeconds: {{ $probes.timeoutSeconds }}
+  failureThreshold: 2
+{{- end -}}
+
+{{/* A CronJob with that pod, which runs at `schedule`. */}}
+{{- define "dunlin.dataCronJob" -}}
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: {{ include "dunlin.fullname" .root }}-{{ .component | default .command }}
+  namespace: {{ .root.Release.Namespace }}
+  labels:
+    {{- include "dunlin.labels" .root | nindent 4 }}
+    app.kubernetes.io/component: {{ .component | default .command }}
+spec:
+  schedule: {{ .schedule | quote }}
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      backoffLimit: 2
+      # A pod that never starts must not hold up all later runs.
+      activeDeadlineSeconds: 43200
+      {{- if ((.root.Values.backup).scratch).size }}
+      # A pod that has ended keeps its scratch volume until it is deleted.
+      ttlSecondsAfterFinished: 86400
+      {{- end }}
+      template:
+        {{- include "dunlin.dataPod" . | nindent 8 }}
 {{- end -}}
 
 {{/* A Job with that pod. Its name depends on its arguments alone, so that no other change of the release runs it again. */}}
@@ -198,11 +304,16 @@ metadata:
     {{- include "dunlin.labels" .root | nindent 4 }}
     app.kubernetes.io/component: {{ .command }}
 spec:
-  replicas: {{ .pods | default 1 | int }}
+  replicas: {{ .values.pods | default 1 | int }}
   {{- if .claim }}
   # A second pod may not get the volume.
   strategy:
     type: Recreate
+  {{- else if gt (int .values.pods) 1 }}
+  # An additional pod may find no machine without a follower.
+  strategy:
+    type: RollingUpdate
+    rollingUpdate: {maxSurge: 0, maxUnavailable: 1}
   {{- end }}
   selector:
     matchLabels:

@@ -251,6 +251,14 @@ log-timestamp-format iso8601
 - {{ include "dunlin.nodeHost" (dict "root" . "pod" "$(POD_NAME)") | quote }}
 - --cluster-announce-location
 - $(POD_ZONE)/$(POD_MACHINE)
+{{- if (.Values.standby).from }}
+- --standby-ask-partner
+- "yes"
+{{- end }}
+{{- with include "dunlin.activePort" . }}
+- --http-active-port
+- {{ . | quote }}
+{{- end }}
 {{- include "dunlin.nodeSecurityArgs" . }}
 {{- end -}}
 

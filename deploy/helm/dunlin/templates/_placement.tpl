@@ -28,6 +28,41 @@ prevent that within each group of three shards, as long as a shard's pods are pl
 {{- end -}}
 
 {{/*
+The default affinity of dunlin.dataPod. Followers of one kind avoid each other. A Job prefers the archiver's machine if
+both use the same claim, because only that machine can mount a ReadWriteOnce volume.
+*/}}
+{{- define "dunlin.dataAffinity" -}}
+{{- $all := .root.Values -}}
+{{- if .readiness -}}
+{{- $keys := list
+  (ne $all.topology.hostAntiAffinity "none" | ternary "kubernetes.io/hostname" "")
+  (ne $all.topology.zoneSpread "none" | ternary "topology.kubernetes.io/zone" "") | compact -}}
+{{- if and $keys (gt (int .values.pods) 1) -}}
+podAntiAffinity:
+  {{- include "dunlin.preferences" (dict "root" .root "component" .command "keys" $keys) | nindent 2 }}
+{{- end -}}
+{{- else if and .claim ($all.archive).enabled (eq (toString .claim) (toString ($all.backup).existingClaim)) -}}
+{{- $keys := list "kubernetes.io/hostname" -}}
+podAffinity:
+  {{- include "dunlin.preferences" (dict "root" .root "component" "archive" "keys" $keys) | nindent 2 }}
+{{- end -}}
+{{- end -}}
+
+{{/* A preference about the pods of `component` for each of the topology `keys`. */}}
+{{- define "dunlin.preferences" -}}
+preferredDuringSchedulingIgnoredDuringExecution:
+  {{- range .keys }}
+  - weight: 100
+    podAffinityTerm:
+      topologyKey: {{ . }}
+      labelSelector:
+        matchLabels:
+          {{- include "dunlin.selector" $.root | nindent 10 }}
+          app.kubernetes.io/component: {{ $.component }}
+  {{- end }}
+{{- end -}}
+
+{{/*
 How many pods `shard` gets. Pods that end together still count as voters and keepers. So when cluster.replicas is lowered, the pods stay until the
 control plane has removed their nodes and shrinks the StatefulSet. If it cannot do that, a step that ends half of the voters is refused.
 */}}

@@ -10,6 +10,11 @@
 {{- (.Values.sentinel).port | default 26379 | int -}}
 {{- end -}}
 
+{{/* The port that serves only /active; empty if there is none. */}}
+{{- define "dunlin.activePort" -}}
+{{- if (.Values.activeCheck).enabled }}{{ .Values.activeCheck.port | default 8081 | int }}{{ end -}}
+{{- end -}}
+
 {{/* NodePort or LoadBalancer; empty without access from outside. */}}
 {{- define "dunlin.externalType" -}}
 {{- if (.Values.external).enabled }}{{ .Values.external.type | default "NodePort" }}{{ end -}}
@@ -22,7 +27,7 @@
 {{- end -}}
 
 {{- define "dunlin.nodePortBase" -}}
-{{- .Values.external.nodePortBase | default 31000 | int -}}
+{{- (.Values.external).nodePortBase | default 31000 | int -}}
 {{- end -}}
 
 {{/* Where cluster clients start. The release's own Service will not do for one shard, because a primary port looks standalone. */}}
@@ -146,6 +151,9 @@ spec:
 {{- fail (printf "The %s port %d has another use: change port, probes.port or sentinel.port." $name (int $port)) -}}
 {{- end -}}
 {{- $used = append $used (int $port) -}}
+{{- end -}}
+{{- if has (include "dunlin.activePort" . | int) $used -}}
+{{- fail (printf "The port %s has another use: change activeCheck.port." (include "dunlin.activePort" .)) -}}
 {{- end -}}
 {{- $type := include "dunlin.externalType" . -}}
 {{- if and (eq $type "LoadBalancer") (not .Values.external.domain) -}}

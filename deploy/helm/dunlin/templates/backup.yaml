@@ -1,6 +1,6 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
 {{- $backup := .Values.backup | default dict }}
-{{- $caSecret := ($backup.s3).caSecret }}
+{{- $store := dict "root" . "claim" $backup.existingClaim "secret" ($backup.s3).caSecret }}
 {{- if and (.Values.restore).backup (.Values.import).args }}
 {{- fail "restore.backup and import.args would write at the same time: set one of them." }}
 {{- end }}
@@ -28,40 +28,38 @@ automountServiceAccountToken: false
 {{- if $backup.schedule }}
 {{- $args := list (include "dunlin.backupPlace" .) (printf "--keep=%d" (dig "keep" 7 $backup | int)) (printf "--keep-days=%d" (int $backup.keepDays)) }}
 ---
-apiVersion: batch/v1
-kind: CronJob
-metadata:
-  name: {{ include "dunlin.fullname" . }}-backup
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "dunlin.labels" . | nindent 4 }}
-    app.kubernetes.io/component: backup
-spec:
-  schedule: {{ $backup.schedule | quote }}
-  concurrencyPolicy: Forbid
-  jobTemplate:
-    spec:
-      backoffLimit: 2
-      # A pod that never starts must not hold up all later backups.
-      activeDeadlineSeconds: 43200
-      template:
-        {{- include "dunlin.dataPod" (dict "root" . "command" "backup" "args" $args "claim" $backup.existingClaim "secret" $caSecret) | nindent 8 }}
+{{ include "dunlin.dataCronJob" (merge (dict "command" "backup" "args" $args "schedule" $backup.schedule) $store) }}
 {{- end }}
 {{- with (.Values.restore).backup }}
 {{- $from := printf "%s/%s" (include "dunlin.backupPlace" $) . | trimSuffix "/newest" }}
+{{- $args := prepend ($.Values.restore.args | default list) $from }}
 ---
-{{ include "dunlin.dataJob" (dict "root" $ "command" "restore" "args" (prepend ($.Values.restore.args | default list) $from) "claim" $backup.existingClaim "secret" $caSecret) }}
+{{ include "dunlin.dataJob" (merge (dict "command" "restore" "args" $args) $store) }}
 {{- end }}
 {{- if (.Values.archive).enabled }}
 {{- $archive := .Values.archive }}
-{{- $args := list (printf "%s/archive" (include "dunlin.backupPlace" .)) (printf "--keep-days=%v" ($archive.keepDays | default 7)) (printf "--base-hours=%v" ($archive.baseHours | default 6)) }}
+{{- $args := list (include "dunlin.archivePlace" .) (printf "--keep-days=%v" ($archive.keepDays | default 7)) (printf "--base-hours=%v" ($archive.baseHours | default 6)) }}
+{{- $args = concat $args ($archive.args | default list) }}
+{{- $pod := dict "command" "archive" "args" $args "values" $archive "readiness" "ready" }}
 ---
-{{ include "dunlin.dataDeployment" (dict "root" . "command" "archive" "args" $args "pods" $archive.pods "claim" $backup.existingClaim "secret" $caSecret) }}
+{{ include "dunlin.dataDeployment" (merge $pod $store) }}
+{{- with ($archive.rehearsal).schedule }}
+{{- $args := prepend ($archive.rehearsal.args | default list) (include "dunlin.archivePlace" $) }}
+{{- $pod := dict "command" "rehearse" "component" "rehearsal" "args" $args "schedule" . }}
+---
+{{ include "dunlin.dataCronJob" (merge $pod $store) }}
+{{- end }}
+{{- else if ((.Values.archive).rehearsal).schedule }}
+{{- fail "A rehearsal restores the archive: set archive.enabled=true, or remove archive.rehearsal.schedule." }}
 {{- end }}
 {{- with (.Values.restore).toTime }}
-{{- $args := concat (list (printf "%s/archive" (include "dunlin.backupPlace" $)) (printf "--to-time=%s" .)) ($.Values.restore.args | default list) }}
+{{- $from := include "dunlin.archivePlace" $ }}
+{{- with $.Values.restore.archiveDirectory }}
+{{- $from = printf "%s/%s" (include "dunlin.backupPlace" $) . }}
+{{- end }}
+{{- $args := concat (list $from (printf "--to-time=%s" .)) ($.Values.restore.args | default list) }}
 ---
-{{ include "dunlin.dataJob" (dict "root" $ "command" "restore" "args" $args "claim" $backup.existingClaim "secret" $caSecret) }}
+{{ include "dunlin.dataJob" (merge (dict "command" "restore" "args" $args) $store) }}
 {{- end }}
 {{- with (.Values.import).args }}
 ---

@@ -22,9 +22,16 @@ spec:
   template:
     metadata:
       labels:
+        {{- with .Values.controlPlane.podLabels }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
         {{- include "dunlin.selector" . | nindent 8 }}
         app.kubernetes.io/part-of: dunlin
         app.kubernetes.io/component: control-plane
+      {{- with .Values.controlPlane.podAnnotations }}
+      annotations:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
     spec:
       serviceAccountName: {{ include "dunlin.controlAccount" . | default (include "dunlin.serviceAccountName" .) }}
       automountServiceAccountToken: {{ include "dunlin.controlAccount" . | not | not }}

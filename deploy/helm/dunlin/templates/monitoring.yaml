@@ -46,6 +46,10 @@ spec:
         - action: replace
           sourceLabels: [__meta_kubernetes_pod_name]
           targetLabel: instance
+        - action: replace
+          sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_component]
+          regex: (archive|standby)
+          targetLabel: component
 {{- end }}
 {{- if ($metrics.rules).enabled }}
 {{- if not ($metrics.serviceMonitor).enabled }}

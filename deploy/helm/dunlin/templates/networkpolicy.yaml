@@ -63,6 +63,11 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
     {{- end }}
+    {{- if include "dunlin.activePort" . }}
+    - ports:
+        - protocol: TCP
+          port: active
+    {{- end }}
     {{- with $monitors }}
     - from:
         {{- toYaml . | nindent 8 }}
@@ -70,6 +75,31 @@ spec:
         - protocol: TCP
           port: http
     {{- end }}
+{{- if or (.Values.archive).enabled (.Values.standby).from }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ include "dunlin.fullname" . }}-followers
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "dunlin.labels" . | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels:
+      {{- include "dunlin.selector" . | nindent 6 }}
+    matchExpressions:
+      - {key: app.kubernetes.io/component, operator: In, values: [archive, standby]}
+  policyTypes: [Ingress]
+  {{- with $monitors }}
+  ingress:
+    - from:
+        {{- toYaml . | nindent 8 }}
+      ports:
+        - protocol: TCP
+          port: http
+  {{- end }}
+{{- end }}
 {{- if .Values.controlPlane.enabled }}
 ---
 apiVersion: networking.k8s.io/v1

@@ -131,6 +131,10 @@ spec:
               containerPort: {{ add .Values.port 10000 }}
             - name: http
               containerPort: {{ include "dunlin.httpPort" . }}
+            {{- with include "dunlin.activePort" . }}
+            - name: active
+              containerPort: {{ . }}
+            {{- end }}
             {{- range $use, $port := include "dunlin.furtherPorts" . | fromJson }}
             - name: {{ $use }}
               containerPort: {{ int $port }}

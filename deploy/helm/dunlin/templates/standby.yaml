@@ -7,8 +7,11 @@
 {{- $link := prepend ($standby.linkArgs | default list) (printf "--from=%s" $standby.from) }}
 {{- $args := concat (list "follow") $link (ternary (list "--active") list ($standby.active | default false)) ($standby.args | default list) }}
 {{- $options := concat (list (include "dunlin.seedArg" .)) (include "dunlin.loginArgs" . | fromYamlArray) $link }}
+{{- $pod := dict "root" . "command" "standby" "args" $args "values" $standby "link" $standby.existingSecret }}
+{{- /* `helm --wait` must succeed while the other region does not exist yet, or is lost. */}}
+{{- $readiness := empty $standby.readyNeedsPartner | ternary "live" "ready" }}
 ---
-{{ include "dunlin.dataDeployment" (dict "root" . "command" "standby" "args" $args "pods" $standby.pods "link" $standby.existingSecret "options" $options "noStore" true) }}
+{{ include "dunlin.dataDeployment" (merge $pod (dict "options" $options "noStore" true "readiness" $readiness)) }}
 {{- if $standby.rejoin }}
 {{- $backup := .Values.backup | default dict }}
 {{- $args := concat (list "rejoin" "--yes" (printf "--save=%s/rejoin" (include "dunlin.backupPlace" .))) $link }}
