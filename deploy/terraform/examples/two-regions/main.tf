@@ -37,10 +37,12 @@ module "east" {
 
   extra_values = [
     templatefile("${path.module}/values.yaml.tftpl", {
-      host       = var.east.host
-      backup_url = var.east.backup_url
-      other_host = var.west.host
-      active     = true
+      host              = var.east.host
+      backup_url        = var.east.backup_url
+      backup_region     = var.east.backup_region
+      archive_directory = var.east.archive_directory
+      other_host        = var.west.host
+      active            = true
     })
   ]
 }
@@ -57,10 +59,12 @@ module "west" {
 
   extra_values = [
     templatefile("${path.module}/values.yaml.tftpl", {
-      host       = var.west.host
-      backup_url = var.west.backup_url
-      other_host = var.east.host
-      active     = false
+      host              = var.west.host
+      backup_url        = var.west.backup_url
+      backup_region     = var.west.backup_region
+      archive_directory = var.west.archive_directory
+      other_host        = var.east.host
+      active            = false
     })
   ]
 }

@@ -5,11 +5,23 @@ variable "image" {
 }
 
 variable "east" {
-  description = "The region that is active at first: its context in the kubeconfig, a name that leads to its machines, and its s3://BUCKET/PREFIX."
-  type        = object({ context = string, host = string, backup_url = string })
+  description = "The region that is active at first. README.md describes the fields."
+  type = object({
+    context           = string
+    host              = string
+    backup_url        = string
+    backup_region     = optional(string, "us-east-1")
+    archive_directory = optional(string, "archive")
+  })
 }
 
 variable "west" {
   description = "The same for the region of the standby."
-  type        = object({ context = string, host = string, backup_url = string })
+  type = object({
+    context           = string
+    host              = string
+    backup_url        = string
+    backup_region     = optional(string, "us-east-1")
+    archive_directory = optional(string, "archive")
+  })
 }

@@ -10,6 +10,8 @@ import com.bertramlabs.plugins.hcl4j.HCLParserException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -157,6 +159,8 @@ class TerraformTest {
                 Files.readString(MODULE.resolve("examples/two-regions/values.yaml.tftpl"))
                         .replace("${active}", "true")
                         .replace("${backup_url}", "s3://safe")
+                        .replace("${backup_region}", "us-west-2")
+                        .replace("${archive_directory}", "archive")
                         .replaceAll("\\$\\{(other_)?host}", "example.com");
 
         Chart chart =
@@ -169,7 +173,11 @@ class TerraformTest {
                 .contains(
                         "Deployment dunlin-standby",
                         "Deployment dunlin-archive",
+                        "CronJob dunlin-rehearsal",
                         "Service dunlin-external");
+        var archiver = chart.named(Deployment.class, "dunlin-archive").getSpec().getTemplate();
+        assertThat(archiver.getSpec().getContainers().getFirst().getEnv())
+                .contains(new EnvVar("AWS_REGION", "us-west-2", null));
     }
 
     private HelmTemplate helmWith(Map<String, Object> values) throws IOException {
