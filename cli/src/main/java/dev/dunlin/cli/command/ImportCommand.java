@@ -158,7 +158,7 @@ final class ImportCommand implements Callable<Integer> {
 
     private List<String> sources() {
         return source.address != null
-                ? List.of(source.address)
+                ? DataOptions.addresses(source.address)
                 : files.stream().map(Path::toString).toList();
     }
 

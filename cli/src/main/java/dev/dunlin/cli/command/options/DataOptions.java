@@ -109,7 +109,7 @@ public final class DataOptions extends LocalOptions {
         return run.open().add(new Servers(seeds, login, Duration.ofSeconds(waitSeconds)));
     }
 
-    static List<String> addresses(String list) {
+    public static List<String> addresses(String list) {
         return List.of(list.split(",", -1));
     }
 

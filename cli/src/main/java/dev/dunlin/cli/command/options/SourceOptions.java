@@ -10,7 +10,7 @@ public final class SourceOptions {
     @Option(
             names = "--from",
             paramLabel = "HOST:PORT",
-            description = "A running server, or any node of a running cluster.")
+            description = "A running server, or any nodes of a running cluster, with commas.")
     public @Nullable String address;
 
     @Option(
