@@ -6,7 +6,7 @@ groups:
     rules:
       - alert: DunlinDown
         expr: |-
-          up{job=~".*dunlin.*"} == 0
+          up{job=~".*dunlin.*",component!~"archive|standby"} == 0
         for: 2m
         labels:
           severity: critical
@@ -289,6 +289,71 @@ groups:
         annotations:
           summary: "The archive of {{ $labels.job }} lags by more than a minute"
           description: "See that clusterctl archive runs, and read its warnings. If the archive is no longer wanted: clusterctl archive --end."
+      - alert: DunlinFollowerFailing
+        expr: |-
+          max by (namespace, job, follower) (dunlin_reported_errors{job=~".*dunlin.*"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The {{ $labels.follower }} follower of {{ $labels.job }} has a lasting error"
+          description: "clusterctl check names the cause."
+      - alert: DunlinFollowerNotReady
+        expr: |-
+          dunlin_follower_ready{job=~".*dunlin.*"} == 0
+          or up{job=~".*dunlin.*",component=~"archive|standby"} == 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The follower {{ $labels.instance }} does not work"
+          description: "Its /ready and its log name the cause, also if it cannot log in to any node."
+      - alert: DunlinFollowerCertificateExpiring
+        expr: |-
+          dunlin_follower_certificate_expiry_timestamp_seconds{job=~".*dunlin.*"} - time() < 7 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The follower {{ $labels.instance }} has a certificate that expires within 7 days"
+          description: "Replace its files. The follower reads them again by itself."
+      - alert: DunlinArchiveEmpty
+        expr: |-
+          max by (namespace, job) (dunlin_archive_empty{job=~".*dunlin.*"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The archive of {{ $labels.job }} has no time that can be restored"
+          description: "Unless its first base backup is still running, clusterctl check names the cause."
+      - alert: DunlinArchiveDamaged
+        expr: |-
+          max by (namespace, job) (dunlin_archive_damaged{job=~".*dunlin.*"}) > 0
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The archive of {{ $labels.job }} has missing or damaged objects"
+          description: "clusterctl check names them. Find out what else changes the store."
+      - alert: DunlinRehearsalFailed
+        expr: |-
+          max by (namespace, job) (dunlin_rehearsal_failed_timestamp_seconds{job=~".*dunlin.*"})
+          > max by (namespace, job) (dunlin_rehearsal_passed_timestamp_seconds{job=~".*dunlin.*"})
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The last rehearsal of a restore of {{ $labels.job }} has failed"
+          description: "clusterctl check names the cause. Fix it, and run clusterctl rehearse again."
+      - alert: DunlinStandbyMissing
+        expr: |-
+          max by (namespace, job) (dunlin_standby_missing{job=~".*dunlin.*"}) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "No standby gets the writes of {{ $labels.job }}"
+          description: "Start a follower, or rejoin the other cluster. If none is wanted: clusterctl standby end."
       - alert: DunlinStandbyLagging
         expr: max by (namespace, job) (dunlin_standby_lag_seconds{job=~".*dunlin.*"}) > 10
         for: 2m

@@ -374,3 +374,69 @@ tests:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 20m
         exp_samples: [{labels: '{alertname="DunlinClusterDemoted",job="dunlin-bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_reported_errors{job="dunlin-bad"}', values: 1+0x20}
+      - {series: 'dunlin_reported_errors{job="dunlin-good"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinFollowerFailing",job="dunlin-bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_follower_ready{job="dunlin-bad"}', values: 0+0x20}
+      - {series: 'dunlin_follower_ready{job="dunlin-good"}', values: 1+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinFollowerNotReady",job="dunlin-bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_follower_certificate_expiry_timestamp_seconds{job="dunlin-bad"}', values: 500000+0x20}
+      - {series: 'dunlin_follower_certificate_expiry_timestamp_seconds{job="dunlin-good"}', values: 700000+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinFollowerCertificateExpiring",job="dunlin-bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_archive_empty{job="dunlin-bad"}', values: 1+0x20}
+      - {series: 'dunlin_archive_empty{job="dunlin-good"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinArchiveEmpty",job="dunlin-bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_archive_damaged{job="dunlin-bad"}', values: 1+0x20}
+      - {series: 'dunlin_archive_damaged{job="dunlin-good"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinArchiveDamaged",job="dunlin-bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_rehearsal_failed_timestamp_seconds{job="dunlin-bad"}', values: 50+0x20}
+      - {series: 'dunlin_rehearsal_failed_timestamp_seconds{job="dunlin-good"}', values: 50+0x20}
+      - {series: 'dunlin_rehearsal_passed_timestamp_seconds{job="dunlin-bad"}', values: 0+0x20}
+      - {series: 'dunlin_rehearsal_passed_timestamp_seconds{job="dunlin-good"}', values: 60+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinRehearsalFailed",job="dunlin-bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_standby_missing{job="dunlin-bad"}', values: 1+0x20}
+      - {series: 'dunlin_standby_missing{job="dunlin-good"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinStandbyMissing",job="dunlin-bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="dunlin-bad",component="archive"}', values: 0+0x20}
+      - {series: 'up{job="dunlin-good",component="archive"}', values: 1+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinFollowerNotReady",job="dunlin-bad"}', value: 1}]

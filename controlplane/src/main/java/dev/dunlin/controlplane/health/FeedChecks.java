@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.health;
 
 import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.service.ServiceReport;
 import dev.dunlin.controlplane.health.Finding.Check;
 import dev.dunlin.controlplane.health.Finding.Severity;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -42,7 +43,9 @@ final class FeedChecks {
                             "cluster",
                             "it may lack the writes of its source's last "
                                     + feed.lagMs() / 1000
-                                    + " seconds",
+                                    + " seconds"
+                                    + ServiceChecks.lastSign(
+                                            snapshot, ServiceReport.Service.STANDBY),
                             FOLLOW));
         }
         if (feed.incompleteSlots() > 0) {
@@ -52,7 +55,9 @@ final class FeedChecks {
                             Severity.WARN,
                             "cluster",
                             feed.incompleteSlots()
-                                    + " slots of this standby are not copied yet, and clients get LOADING there",
+                                    + " slots of this standby are not copied yet, and clients get LOADING there"
+                                    + ServiceChecks.lastSign(
+                                            snapshot, ServiceReport.Service.STANDBY),
                             FOLLOW));
         }
         if (feed.archiveLagMs() > ARCHIVE_LAG_MS_MAX) {
@@ -61,7 +66,11 @@ final class FeedChecks {
                             Check.ARCHIVE_LAGGING,
                             Severity.WARN,
                             "cluster",
-                            "the archive lacks the last " + feed.archiveLagMs() / 1000 + " seconds",
+                            "the archive lacks the last "
+                                    + feed.archiveLagMs() / 1000
+                                    + " seconds"
+                                    + ServiceChecks.lastSign(
+                                            snapshot, ServiceReport.Service.ARCHIVE),
                             Remedy.clusterctl("archive", "PLACE")
                                     .noting(
                                             "if that is running, its warnings name the cause; archive --end turns this check off")));

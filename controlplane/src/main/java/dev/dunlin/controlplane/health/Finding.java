@@ -77,7 +77,14 @@ public record Finding(
         MAJORITY_AT_RISK,
         DATA_SET_ASIDE,
         LOST_NODE_RETURNED,
-        LOST_NODE_MISSING;
+        LOST_NODE_MISSING,
+        FOLLOWER_FAILING,
+        STANDBY_MISSING,
+        ARCHIVE_EMPTY,
+        ARCHIVE_DAMAGED,
+        ARCHIVE_STORE_LIMITED,
+        REHEARSAL_FAILED,
+        REHEARSAL_PASSED;
 
         private int rank() {
             return switch (this) {

@@ -50,6 +50,7 @@ public final class HealthChecks {
     public static List<Finding> run(ClusterSnapshot snapshot, boolean moving) {
         return run(snapshot, new Inventory(snapshot), moving).stream()
                 .filter(finding -> finding.check() != Check.LOST_NODE_MISSING)
+                .filter(finding -> finding.check() != Check.REHEARSAL_PASSED)
                 .toList();
     }
 
@@ -75,6 +76,7 @@ public final class HealthChecks {
         checks.findings.addAll(PlaceChecks.warnings(snapshot));
         checks.findings.addAll(NextFailureChecks.run(snapshot));
         checks.findings.addAll(CopyChecks.run(inventory));
+        checks.findings.addAll(ServiceChecks.run(snapshot));
         checks.findings.sort(Finding.ORDER);
         return List.copyOf(checks.findings);
     }

@@ -8,7 +8,6 @@ import dev.dunlin.base.service.ServiceStatus;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.config.TextFiles;
-import dev.dunlin.store.keyspace.FeedData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,9 +62,9 @@ public final class ServiceReports {
 
     /// @param owner whether this node is a primary with slots
     /// @param readers how many followers read its log
-    public Facts facts(FeedData data, boolean owner, int readers) {
+    public Facts facts(FeedStatus feed, boolean owner, int readers) {
         ServiceStatus status = status();
-        FeedStatus feed = FeedStatus.of(data.state(), data.position(), status.nowMs());
+
         return new Facts(
                 status,
                 owner && status.lacksStandby(feed, readers),

@@ -216,6 +216,7 @@ final class NodeMetrics {
         page.gauge("dunlin_backup_last_success_timestamp_seconds", backups.last().madeSeconds(), "When the last whole backup was made; 0 for never.");
         page.gauge("dunlin_backup_last_failure_timestamp_seconds", backups.last().failedSeconds(), "When a backup failed after that; 0 if none did.");
         page.gauge("dunlin_backup_max_age_seconds", backups.ageMaxSeconds(), "The directive cluster-backup-max-age.");
+        ServiceMetrics.write(page, backups.services());
         FeedStatus feed = membership.feed();
         page.gauge("dunlin_standby", feed.role() == Pairing.Role.STANDBY, "Whether this node's cluster is a standby.");
         page.gauge("dunlin_standby_demoted", feed.role() == Pairing.Role.DEMOTED, "Whether this node's cluster was active, and neither accepts writes nor follows.");

@@ -8,6 +8,7 @@ import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.node.backup.HoldState;
+import dev.dunlin.node.backup.ServiceReports;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +100,8 @@ public interface InfoFacts {
             int ageMaxSeconds,
             HoldState held,
             CopyAge age,
-            Map<String, String> copies) {
+            Map<String, String> copies,
+            ServiceReports.Facts services) {
         public SlotHold hold() {
             return held.hold();
         }

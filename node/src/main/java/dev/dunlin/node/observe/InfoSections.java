@@ -123,6 +123,7 @@ public final class InfoSections {
                 .field(CopyAge.TIME_FIELD, backups.age().timeMs())
                 .field(CopyAge.FROM_FILES_FIELD, backups.age().fromFiles());
         backups.copies().forEach(text::field);
+        backups.services().fields().forEach(text::field);
     }
 
     private static void server(InfoText text, InfoFacts.Server server) {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The chart's dashboard and alert rules, judged by promtool and by started nodes. The control plane's tests check its metrics.
+/// `FollowerServiceTest` checks those of followers.
 class DashboardAndAlertsTest {
     private static final Path ALERTS = Path.of("../deploy/helm/dunlin/files/alerts.yaml");
     private static final Path DASHBOARD = ALERTS.resolveSibling("dashboard.json");
@@ -81,7 +82,7 @@ class DashboardAndAlertsTest {
             for (Path file : List.of(ALERTS, DASHBOARD)) {
                 assertThat(
                                 found(
-                                        "\\b(?!dunlin_controlplane_)((?:redis|dunlin|process)_\\w+)",
+                                        "\\b(?!dunlin_controlplane_|dunlin_follower_)((?:redis|dunlin|process)_\\w+)",
                                         Files.readString(file)))
                         .isNotEmpty()
                         .isSubsetOf(exported);

@@ -41,7 +41,9 @@ final class ReferencePage {
                                                                 "*$1*"),
                                                 alert.group(5))));
         page.append(
-                "\n## Metrics\n\nThe control plane has [its own](control-plane.md#probes-and-metrics).\n\n| Metric | Meaning |\n|---|---|\n");
+                "\n## Metrics\n\nThe control plane has [its own](control-plane.md#probes-and-metrics),"
+                        + " and so have [followers](followers.md#probes-and-metrics)."
+                        + "\n\n| Metric | Meaning |\n|---|---|\n");
         var meanings = new TreeMap<String, String>();
         METRIC.matcher(scrapes)
                 .results()

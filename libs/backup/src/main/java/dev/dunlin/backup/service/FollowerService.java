@@ -63,17 +63,15 @@ public final class FollowerService {
         return new FollowerService(Service.STANDBY, Map.of("own", own, "other", other), progress);
     }
 
-    /// Makes the nodes forget what archivers have reported. Nodes of earlier releases refuse that, and have no reports.
+    /// Makes the nodes forget the reports about the archive. Nodes of earlier releases refuse that, and have none.
     public static void endArchive(Servers cluster) {
-        var _ =
-                ReportLinks.sendOnce(
-                        cluster,
-                        new ServiceReport(
-                                Service.ARCHIVE,
-                                "",
-                                State.ENDED,
-                                List.of(),
-                                ServiceReport.Result.NONE));
+        for (Service ended : List.of(Service.ARCHIVE, Service.REHEARSAL)) {
+            var _ =
+                    ReportLinks.sendOnce(
+                            cluster,
+                            new ServiceReport(
+                                    ended, "", State.ENDED, List.of(), ServiceReport.Result.NONE));
+        }
     }
 
     /// Containers set HOSTNAME, and so do the systemd units. The JDK would ask DNS, which can hang.

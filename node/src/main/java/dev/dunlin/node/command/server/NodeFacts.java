@@ -8,6 +8,7 @@ import dev.dunlin.clusterbus.engine.membership.Membership;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.acl.Denial;
 import dev.dunlin.node.acl.User;
+import dev.dunlin.node.backup.ServiceReports;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.ClientPerspective;
@@ -423,12 +424,9 @@ public final class NodeFacts implements InfoFacts {
                                 services.dataTime().age(),
                                 member == null
                                         ? Map.of()
-                                        : services.knownCopies().fields(member.view())),
-                        FeedStatus.of(
-                                ctx.keyspace().feed().state(),
-                                ctx.keyspace().feed().position(),
-                                services.exactTime().toEpochMilli(),
-                                settings.get(Directives.STANDBY_ASK_PARTNER)))
+                                        : services.knownCopies().fields(member.view()),
+                                serviceFacts(member)),
+                        feedStatus())
                 : null;
     }
 
@@ -460,5 +458,19 @@ public final class NodeFacts implements InfoFacts {
             sum += Math.max(0, Entry.expireAtMs(ctx.entry(ref)) - ctx.unixMs());
         }
         return samples == 0 ? 0 : sum / samples;
+    }
+
+    private FeedStatus feedStatus() {
+        return FeedStatus.of(
+                ctx.keyspace().feed().state(),
+                ctx.keyspace().feed().position(),
+                services.exactTime().toEpochMilli(),
+                settings.get(Directives.STANDBY_ASK_PARTNER));
+    }
+
+    private ServiceReports.Facts serviceFacts(@Nullable ClusterMember member) {
+        boolean owner = member != null && !member.view().me().slots().isEmpty();
+        int readers = services.replication().asPrimary().acks().followers();
+        return services.serviceReports().facts(feedStatus(), owner, readers);
     }
 }

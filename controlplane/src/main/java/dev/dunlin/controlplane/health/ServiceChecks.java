@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.health;
+
+import dev.dunlin.base.service.Problem;
+import dev.dunlin.base.service.ReceivedReport;
+import dev.dunlin.base.service.ServiceReport;
+import dev.dunlin.base.service.ServiceReport.Service;
+import dev.dunlin.base.service.ServiceStatus;
+import dev.dunlin.controlplane.health.Finding.Check;
+import dev.dunlin.controlplane.health.Finding.Severity;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/// Turns what followers and rehearsals have reported into findings (ADR 74).
+///
+/// A reported next step is only a note. It never becomes the command of a remedy, because a user with few rights can
+/// send a report.
+final class ServiceChecks {
+    private ServiceChecks() {}
+
+    static List<Finding> run(ClusterSnapshot snapshot) {
+        ServiceStatus status = ServiceStatus.of(infos(snapshot));
+        List<Finding> findings = new ArrayList<>();
+        for (Service service : List.of(Service.ARCHIVE, Service.STANDBY)) {
+            for (ServiceReport report : status.current(service)) {
+                report.problems().forEach(problem -> findings.add(finding(report, problem)));
+            }
+        }
+        FeedSummary feed = FeedSummary.of(snapshot);
+        // Without a primary that answers, the archive's lag is unknown.
+        if (!feed.roles().isEmpty() && status.hasEmptyArchive(feed.archiveLagMs())) {
+            findings.add(
+                    new Finding(
+                            Check.ARCHIVE_EMPTY,
+                            Severity.WARN,
+                            "cluster",
+                            "the archive has no time that can be restored"
+                                    + lastSign(snapshot, Service.ARCHIVE),
+                            Remedy.clusterctl("archive", "PLACE")
+                                    .noting(
+                                            "unless its first base backup is still running;"
+                                                    + " archive --end turns this check off")));
+        }
+        if (infos(snapshot).stream()
+                .anyMatch(info -> info.containsKey(ServiceStatus.STANDBY_MISSING_FIELD))) {
+            findings.add(
+                    new Finding(
+                            Check.STANDBY_MISSING,
+                            Severity.WARN,
+                            "cluster",
+                            "no standby gets the writes of this active cluster"
+                                    + lastSign(snapshot, Service.STANDBY),
+                            Remedy.clusterctl("standby status --from", "HOST:PORT")
+                                    .noting(
+                                            "start a follower, or rejoin the other cluster;"
+                                                    + " standby end turns this check off")));
+        }
+        status.newest(Service.REHEARSAL).map(ServiceChecks::rehearsal).ifPresent(findings::add);
+        return findings;
+    }
+
+    /// {@return the cause to append to a finding about a lag; may be empty} It outlasts the follower that reported it.
+    static String lastSign(ClusterSnapshot snapshot, Service service) {
+        ServiceStatus status = ServiceStatus.of(infos(snapshot));
+        ReceivedReport last = status.newest(service).orElse(null);
+        if (last == null
+                || status.current(service).stream().anyMatch(each -> each.state().isRunning())) {
+            return "";
+        }
+        return (last.report().state().isRunning()
+                        ? "; its follower has not reported since "
+                        : "; its follower exited at ")
+                + time(last.receivedMs())
+                + last.report().problems().stream()
+                        .filter(problem -> problem.kind() == Problem.Kind.ERROR)
+                        .findFirst()
+                        .map(problem -> ": " + problem.what())
+                        .orElse("");
+    }
+
+    private static Finding finding(ServiceReport report, Problem problem) {
+        Check check =
+                switch (problem.kind()) {
+                    case ERROR -> Check.FOLLOWER_FAILING;
+                    case DAMAGE -> Check.ARCHIVE_DAMAGED;
+                    case LIMIT -> Check.ARCHIVE_STORE_LIMITED;
+                };
+        return new Finding(
+                check,
+                problem.kind() == Problem.Kind.LIMIT ? Severity.INFO : Severity.WARN,
+                report.service().word()
+                        + " follower "
+                        + report.process()
+                        + " ("
+                        + report.state().word()
+                        + ")",
+                problem.what(),
+                Remedy.NONE.noting(problem.next()));
+    }
+
+    private static Finding rehearsal(ReceivedReport last) {
+        String subject = "the rehearsal of " + time(last.receivedMs());
+        if (!last.report().problems().isEmpty()) {
+            Problem cause = last.report().problems().getFirst();
+            return new Finding(
+                    Check.REHEARSAL_FAILED,
+                    Severity.WARN,
+                    "archive",
+                    subject + " failed: " + cause.what(),
+                    Remedy.clusterctl("rehearse PLACE --seed HOST:PORT").noting(cause.next()));
+        }
+        ServiceReport.Result result = last.report().result();
+        return new Finding(
+                Check.REHEARSAL_PASSED,
+                Severity.INFO,
+                "archive",
+                String.format(
+                        Locale.ROOT,
+                        "%s restored %d keys as of %s in %.1f s",
+                        subject,
+                        result.keys(),
+                        time(result.restoredMs()),
+                        result.durationMs() / 1e3),
+                Remedy.NONE);
+    }
+
+    private static List<Map<String, String>> infos(ClusterSnapshot snapshot) {
+        return snapshot.topology().nodes().stream().map(snapshot::infoOf).toList();
+    }
+
+    private static Instant time(long unixMs) {
+        return Instant.ofEpochSecond(unixMs / 1000);
+    }
+}
