@@ -84,7 +84,7 @@ final class OldCopies {
         if (scheduled || now == null || keyspace.moving().slots().isEmpty()) {
             return;
         }
-        SlotSet idle = keyspace.moving().slots().minus(inUse.get());
+        SlotSet idle = keyspace.moving().slots().minus(inUse.get()).minus(awaitingOwner(now));
         var settled = SlotSet.builder();
         for (int slot = idle.next(0); slot >= 0 && !scheduled; slot = idle.next(slot + 1)) {
             if (now.isMine(slot) || keyspace.slotSize(slot) == 0) {
@@ -95,6 +95,24 @@ final class OldCopies {
             }
         }
         become(keyspace.moving().slots().minus(settled.build()));
+    }
+
+    /// {@return the slots of handovers in the change feed whose owner the shard's record has not decided yet}
+    ///
+    /// They stay migrating even without keys. Otherwise the feed would forget the handover before the mark that takes
+    /// them, and followers would copy them again.
+    private SlotSet awaitingOwner(ClusterView now) {
+        var undecided = SlotSet.builder();
+        keyspace.feed()
+                .state()
+                .handedOver()
+                .forEach(slot -> {
+                    boolean served = now.isMine(slot) && now.inSync().mayServe(slot);
+                    if (!served && !now.inSync().mayDelete(slot)) {
+                        undecided.add(slot);
+                    }
+                });
+        return undecided.build();
     }
 
     private void delete(int slot, SlotSet.Builder settled) {
