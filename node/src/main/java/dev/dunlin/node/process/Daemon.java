@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.process;
 
+import dev.dunlin.formats.memory.CBytes;
 import dev.dunlin.formats.memory.CLibrary;
 import dev.dunlin.node.config.ProcessDirectives;
 import dev.dunlin.node.config.Settings;
-import dev.dunlin.store.offheap.CBytes;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.process;
 
+import dev.dunlin.formats.memory.UnixDatagrams;
 import dev.dunlin.node.config.ProcessDirectives;
 import dev.dunlin.node.config.Settings;
 import java.util.List;

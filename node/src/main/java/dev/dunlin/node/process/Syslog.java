@@ -2,6 +2,7 @@
 package dev.dunlin.node.process;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import dev.dunlin.formats.memory.UnixDatagrams;
 import dev.dunlin.node.config.ProcessDirectives;
 import dev.dunlin.node.config.Settings;
 import java.time.Instant;

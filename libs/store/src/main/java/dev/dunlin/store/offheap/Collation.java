@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.store.offheap;
 
+import dev.dunlin.formats.memory.CBytes;
 import dev.dunlin.formats.memory.CLibrary;
 import java.util.Optional;
 

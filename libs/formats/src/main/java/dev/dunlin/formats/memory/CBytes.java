@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.store.offheap;
+package dev.dunlin.formats.memory;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.formats.memory.Memory;
 import java.lang.foreign.Arena;
 
 /// Bytes for a function of the C library. A zero follows them, so they are a C string too.

@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.node.process;
+package dev.dunlin.formats.memory;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.formats.memory.CLibrary;
-import dev.dunlin.store.offheap.CBytes;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /// Sends datagrams to Unix sockets of Linux, where syslog and systemd listen. The JDK has only stream sockets of that family.
 ///
 /// Thread: stateless.
-final class UnixDatagrams {
+public final class UnixDatagrams {
     private static final CLibrary.Function SOCKET = CLibrary.function("socket");
     private static final CLibrary.Function SET_OPTION = CLibrary.function("setsockopt");
     private static final CLibrary.Function SEND_TO = CLibrary.function("sendto");
@@ -28,7 +26,7 @@ final class UnixDatagrams {
     ///
     /// @param name a path, or `@` and an abstract name
     /// @param waitMs how long to wait while the receiver's queue is full
-    static boolean send(String name, String message, long waitMs) {
+    public static boolean send(String name, String message, long waitMs) {
         byte[] path = (name.startsWith("@") ? "\0" + name.substring(1) : name).getBytes(UTF_8);
         byte[] address = struct(Short.BYTES + path.length).putShort(AF_UNIX).put(path).array();
         byte[] time =
