@@ -51,6 +51,11 @@ public final class DataOptions extends LocalOptions {
     /// It is kept, so that a password is asked for only once.
     private @Nullable Access access;
 
+    /// {@return whether the command line names a cluster}
+    public boolean isNamed() {
+        return seed != null || directory != null;
+    }
+
     public Servers servers(Session session, DataRun run) throws IOException {
         Access nodes = access(session, run);
         return servers(nodes.seeds(), nodes.login(), run);
