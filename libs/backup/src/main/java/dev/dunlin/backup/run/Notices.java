@@ -94,6 +94,11 @@ public final class Notices {
         rules.clear(name).ifPresent(problem -> repeated("resolved: " + problem.what()));
     }
 
+    /// Same as [#clear], but without a line: the problem may still exist, and another follower reports it.
+    public synchronized void withdraw(String name) {
+        var _ = rules.clear(name);
+    }
+
     public synchronized Health health() {
         return rules.health(nowMs());
     }
