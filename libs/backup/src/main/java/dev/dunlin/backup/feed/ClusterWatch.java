@@ -161,8 +161,14 @@ public final class ClusterWatch implements Closeable {
     }
 
     private void list(Link link) throws IOException {
+        List<ClusterNode> nodes = Servers.nodes(link);
+        // A node that was removed and reset lists only itself. The others have not left for that
+        // reason.
+        if (nodes.stream().allMatch(node -> node.slots().isEmpty())) {
+            return;
+        }
         listingNs.set(System.nanoTime());
-        for (ClusterNode node : Servers.nodes(link)) {
+        for (ClusterNode node : nodes) {
             HostPort address =
                     node.flags().isMyself() && node.address() == null
                             ? link.address()

@@ -51,10 +51,10 @@ final class ReportLinks implements Closeable {
 
     /// {@return why no node has taken the report, if none has} Nodes of earlier releases refuse it.
     Optional<IOException> send(ServiceReport report) throws IOException {
-        List<Answer> answers = members.isEmpty() ? List.of() : sendTo(members, report);
-        if (members.isEmpty()) {
+        List<Answer> answers = sendTo(members, report);
+        if (listedIn(answers).isEmpty()) {
             answers = sendTo(servers.seeds(), report);
-            answers = members.isEmpty() ? answers : sendTo(members, report);
+            answers = listedIn(answers).isEmpty() ? answers : sendTo(members, report);
         }
         return answers.stream().anyMatch(answer -> answer.failure == null)
                 ? Optional.empty()
@@ -63,9 +63,16 @@ final class ReportLinks implements Closeable {
 
     private List<Answer> sendTo(List<HostPort> nodes, ServiceReport report) throws IOException {
         List<Answer> answers = Parallel.map(nodes, AT_ONCE, node -> ask(node, report));
-        members = answers.stream().flatMap(answer -> answer.members.stream()).distinct().toList();
-        nodes.stream().filter(node -> !members.contains(node)).forEach(this::disconnect);
+        List<HostPort> listed = listedIn(answers);
+        // While the whole cluster is down, its nodes stay known: the seeds may have been removed
+        // long ago.
+        members = listed.isEmpty() ? members : listed;
+        nodes.stream().filter(node -> !listed.contains(node)).forEach(this::disconnect);
         return answers;
+    }
+
+    private static List<HostPort> listedIn(List<Answer> answers) {
+        return answers.stream().flatMap(answer -> answer.members.stream()).distinct().toList();
     }
 
     private Answer ask(HostPort node, ServiceReport report) {
