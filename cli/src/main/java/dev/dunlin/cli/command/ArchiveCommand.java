@@ -117,7 +117,7 @@ final class ArchiveCommand implements Callable<Integer> {
                         run,
                         FollowerService.ofArchive(servers, run.progress()),
                         stop -> archive(named, servers, run, stop))
-                .orElseGet(() -> Results.line("Archive", "Stopped before archiving could begin"));
+                .orElseGet(() -> Results.line("Archive", "Stopped archiving during an outage"));
     }
 
     private Results.Result archive(

@@ -13,6 +13,7 @@ import dev.dunlin.base.service.Problem;
 import dev.dunlin.base.service.ServiceReport;
 import dev.dunlin.base.service.ServiceReport.Service;
 import dev.dunlin.base.service.ServiceReport.State;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -26,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a follower: retries its start, and passes its [Health] on to the nodes and the HTTP port.
+/// Runs a follower: retries its start, and passes its [Health] on to the nodes, the HTTP port and systemd.
 ///
 /// Thread: the one that calls [#run]. Any thread may call [#stop].
 public final class FollowerService {
@@ -87,17 +88,24 @@ public final class FollowerService {
         stopWork.run();
     }
 
-    /// {@return the result of the work; empty if it was stopped between two attempts}
+    /// {@return the result of the work; empty if it was stopped during an outage}
     ///
     /// @param http where to serve probes and metrics; null for nowhere
     public <T> Optional<T> run(@Nullable InetSocketAddress http, Work<T> work) throws IOException {
+        var pages = new FollowerPages(service, notices::health, reporters);
         try (var open = new Resources();
-                HttpPages _ = http == null ? null : serve(http)) {
+                Closeable _ = SystemdWatchdog.start(System.getenv(), pages, notices);
+                HttpPages _ = http == null ? null : serve(http, pages)) {
             try {
                 return retry(work, http != null, open);
             } catch (IOException e) {
                 exitCause = BackupException.of(e).problem();
                 startReporters(open);
+                throw e;
+            } catch (RuntimeException | OutOfMemoryError e) {
+                exitCause =
+                        new Problem(
+                                Problem.Kind.ERROR, String.valueOf(e.getMessage()), "see its log");
                 throw e;
             } finally {
                 exited = true;
@@ -105,12 +113,10 @@ public final class FollowerService {
         }
     }
 
-    private HttpPages serve(InetSocketAddress address) throws BackupException {
+    private static HttpPages serve(InetSocketAddress address, FollowerPages pages)
+            throws BackupException {
         try {
-            return new HttpPages(
-                    "the HTTP address",
-                    address,
-                    new FollowerPages(service, notices::health, reporters));
+            return new HttpPages("the HTTP address", address, pages);
         } catch (IOException e) {
             throw new BackupException(
                     BackupException.Kind.FAILED,
@@ -124,7 +130,7 @@ public final class FollowerService {
             try {
                 return Optional.of(work.run(stop -> started(stop, open)));
             } catch (BackupException e) {
-                if (stopping || !isRetried(e, probed)) {
+                if (!isRetried(e, probed)) {
                     throw e;
                 }
                 notices.warn(e);
