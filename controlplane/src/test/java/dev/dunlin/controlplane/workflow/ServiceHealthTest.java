@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.controlplane.health.HealthChecks;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The findings about followers and rehearsals. Only one replica has the report, as among nodes of an earlier release.
+class ServiceHealthTest {
+    @TempDir Path temp;
+
+    @ParameterizedTest
+    @CsvSource({
+        "archive, stalled, error, 5, 40000, WARN FOLLOWER_FAILING",
+        "standby, working, error, 5, -1, WARN FOLLOWER_FAILING",
+        "archive, working, damage, 5, 0, WARN ARCHIVE_DAMAGED",
+        "archive, working, limit, 5, 0, INFO ARCHIVE_STORE_LIMITED",
+        "archive, exited, error, 90, -1, WARN ARCHIVE_EMPTY",
+        "archive, stalled, error, 90, 90000, WARN ARCHIVE_LAGGING",
+        "rehearsal, exited, error, 900, 0, WARN REHEARSAL_FAILED",
+    })
+    void givenAReportedProblem_whenChecked_thenOneFindingHasItsCause(
+            String service,
+            String state,
+            String kind,
+            int ageSeconds,
+            String lagMs,
+            String expected)
+            throws Exception {
+        FakeCluster cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+        String report =
+                "received=%d;since=1;service=%s;process=p;state=%s;problem=%s/the+cause/reboot"
+                        .formatted((1000 - ageSeconds) * 1000, service, state, kind);
+        cluster.at(WorkflowFaultTest.at(7004))
+                .moreInfo
+                .put("service_0", report + ";restored=0;duration=0;keys=0");
+        cluster.at(WorkflowFaultTest.at(7001))
+                .moreInfo
+                .putAll(Map.of("server_time_usec", "1000000000", "archive_lag_ms", lagMs));
+
+        try (var harness = new Harness(temp, cluster)) {
+            assertThat(HealthChecks.run(harness.changes.snapshot(), false))
+                    .filteredOn(finding -> finding.evidence().contains("the cause"))
+                    .noneMatch(finding -> finding.remedy().line().contains("reboot"))
+                    .map(finding -> finding.severity() + " " + finding.check())
+                    .containsExactly(expected);
+        }
+    }
+}
