@@ -57,6 +57,7 @@ class ClusterctlCommandTest {
                     "locate",
                     "events",
                     "history",
+                    "rehearse",
                     "completion",
                     "complete-nodes",
                     "version",

@@ -88,6 +88,7 @@ public final class Commands {
                         new BackupCommand(session),
                         new ArchiveCommand(session),
                         new HistoryCommand(session),
+                        new RehearseCommand(session),
                         new RestoreCommand(session),
                         new ImportCommand(session),
                         new StandbyCommand(session),

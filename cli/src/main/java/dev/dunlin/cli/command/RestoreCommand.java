@@ -12,11 +12,11 @@ import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.store.Store;
-import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.command.options.DataOptions;
 import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.command.options.PlaceOptions;
+import dev.dunlin.cli.command.options.ReplayOptions;
 import dev.dunlin.cli.command.options.RestoreConfigurationOptions;
 import dev.dunlin.cli.command.options.TargetOptions;
 import dev.dunlin.cli.command.session.Session;
@@ -81,12 +81,7 @@ final class RestoreCommand implements Callable<Integer> {
                     "Replace only the keys of these slots, such as 0-99,5461, and no functions. The other slots keep serving.")
     @Nullable String slots;
 
-    @Option(
-            names = "--replay-memory",
-            paramLabel = "MB",
-            description =
-                    "Memory for data if the log is replayed in a temporary node. More data is replayed in parts. Default: half of the memory here, less 256 MB.")
-    @Nullable Integer replayMemoryMb;
+    @Mixin ReplayOptions replay = new ReplayOptions();
 
     @Mixin TargetOptions target = new TargetOptions();
 
@@ -103,9 +98,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         configuration.requireValid(target);
-        if (replayMemoryMb != null && replayMemoryMb < 1) {
-            throw CliException.usage("--replay-memory needs at least 1 MB", "--replay-memory 1024");
-        }
+        replay.requireValid();
         return new DataRun(session.terminal()).run(cluster.output, this::work);
     }
 
@@ -216,7 +209,7 @@ final class RestoreCommand implements Callable<Integer> {
                 load.restore(
                         backup.inputs(),
                         point == null ? List.of() : List.of(point),
-                        node.staging(session.environment(), replayMemoryMb, run));
+                        node.staging(session.environment(), replay.memoryMb, run));
         return Results.loaded(
                 "Restore",
                 point == null

@@ -83,6 +83,7 @@ class HelpTest {
                 "backup",
                 "archive",
                 "history",
+                "rehearse",
                 "standby",
                 "restore",
                 "import",

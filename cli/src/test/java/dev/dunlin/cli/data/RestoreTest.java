@@ -149,6 +149,57 @@ class RestoreTest {
     }
 
     @Test
+    void givenLittleMemory_whenRehearsed_thenAllKeysAreRestoredInParts() {
+        var result = target.cli().run("rehearse", place.toString(), "--replay-memory", "3");
+
+        assertThat(result.status()).as(result.err()).isZero();
+        assertThat(result.out())
+                .containsPattern(": " + contentsAtEnd.size() + " keys in \\d+ parts");
+    }
+
+    @Test
+    void givenACluster_whenRehearsalsPassAndFail_thenCheckShowsTheLastResult() throws Exception {
+        Path own = temp.resolve("rehearsed");
+        try (var source = TestServers.ofOneShard(temp)) {
+            source.run("SET a 1");
+            try (Background archive =
+                    source.start("archive", own).awaitOutput("made the base backup")) {
+                source.run("SET b 2");
+                between();
+                archive.stop();
+            }
+            assertThat(source.clusterctl(4, "rehearse", place))
+                    .contains("the archive is of the cluster");
+            assertThat(check(source)).contains("REHEARSAL_FAILED", "the archive is of the cluster");
+
+            assertThat(source.clusterctl(0, "rehearse", own)).contains("2 keys in 1 part");
+            assertThat(check(source))
+                    .contains("REHEARSAL_PASSED")
+                    .doesNotContain("REHEARSAL_FAILED");
+
+            try (var files = Files.walk(own)) {
+                Path dump =
+                        files.filter(file -> file.toString().endsWith(".rdb"))
+                                .findAny()
+                                .orElseThrow();
+                byte[] bytes = Files.readAllBytes(dump);
+                bytes[bytes.length - 1] ^= 1;
+                Files.write(dump, bytes);
+            }
+            source.clusterctl(5, "rehearse", own);
+            assertThat(check(source))
+                    .contains("REHEARSAL_FAILED", ".rdb")
+                    .doesNotContain("REHEARSAL_PASSED");
+        }
+    }
+
+    private static String check(TestServers cluster) {
+        return cluster.cli()
+                .run("check", "-o", "json", "--seed", "127.0.0.1:" + cluster.port(0))
+                .out();
+    }
+
+    @Test
     void givenALiveCluster_whenSomeSlotsAreRestored_thenOnlyTheirKeysChange() throws Exception {
         target.run("SET {b}balance 0", "SET {b}later 1", "SET x live");
         target.each(

@@ -91,9 +91,21 @@ final class StagedInput implements Input, Closeable {
         }
     }
 
+    /// Replays each part once, and only counts its keys.
+    Staging.Replayed replayAll() throws IOException {
+        Progress.Phase phase =
+                progress.begin("restoring", parts.stream().mapToLong(List::size).sum());
+        long keys = 0;
+        for (int part = 0; part < parts.size(); part++) {
+            replay(part);
+            keys += pass.target().keys();
+            phase.done().add(parts.get(part).size());
+        }
+        return new Staging.Replayed(keys, parts.size());
+    }
+
     /// Halves the part until it fits.
-    private Input stage(int part) throws IOException {
-        files.close();
+    private void replay(int part) throws IOException {
         while (!fits(part)) {
             List<SlotGroups.Group> groups = parts.get(part);
             if (groups.size() <= 1) {
@@ -102,6 +114,11 @@ final class StagedInput implements Input, Closeable {
             parts.set(part, groups.subList(0, groups.size() / 2));
             parts.add(part + 1, groups.subList(groups.size() / 2, groups.size()));
         }
+    }
+
+    private Input stage(int part) throws IOException {
+        files.close();
+        replay(part);
         try (var snapshot =
                 ClusterSnapshot.take(
                         pass.target().servers(), ClusterSnapshot.Content.DATA, quiet)) {
@@ -159,7 +176,7 @@ final class StagedInput implements Input, Closeable {
                         + " not fit into the "
                         + (memoryBytes >> 20)
                         + " MB of the temporary node",
-                "use a machine with more memory; restore also has --replay-memory MB");
+                "use a machine with more memory; restore and rehearse also have --replay-memory MB");
     }
 
     @Override

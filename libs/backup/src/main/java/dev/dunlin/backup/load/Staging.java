@@ -23,6 +23,10 @@ public final class Staging {
         Servers start(Resources open) throws IOException;
     }
 
+    /// @param keys includes those that have expired since the end of the log
+    /// @param parts how often the node was filled
+    public record Replayed(long keys, int parts) {}
+
     private final Starter starter;
     private final Path scratch;
     private final Resources open;
@@ -38,13 +42,19 @@ public final class Staging {
         this.progress = progress;
     }
 
+    /// Replays `inputs` and then `log`, and keeps nothing.
+    public Replayed replay(List<? extends Input> inputs, List<? extends Input> log)
+            throws IOException {
+        return of(inputs, log, SlotSet.ALL, null).replayAll();
+    }
+
     /// {@return the data that inputs with their own logs lead to, as a snapshot}
     public Input of(List<? extends Input> inputs) throws IOException {
         return of(inputs, List.of(), SlotSet.ALL, null);
     }
 
     /// Same, with a log that all `inputs` precede. The result may lack other keys than those that are named here.
-    Input of(
+    StagedInput of(
             List<? extends Input> inputs,
             List<? extends Input> log,
             SlotSet slots,
