@@ -15,7 +15,9 @@ import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.RespClient;
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -181,8 +183,16 @@ final class TestServers implements Closeable {
         return directory.resolve("" + node);
     }
 
+    /// Connects again if the node has closed the connection, as it does at a demotion.
     synchronized String at(int node, Object... command) throws IOException {
-        return clients.get(node).call(command);
+        try {
+            return clients.get(node).call(command);
+        } catch (EOFException | SocketException _) {
+            var client = new RespClient(port(node));
+            open.add(client::close);
+            clients.set(node, client);
+            return client.call(command);
+        }
     }
 
     List<String> each(Object... command) throws IOException {

@@ -6,6 +6,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.node.acl.User;
 import dev.dunlin.node.cluster.ClientPorts;
 import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.link.ClientLink;
 import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.command.link.PortKind;
@@ -52,6 +53,7 @@ public final class Client {
     private @Nullable UnfinishedWork unfinished;
     private boolean closeAfterReply;
     private boolean dismissed;
+    private boolean writer;
     private boolean crossesSlots;
     private PortKind port = PortKind.ORDINARY;
     private boolean fromPrimary;
@@ -117,6 +119,16 @@ public final class Client {
         lastCommand = command;
         crossesSlots = false;
         lastCommandAtMs = steadyMs;
+        if (command != null
+                && (command.has(Flag.WRITE)
+                        || (command.has(Flag.PUBSUB) && command.has(Flag.MAY_REPLICATE)))) {
+            sender().writer = true;
+        }
+    }
+
+    /// {@return whether it has ever tried to write or to publish, also in a script}
+    public boolean isWriter() {
+        return writer;
     }
 
     public PortKind port() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.health;
 
+import dev.dunlin.base.feed.PartnerAnswer;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -18,10 +19,17 @@ public final class NodeHealth {
     /// that long, so a monitor should ask several times before it acts.
     public static final long STALLED_MS = 5000;
 
+    /// For so long, a node that is otherwise active waits for a follower to ask the other region.
+    static final long PARTNER_WAIT_MS = 300_000;
+
     private final LongSupplier idleMs;
     private final BooleanSupplier standby;
     private volatile @Nullable String obstacle = Readiness.STARTING;
     private volatile boolean hasSlots;
+    private volatile @Nullable String partnerObstacle;
+
+    /// When that wait began; -1 if it has not.
+    private long waitsSinceMs = -1;
 
     /// @param idleMs how long the node's loop has not run; called on any thread
     /// @param standby whether the cluster is a standby, or was demoted; called on any thread
@@ -37,6 +45,25 @@ public final class NodeHealth {
         if (!Objects.equals(now, obstacle)) {
             obstacle = now;
         }
+    }
+
+    /// Records what the other region has answered. Called on every tick.
+    public void observePartner(PartnerAnswer answer, long steadyMs) {
+        if (answer != PartnerAnswer.NOT_ASKED) {
+            waitsSinceMs = -1;
+        } else if (waitsSinceMs < 0 && obstacle == null && hasSlots) {
+            waitsSinceMs = steadyMs;
+        }
+        boolean overdue = waitsSinceMs >= 0 && steadyMs - waitsSinceMs >= PARTNER_WAIT_MS;
+        partnerObstacle =
+                switch (answer) {
+                    case NOT_ASKED ->
+                            overdue
+                                    ? null
+                                    : "no follower has asked the other cluster for its role yet";
+                    case HAS_DATA -> "the cluster has no role, and the other one has the data";
+                    case UNREACHED, CLEAR, ENDED -> null;
+                };
     }
 
     public HttpPort.Answer live() {
@@ -64,6 +91,10 @@ public final class NodeHealth {
         HttpPort.Answer ready = ready();
         if (!ready.isOk()) {
             return ready;
+        }
+        String reason = partnerObstacle;
+        if (hasSlots && reason != null) {
+            return HttpPort.Answer.unavailable(reason);
         }
         return hasSlots
                 ? HttpPort.Answer.ok("active")

@@ -39,11 +39,13 @@ public final class Sentinel {
 
     private final boolean hasPrimaryPort;
 
-    private final SentinelEventRules plainEvents = new SentinelEventRules();
-    private final SentinelEventRules encryptedEvents = new SentinelEventRules();
+    private SentinelEventRules plainEvents = new SentinelEventRules();
+    private SentinelEventRules encryptedEvents = new SentinelEventRules();
 
     /// Whether this node has been sure of the primary since it started.
     private boolean informed;
+
+    private boolean active = true;
 
     /// What the last events were derived from.
     private @Nullable SentinelView published;
@@ -95,6 +97,16 @@ public final class Sentinel {
         return informed || (member != null && member.view().servingPrimary() == null);
     }
 
+    /// A standby publishes nothing. After its promotion, it announces its primary as a new one.
+    public void active(boolean now) {
+        if (now != active) {
+            active = now;
+            published = null;
+            plainEvents = new SentinelEventRules();
+            encryptedEvents = new SentinelEventRules();
+        }
+    }
+
     /// Publishes what has changed since the last call. Subscribers on the other ports get only the change of the primary.
     @SuppressWarnings("ReferenceEquality") // A view is immutable, and each change is a new one.
     public void update(@Nullable ClusterMember member) {
@@ -109,6 +121,9 @@ public final class Sentinel {
         }
         published = view;
         informed |= view.primary() != null && !view.mayBeOutdated();
+        if (!active) {
+            return;
+        }
         for (Event event : plainEvents.next(view)) {
             publish(plain, event);
             if (event.channel().equals(SentinelEventRules.SWITCH)) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.node.client.IdleClients;
 import dev.dunlin.node.cluster.ClusterMember;
@@ -37,6 +38,7 @@ final class NodeDuties {
                 .add("moves of keys", parts.migrator::tick)
                 .add("slot migrations", parts.slotMigrator::checkProgress)
                 .add("the change feed", parts.changeFeed::tick)
+                .add("demotions", new Demotions(parts)::tick)
                 .add("shutdown", () -> parts.shutdown.check(parts.loop.steadyMs()))
                 .add("the stored configuration", parts.configurationSync::tick)
                 .add("held commands", parts.retries)
@@ -86,6 +88,12 @@ final class NodeDuties {
     }
 
     private void reportHealth() {
+        // First, so that /active cannot pass between the two.
+        parts.health.observePartner(
+                FeedStatus.answerOf(
+                        parts.keyspace.feed().state(),
+                        parts.settings.get(Directives.STANDBY_ASK_PARTNER)),
+                parts.loop.steadyMs());
         parts.health.observe(
                 new Readiness.Facts(
                         parts.shutdown.isUnderWay(),

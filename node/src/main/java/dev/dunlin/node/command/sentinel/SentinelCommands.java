@@ -79,11 +79,12 @@ public final class SentinelCommands {
         }
     }
 
-    /// {@return null while no primary is known, so that clients ask the next Sentinel}
+    /// {@return null on a standby and while no primary is known, so that clients ask the next Sentinel}
     static @Nullable Listed listed(CommandContext ctx) {
         SentinelView view = view(ctx);
         NodeView primary = view == null ? null : view.primary();
-        return view == null || primary == null ? null : new Listed(view, primary);
+        boolean standby = ctx.keyspace().feed().refusesWrites();
+        return standby || view == null || primary == null ? null : new Listed(view, primary);
     }
 
     private static @Nullable Listed find(CommandContext ctx, Args args) {
