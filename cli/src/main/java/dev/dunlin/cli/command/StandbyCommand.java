@@ -3,6 +3,7 @@ package dev.dunlin.cli.command;
 
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Servers;
+import dev.dunlin.backup.service.FollowerService;
 import dev.dunlin.backup.standby.PairStatus;
 import dev.dunlin.backup.standby.Promotion;
 import dev.dunlin.backup.standby.Rejoin;
@@ -14,7 +15,9 @@ import dev.dunlin.cli.ClusterLabel;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.Terminal;
 import dev.dunlin.cli.command.options.DataOptions;
+import dev.dunlin.cli.command.options.EncryptionOptions;
 import dev.dunlin.cli.command.options.PartnerOptions;
+import dev.dunlin.cli.command.options.ServiceOptions;
 import dev.dunlin.cli.command.options.StoreOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.data.DataRun;
@@ -22,6 +25,7 @@ import dev.dunlin.cli.data.Results;
 import dev.dunlin.cli.data.StandbyResults;
 import dev.dunlin.cli.output.Words;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -45,8 +49,8 @@ import picocli.CommandLine.Parameters;
             "status      Show the role, and the lag of each shard.",
             "switchover  Make this cluster active, and the other its standby. Loses nothing.",
             "promote     Make this cluster active without the other. Loses the last writes.",
-            "rejoin      After that: save the old cluster, and make it the standby.",
-            "end         Make an active cluster forget its standby."
+            "rejoin      Save an old or rebuilt cluster, and make it the standby.",
+            "end         Make an active cluster forget its standby, or free a fenced one."
         },
         footer = {
             "",
@@ -128,10 +132,21 @@ final class StandbyCommand implements Callable<Integer> {
             names = "--save",
             paramLabel = "PLACE",
             description =
-                    "For rejoin: the directory or s3://BUCKET/PREFIX for the backup and the unshipped writes.")
+                    "For rejoin: the directory or s3://BUCKET/PREFIX for the backup and the unshipped writes."
+                            + " A new cluster without keys needs none.")
     @Nullable String save;
 
+    @Option(
+            names = "--replace-standby",
+            description =
+                    "For rejoin: take the place of a standby that still follows the other cluster.")
+    boolean replaceStandby;
+
     @Mixin StoreOptions store = new StoreOptions();
+
+    @Mixin EncryptionOptions encryption = new EncryptionOptions();
+
+    @Mixin ServiceOptions service = new ServiceOptions();
 
     @Mixin DataOptions cluster = new DataOptions();
 
@@ -156,19 +171,19 @@ final class StandbyCommand implements Callable<Integer> {
                     "--accept-source-until must be a time of the past, so that it covers no later loss",
                     "clusterctl standby status prints the time");
         }
+        requireFor(service.isGiven(), "--http-port and --http-bind", Verb.follow);
         requireFor(undo, "--undo", Verb.switchover);
         requireFor(acceptIncomplete, "--accept-incomplete", Verb.promote);
-        requireFor(save != null || store.isGiven(), "--save and the --s3 options", Verb.rejoin);
-        requireFor(dryRun, "--dry-run", Verb.switchover, Verb.promote, Verb.rejoin);
-        // A promotion ignores it, so that one file of options serves all verbs in an emergency.
+        requireFor(replaceStandby, "--replace-standby", Verb.rejoin);
         requireFor(
-                partner.isGiven(),
-                "--from",
-                Verb.follow,
-                Verb.status,
-                Verb.switchover,
-                Verb.promote,
+                save != null
+                        || store.isGiven()
+                        || encryption.sse != null
+                        || encryption.kmsKeyId != null,
+                "--save and the --s3 options",
                 Verb.rejoin);
+        requireFor(dryRun, "--dry-run", Verb.switchover, Verb.promote, Verb.rejoin);
+        // promote and end ignore --from, so that one file of options serves all verbs.
         if (undo && dryRun) {
             throw CliException.usage("--undo has no dry run", "clusterctl standby status");
         }
@@ -205,19 +220,21 @@ final class StandbyCommand implements Callable<Integer> {
                         acceptSource,
                         acceptSourceUntil == null ? -1 : acceptSourceUntil.toEpochMilli(),
                         keys -> approveFlush(run, keys));
-        var follower =
-                new StandbyFollower(
-                        cluster.servers(session, run),
-                        other,
-                        options,
-                        DataOptions.scratch(session.environment()),
-                        run.progress());
+        Servers own = cluster.servers(session, run);
+        Path scratch = DataOptions.scratch(session.environment());
         run.stateNow(() -> "both clusters keep their roles and their data");
-        run.onSignal(() -> {
-            follower.stop();
-            return true;
-        });
-        follower.run();
+        var _ =
+                service.run(
+                        run,
+                        FollowerService.ofStandby(own, other, run.progress()),
+                        stop -> {
+                            var follower =
+                                    new StandbyFollower(
+                                            own, other, options, scratch, run.progress());
+                            stop.accept(follower::stop);
+                            follower.run();
+                            return true;
+                        });
         return Results.line(
                 "Standby",
                 "Stopped following. The same command continues where this one has ended");
@@ -304,36 +321,38 @@ final class StandbyCommand implements Callable<Integer> {
     }
 
     private Results.Result rejoin(DataRun run) throws IOException {
-        if (save == null) {
-            throw CliException.usage(
-                    "rejoin needs a place for the data that it replaces",
-                    "clusterctl standby rejoin --from HOST:PORT --save PLACE");
-        }
         Servers other = partner.servers(session, cluster, run);
-        Store place = store.store(save, session.environment(), run, null, null);
-        String plan =
-                """
-                Plan: rejoin
-                  1. This cluster refuses writes.
-                  2. Its data, and the writes that the other cluster has not got, are saved in %s.
-                  3. It becomes the standby, and its keys are replaced by those of the other cluster.\
-                """
-                        .formatted(place.address(""));
-        return StandbyResults.rejoined(
-                Rejoin.run(
+        Store place =
+                save == null
+                        ? null
+                        : store.store(
+                                save,
+                                session.environment(),
+                                run,
+                                encryption.sse,
+                                encryption.kmsKeyId);
+        String address = place == null ? "" : place.address("");
+        var options =
+                new Rejoin.Options(
+                        place,
+                        replaceStandby,
+                        plan -> confirm(run, StandbyResults.rejoinPlan(plan, address), "--yes"));
+        return Rejoin.run(
                         cluster.servers(session, run),
                         other,
-                        place,
+                        options,
                         DataOptions.scratch(session.environment()),
-                        () -> confirm(run, plan, "--yes"),
                         run.progress(),
-                        run::stateNow));
+                        run::stateNow)
+                .map(StandbyResults::rejoined)
+                .orElseGet(StandbyResults::rejoinedEmpty);
     }
 
     private Results.Result end(DataRun run) throws IOException {
         confirm(
                 run,
-                "Plan: this cluster forgets its standby, which then gets no more writes.",
+                "Plan: this cluster forgets its standby, which then gets no more writes.\n"
+                        + "It accepts writes from now on, even if the other cluster is active too.",
                 "--yes");
         Promotion.end(cluster.servers(session, run), run.progress());
         return Results.line("Standby", "This cluster has no standby any more");

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /// What `clusterctl standby` prints.
 public final class StandbyResults {
+    private static final String REJOINED =
+            "This cluster is the standby now. clusterctl standby follow copies the data of the active one.\n";
+
     private StandbyResults() {}
 
     /// @param other empty without `--from`, or if that cluster does not answer
@@ -28,6 +31,11 @@ public final class StandbyResults {
     }
 
     private static String text(String subject, PairStatus status) {
+        if (status.isFenced()) {
+            return subject
+                    + " is fenced: it has no role, and refuses writes because its partner was active.\n"
+                    + "Next: clusterctl standby rejoin makes it the standby; standby end makes it independent.\n";
+        }
         if (status.generation() == 0) {
             return subject + " is not a standby, and has no standby.\n";
         }
@@ -39,6 +47,9 @@ public final class StandbyResults {
                                 + ", in generation "
                                 + status.generation()
                                 + ".\n");
+        if (!status.partnerId().isEmpty()) {
+            text.append("Its partner has the id ").append(status.partnerId()).append(".\n");
+        }
         if (!status.uniform()) {
             text.append(
                     "Its shards have different roles: a switchover or a promotion has not ended.\n");
@@ -98,6 +109,15 @@ public final class StandbyResults {
                         status.whole(),
                         "incompleteSlots",
                         status.incompleteSlots());
+        if (status.isFenced()) {
+            map.put("fenced", true);
+        }
+        if (!status.clusterId().isEmpty()) {
+            map.put("clusterId", status.clusterId());
+        }
+        if (!status.partnerId().isEmpty()) {
+            map.put("partnerId", status.partnerId());
+        }
         if (status.lagMs() >= 0) {
             map.put("lagSeconds", status.lagMs() / 1e3);
         }
@@ -208,6 +228,32 @@ public final class StandbyResults {
                 document);
     }
 
+    public static String rejoinPlan(Rejoin.Plan plan, String place) {
+        String saving =
+                plan.saves()
+                        ? "Its data, and the writes that the other cluster has not got, are saved in "
+                                + place
+                        : "It has no keys, so nothing is saved";
+        return """
+        Plan: rejoin
+          1. This cluster refuses writes.
+          2. %s.
+          3. It becomes the standby, and its keys are replaced by those of the other cluster.\
+        """
+                        .formatted(saving)
+                + (plan.replaces()
+                        ? "\n  4. The other cluster's former partner"
+                                + (plan.formerId().isEmpty() ? "" : ", " + plan.formerId() + ",")
+                                + " leaves the pair."
+                        : "");
+    }
+
+    public static Results.Result rejoinedEmpty() {
+        var document = Document.of("Rejoin");
+        document.put("status", Document.map("keys", 0, "unshippedCommands", 0));
+        return new Results.Result(REJOINED, document);
+    }
+
     public static Results.Result rejoined(Rejoin.Outcome outcome) {
         var document = Document.of("Rejoin");
         document.put(
@@ -229,17 +275,19 @@ public final class StandbyResults {
                         + " to "
                         + outcome.backup().stored().address()
                         + "\n"
-                        + "Saved "
-                        + Words.count(outcome.commands(), "unshipped command")
-                        + " in "
-                        + outcome.unshipped()
-                        + "\n"
+                        + (outcome.unshipped().isEmpty()
+                                ? ""
+                                : "Saved "
+                                        + Words.count(outcome.commands(), "unshipped command")
+                                        + " in "
+                                        + outcome.unshipped()
+                                        + "\n")
                         + (outcome.unknownSlots().isEmpty()
                                 ? ""
                                 : "The logs no longer have the unshipped writes of the slots "
                                         + outcome.unknownSlots()
                                         + "; only the backup has their result\n")
-                        + "This cluster is the standby now. clusterctl standby follow copies the data of the active one.\n",
+                        + REJOINED,
                 document);
     }
 }

@@ -22,7 +22,8 @@ final class FeedChecks {
     static List<Finding> run(ClusterSnapshot snapshot) {
         FeedSummary feed = FeedSummary.of(snapshot);
         List<Finding> findings = new ArrayList<>();
-        if (feed.roles().contains(Pairing.Role.DEMOTED)
+        if ((feed.roles().contains(Pairing.Role.DEMOTED)
+                        && feed.generation() > Pairing.FENCED.generation())
                 || (feed.roles().contains(Pairing.Role.STANDBY)
                         && feed.roles().contains(Pairing.Role.ACTIVE))) {
             findings.add(

@@ -73,6 +73,7 @@ public final class HealthChecks {
         checks.findings.addAll(ClientChecks.run(snapshot));
         checks.findings.addAll(BackupChecks.run(snapshot, checks.remedies.recover()));
         checks.findings.addAll(FeedChecks.run(snapshot));
+        checks.findings.addAll(PairChecks.run(snapshot));
         checks.findings.addAll(PlaceChecks.warnings(snapshot));
         checks.findings.addAll(NextFailureChecks.run(snapshot));
         checks.findings.addAll(CopyChecks.run(inventory));

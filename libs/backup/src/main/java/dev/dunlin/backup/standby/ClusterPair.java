@@ -12,6 +12,7 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.feed.FollowerNote;
 import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.feed.PartnerAnswer;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -47,6 +48,39 @@ final class ClusterPair implements Closeable {
                     "--from names a node of this cluster",
                     "--from names the other cluster, and --seed or --dir this one");
         }
+        String id = MemberRules.idOf(own);
+        if (!id.isEmpty() && id.equals(MemberRules.idOf(other))) {
+            throw new BackupException(
+                    BackupException.Kind.USAGE,
+                    "both clusters have the id "
+                            + id
+                            + ": they are one cluster, or one has the files of the other",
+                    "check --from; create a standby with empty directories");
+        }
+    }
+
+    List<String> seeds(PairRules.Side side) {
+        return at(side).servers().seeds().stream().map(HostPort::toString).toList();
+    }
+
+    /// Makes the shards of one side name the other cluster as their partner, unless they do already.
+    void name(PairRules.Side side, ClusterReport cluster, ClusterReport partner)
+            throws IOException {
+        store(side, MemberRules.naming(cluster, partner, seeds(side.opposite())));
+    }
+
+    /// Returns when the replicas have the notes too. A shard whose role has changed is left out.
+    void store(PairRules.Side side, List<MemberRules.Note> notes) throws IOException {
+        for (MemberRules.Note note : notes) {
+            try (var open = new Resources()) {
+                ShardLink shard = ShardLink.open(at(side).servers(), note.shard().address(), open);
+                Pairing role = note.shard().pairing();
+                if (shard.report().pairing().equals(role)) {
+                    shard.link().call("STANDBY", "PAIR", role.encode(), note.kind(), note.text());
+                    var _ = shard.awaitReplicas();
+                }
+            }
+        }
     }
 
     /// Makes the changes at the same time, each only if its shard still has the role that was seen.
@@ -61,11 +95,17 @@ final class ClusterPair implements Closeable {
                                                 at(change.side()).servers(),
                                                 change.shard().address(),
                                                 open);
-                                return shard.report().pairing().equals(change.shard().pairing())
+                                return isUnchanged(shard.report(), change.shard())
                                         ? shard.change(change.next(), change.position())
                                         : shard.report();
                             }
                         });
+    }
+
+    private static boolean isUnchanged(NodeReport now, NodeReport seen) {
+        return now.pairing().equals(seen.pairing())
+                && (now.state().notes().answer() == PartnerAnswer.ENDED)
+                        == (seen.state().notes().answer() == PartnerAnswer.ENDED);
     }
 
     /// Tells the active shards where the standby is, and up to when it has their writes. {@return false while it lacks slots}
@@ -75,13 +115,9 @@ final class ClusterPair implements Closeable {
         if (!report.isWhole() || status.incompleteSlots() > 0) {
             return false;
         }
-        long untilMs =
-                status.shards().stream().mapToLong(PairStatus.Shard::appliedMs).min().orElse(0);
+        long untilMs = status.appliedMs();
         String address =
-                at(standby).servers().seeds().stream()
-                        .limit(ADDRESSES_MAX)
-                        .map(HostPort::toString)
-                        .collect(Collectors.joining(","));
+                seeds(standby).stream().limit(ADDRESSES_MAX).collect(Collectors.joining(","));
         ClusterWatch source = at(standby.opposite());
         for (NodeReport shard : source.report().owners()) {
             if (shard.feed().serves() && shard.pairing().role() == Pairing.Role.ACTIVE) {

@@ -5,12 +5,18 @@ import dev.dunlin.backup.feed.ClusterReport;
 import dev.dunlin.backup.feed.NodeReport;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.Partner;
+import dev.dunlin.base.feed.PartnerAnswer;
 import java.util.List;
 
 /// Decides which two clusters are the members of a pair (ADR 75). Pure.
 ///
 /// Each member names the other by its id. The pair's own id proves nothing, because every copy of a data file has it.
 final class MemberRules {
+    /// Something that one shard is to store, if it still has the role that was seen.
+    ///
+    /// @param kind the word of `STANDBY PAIR`
+    record Note(NodeReport shard, String kind, String text) {}
+
     private MemberRules() {}
 
     /// {@return the id on which all primaries agree; empty if there is none, as during an upgrade}
@@ -57,5 +63,124 @@ final class MemberRules {
                 && mine.id().equals(PairRules.roleOf(other).id())
                 && admits(own, other)
                 && admits(other, own);
+    }
+
+    /// {@return the notes after which each shard of a cluster names the other} None until both can say who they are.
+    ///
+    /// @param seeds those of the other cluster
+    static List<Note> naming(ClusterReport cluster, ClusterReport other, List<String> seeds) {
+        String id = idOf(other);
+        if (!cluster.isWhole() || !other.isWhole() || id.isEmpty() || id.equals(idOf(cluster))) {
+            return List.of();
+        }
+        Partner partner = partnerOf(cluster).naming(id, seeds);
+        return cluster.owners().stream()
+                .filter(shard -> shard.feed().member().aware() && shard.pairing().isInPair())
+                .filter(shard -> !partnerOf(shard).merge(partner).equals(partnerOf(shard)))
+                .map(shard -> new Note(shard, "PARTNER", partner.encode()))
+                .toList();
+    }
+
+    /// {@return whether a cluster without a role must refuse writes, because the other one is active}
+    ///
+    /// A wrong address must not stop an unrelated cluster. So one with keys needs a sign that it is meant.
+    ///
+    /// @param seeds by which the cluster was reached
+    /// @param claims whether its own operator has said that the other one is its partner
+    static boolean mustBeFenced(
+            ClusterReport cluster, List<String> seeds, boolean claims, ClusterReport other) {
+        Pairing role = PairRules.roleOf(cluster);
+        if (role.isInPair()
+                || !cluster.isWhole()
+                || PairRules.roleOf(other).role() != Pairing.Role.ACTIVE
+                || cluster.owners().stream()
+                        .anyMatch(shard -> answerOf(shard) == PartnerAnswer.ENDED)) {
+            return false;
+        }
+        // Without a known partner, an earlier release may have ended the pair, and left no note.
+        Partner partner = partnerOf(other);
+        return role.equals(Pairing.FENCED)
+                || cluster.owners().stream().allMatch(shard -> shard.feed().member().empty())
+                || (claims && partner.isKnown())
+                || names(other, cluster)
+                || seeds.stream().anyMatch(partner.seeds()::contains);
+    }
+
+    static boolean asksPartner(ClusterReport cluster) {
+        return cluster.owners().stream().anyMatch(shard -> shard.feed().member().asksPartner());
+    }
+
+    /// {@return what the shards of a cluster without a role are told about the other one}
+    ///
+    /// @param enrolls whether the cluster is about to become the standby
+    /// @param overdue whether the other cluster has had enough time to answer
+    static List<Note> answers(
+            ClusterReport own, ClusterReport other, boolean enrolls, boolean overdue) {
+        if (!own.isWhole() || !PairRules.roleOf(own).equals(Pairing.NONE)) {
+            return List.of();
+        }
+        PartnerAnswer answer =
+                own.owners().stream().anyMatch(shard -> answerOf(shard) == PartnerAnswer.ENDED)
+                        ? PartnerAnswer.ENDED
+                        : answerFrom(other, enrolls, overdue);
+        return own.owners().stream()
+                .filter(shard -> shard.feed().member().asksPartner())
+                .filter(shard -> answerOf(shard).then(answer) != answerOf(shard))
+                .map(shard -> new Note(shard, "ANSWER", answer.encode()))
+                .toList();
+    }
+
+    private static PartnerAnswer answerFrom(ClusterReport other, boolean enrolls, boolean overdue) {
+        Pairing theirs = PairRules.roleOf(other);
+        boolean hasData =
+                switch (theirs.role()) {
+                    case NONE -> false;
+                    case ACTIVE -> true;
+                    case DEMOTED -> partnerOf(other).isKnown();
+                    case STANDBY -> partnerOf(other).isKnown() && PairRules.hasData(other);
+                };
+        if (hasData) {
+            return PartnerAnswer.HAS_DATA;
+        }
+        if (other.isWhole()) {
+            return enrolls ? PartnerAnswer.NOT_ASKED : PartnerAnswer.CLEAR;
+        }
+        return overdue ? PartnerAnswer.UNREACHED : PartnerAnswer.NOT_ASKED;
+    }
+
+    private static PartnerAnswer answerOf(NodeReport shard) {
+        return shard.state().notes().answer();
+    }
+
+    /// {@return whether the other cluster has replaced a shard of a cluster, which has this role}
+    static boolean isReplacedBy(ClusterReport cluster, Pairing shard, ClusterReport other) {
+        Pairing theirs = PairRules.roleOf(other);
+        if (!shard.id().equals(theirs.id())
+                || shard.generation() > theirs.generation()
+                || !admits(cluster, other)) {
+            return false;
+        }
+        boolean active = theirs.role() == Pairing.Role.ACTIVE;
+        if (shard.generation() < theirs.generation()) {
+            return active || (!idOf(cluster).isEmpty() && !admits(other, cluster));
+        }
+        return active
+                && (PairRules.roleOf(cluster).role() == Pairing.Role.DEMOTED
+                        || losesTie(cluster, other));
+    }
+
+    /// Both were promoted into one generation. Every follower must choose the same: a forced promotion, else by the ids.
+    private static boolean losesTie(ClusterReport cluster, ClusterReport other) {
+        Pairing mine = PairRules.roleOf(cluster);
+        Pairing theirs = PairRules.roleOf(other);
+        if (mine.generation() != theirs.generation() || !names(cluster, other)) {
+            return false;
+        }
+        if (!names(other, cluster)) {
+            return !idOf(cluster).isEmpty() && !admits(other, cluster);
+        }
+        return mine.forced() == theirs.forced()
+                ? partnerOf(cluster).clusterId().compareTo(partnerOf(other).clusterId()) < 0
+                : theirs.forced();
     }
 }

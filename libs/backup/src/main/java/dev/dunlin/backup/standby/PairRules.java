@@ -41,18 +41,42 @@ public final class PairRules {
         /// Make the own cluster the standby, if it is empty.
         record Enroll(Pairing pairing) implements Decision {}
 
-        /// @param asks whether the standby's data is at stake, so that an operator must decide
-        record Wait(String reason, boolean asks) implements Decision {
+        /// Make the own cluster, which is the standby, name the other one as its partner.
+        record AdoptSource() implements Decision {}
+
+        record Wait(String reason, Need need) implements Decision {
             Wait(String reason) {
-                this(reason, false);
+                this(reason, Need.REPAIR);
             }
         }
+    }
+
+    /// What a follower that waits needs from an operator.
+    enum Need {
+        /// Nothing, or only what the nodes report themselves.
+        NOTHING,
+        REPAIR,
+        /// The standby's data is at stake.
+        ACCEPTANCE
     }
 
     /// @param enrolls whether a cluster without a role may become the standby
     /// @param acceptsSource whether a source counts that is not the one which the standby has followed
     /// @param newId for a new pair
-    record Options(boolean enrolls, boolean acceptsSource, String newId) {}
+    record Options(
+            boolean enrolls,
+            boolean acceptsSource,
+            String newId,
+            List<String> ownSeeds,
+            List<String> otherSeeds) {
+        Options(boolean enrolls, boolean acceptsSource, String newId) {
+            this(enrolls, acceptsSource, newId, List.of(), List.of());
+        }
+    }
+
+    static final String OTHER_STANDBY = "the standby of the active cluster is another cluster";
+    static final String TAKE_PLACE =
+            "clusterctl standby rejoin --from HOST:PORT on the new cluster makes it the standby instead";
 
     /// Within a generation a shard goes from ACTIVE through DEMOTED to STANDBY, never back.
     private static final Comparator<Pairing> FURTHEST =
@@ -75,23 +99,27 @@ public final class PairRules {
     static Decision decide(ClusterReport own, ClusterReport other, Options options) {
         Pairing mine = roleOf(own);
         Pairing theirs = roleOf(other);
-        List<RoleChange> outdated =
-                Stream.concat(outdated(Side.OWN, own, theirs), outdated(Side.OTHER, other, mine))
+        boolean claims = !options.enrolls() || MemberRules.asksPartner(own);
+        List<RoleChange> stops =
+                Stream.of(
+                                outdated(Side.OWN, own, other),
+                                outdated(Side.OTHER, other, own),
+                                fences(Side.OWN, own, options.ownSeeds(), claims, other),
+                                fences(Side.OTHER, other, options.otherSeeds(), false, own),
+                                emptiedOfStandby(own))
+                        .flatMap(changes -> changes)
                         .toList();
-        if (!outdated.isEmpty()) {
-            return new Decision.Change(outdated);
+        if (!stops.isEmpty()) {
+            return new Decision.Change(stops);
         }
         if (mine.role() == Pairing.Role.STANDBY) {
             return follow(Side.OWN, own, other, options);
         }
-        if (mine.equals(Pairing.NONE)) {
+        if (!mine.isInPair()) {
             return enroll(own, other, options);
         }
-        if (!mine.id().equals(theirs.id())) {
-            return new Decision.Wait(
-                    "this cluster is "
-                            + mine.role().word()
-                            + ", and the other one does not answer or is not its partner");
+        if (!MemberRules.arePair(own, other)) {
+            return new Decision.Wait(withoutPartner(mine, other));
         }
         if (theirs.role() == Pairing.Role.STANDBY) {
             return follow(Side.OTHER, other, own, new Options(false, false, ""));
@@ -106,31 +134,88 @@ public final class PairRules {
                 : new Decision.Change(reversed);
     }
 
-    /// A shard that is active in an earlier generation than the other cluster must step down.
-    private static Stream<RoleChange> outdated(Side side, ClusterReport cluster, Pairing ofOther) {
+    private static String withoutPartner(Pairing mine, ClusterReport other) {
+        Pairing theirs = roleOf(other);
+        if (theirs.equals(Pairing.FENCED)) {
+            return "the other cluster has no role, and refuses writes. Next: clusterctl standby rejoin there";
+        }
+        return "this cluster is "
+                + mine.role().word()
+                + ", and the other one does not answer or is not its partner"
+                + (other.isWhole() && !mine.refusesWrites() && !theirs.refusesWrites()
+                        ? ". Both accept writes. Next: check --from; clusterctl standby rejoin makes one the standby"
+                        : "");
+    }
+
+    /// The shards of a replaced cluster must step down, also one that has lost its role.
+    private static Stream<RoleChange> outdated(
+            Side side, ClusterReport cluster, ClusterReport other) {
+        Pairing role = roleOf(cluster);
         return cluster.primaries().stream()
                 .filter(shard ->
-                        ofOther.role() == Pairing.Role.ACTIVE
-                                && shard.pairing().role() == Pairing.Role.ACTIVE)
-                .filter(shard ->
-                        shard.pairing().id().equals(ofOther.id())
-                                && shard.pairing().generation() < ofOther.generation())
+                        switch (shard.pairing().role()) {
+                            case ACTIVE ->
+                                    MemberRules.isReplacedBy(cluster, shard.pairing(), other);
+                            case NONE ->
+                                    role.role() == Pairing.Role.DEMOTED
+                                            && !shard.feed().slots().isEmpty()
+                                            && MemberRules.isReplacedBy(cluster, role, other);
+                            case DEMOTED, STANDBY -> false;
+                        })
                 .map(shard ->
                         new RoleChange(
                                 side,
                                 shard,
-                                ofOther.as(Pairing.Role.DEMOTED),
+                                roleOf(other).as(Pairing.Role.DEMOTED),
                                 StandbyPosition.NONE));
+    }
+
+    private static Stream<RoleChange> fences(
+            Side side,
+            ClusterReport cluster,
+            List<String> seeds,
+            boolean claims,
+            ClusterReport other) {
+        return MemberRules.mustBeFenced(cluster, seeds, claims, other)
+                ? withoutRole(cluster)
+                        .map(shard ->
+                                new RoleChange(side, shard, Pairing.FENCED, StandbyPosition.NONE))
+                : Stream.empty();
+    }
+
+    /// A new or emptied shard of a standby must refuse writes even while the source does not answer.
+    private static Stream<RoleChange> emptiedOfStandby(ClusterReport own) {
+        Pairing role = roleOf(own);
+        return role.role() == Pairing.Role.STANDBY && own.isWhole()
+                ? withoutRole(own).map(shard -> toStandby(Side.OWN, shard, role))
+                : Stream.empty();
+    }
+
+    private static Stream<NodeReport> withoutRole(ClusterReport cluster) {
+        return cluster.owners().stream().filter(shard -> shard.pairing().equals(Pairing.NONE));
     }
 
     private static Decision enroll(ClusterReport own, ClusterReport other, Options options) {
         Pairing theirs = roleOf(other);
+        boolean isMember = options.enrolls() && MemberRules.names(other, own);
+        if (roleOf(own).equals(Pairing.FENCED) && !isMember) {
+            return new Decision.Wait(
+                    "this cluster has no role, and refuses writes because the other one was active."
+                            + " Next: clusterctl standby rejoin --from HOST:PORT makes it the standby;"
+                            + " clusterctl standby end makes it independent",
+                    Need.NOTHING);
+        }
         if (!own.isWhole() || !other.isWhole()) {
             return new Decision.Wait(
-                    String.valueOf((own.isWhole() ? other : own).notWhole().getMessage()));
+                    String.valueOf((own.isWhole() ? other : own).notWhole().getMessage()),
+                    own.isWhole() && MemberRules.asksPartner(own) ? Need.NOTHING : Need.REPAIR);
         }
-        if (!options.enrolls()) {
-            return new Decision.Wait("this cluster has no standby yet");
+        if (theirs.role() == Pairing.Role.ACTIVE && !isMember) {
+            return new Decision.Wait(
+                    "both clusters accept writes, and are no pair. Next: " + TAKE_PLACE);
+        }
+        if (!options.enrolls() && !(theirs.refusesWrites() && hasData(other))) {
+            return new Decision.Wait("this cluster has no standby yet", Need.NOTHING);
         }
         if (theirs.refusesWrites()) {
             return new Decision.Wait(
@@ -156,23 +241,24 @@ public final class PairRules {
             return new Decision.Wait(
                     "both clusters are standbys; clusterctl standby promote makes one of them active");
         }
-        if (!ofSource.id().equals(pairing.id())
+        boolean samePair = ofSource.id().equals(pairing.id());
+        boolean admitted = MemberRules.admits(standby, source);
+        if (ofSource.equals(Pairing.FENCED)) {
+            return new Decision.Wait(
+                    "the source has no role, and refuses writes. Next: clusterctl standby promote on the standby");
+        }
+        if (!(samePair && admitted)
                 && !options.acceptsSource()
                 && (hasData(standby) || !ofSource.equals(Pairing.NONE))) {
             return new Decision.Wait(
                     "the source is not the cluster that this standby has followed, or it has lost all its data. The standby keeps its data.",
-                    true);
+                    Need.ACCEPTANCE);
         }
-        if (!ofSource.id().equals(pairing.id()) && !ofSource.equals(Pairing.NONE)) {
-            return new Decision.Change(
-                    standby.owners().stream()
-                            .map(shard ->
-                                    new RoleChange(
-                                            side,
-                                            shard,
-                                            standbyOf(ofSource, options),
-                                            StandbyPosition.NONE))
-                            .toList());
+        if (ofSource.isInPair() && !(samePair && MemberRules.admits(source, standby))) {
+            return new Decision.Wait(OTHER_STANDBY + ". Next: " + TAKE_PLACE);
+        }
+        if (!admitted) {
+            return new Decision.AdoptSource();
         }
         List<RoleChange> late =
                 standby.owners().stream()
@@ -187,15 +273,14 @@ public final class PairRules {
         return new Decision.Follow(
                 side,
                 pairing,
-                source.owners().stream()
-                        .filter(shard -> shard.pairing().equals(Pairing.NONE))
+                withoutRole(source)
                         .map(shard ->
                                 new RoleChange(
                                         side.opposite(), shard, forSource, StandbyPosition.NONE))
                         .toList());
     }
 
-    private static boolean hasData(ClusterReport standby) {
+    static boolean hasData(ClusterReport standby) {
         return standby.owners().stream()
                 .anyMatch(shard -> shard.feed().position().timeMs(shard.state().owned()) > 0);
     }
@@ -246,7 +331,10 @@ public final class PairRules {
         if (mine.role() == theirs.role()) {
             return "both clusters are "
                     + mine.role().word()
-                    + " in the same generation. Next: clusterctl standby promote on the one whose data counts";
+                    + " in the same generation. Next: clusterctl standby "
+                    + (mine.refusesWrites()
+                            ? "promote on the one whose data counts"
+                            : "rejoin on the one whose data does not count");
         }
         Pairing active = mine.role() == Pairing.Role.ACTIVE ? mine : theirs;
         Pairing demoted = mine.role() == Pairing.Role.ACTIVE ? theirs : mine;

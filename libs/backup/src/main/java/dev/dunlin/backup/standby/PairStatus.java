@@ -21,8 +21,15 @@ import org.jspecify.annotations.Nullable;
 /// @param uniform whether all shards have that role
 /// @param whole whether each slot has a primary that answers and serves
 /// @param kept null unless [#read] has found such slots
+/// @param clusterId empty if it is not known, like `partnerId`
 public record PairStatus(
-        Pairing pairing, boolean uniform, boolean whole, List<Shard> shards, @Nullable Kept kept) {
+        Pairing pairing,
+        boolean uniform,
+        boolean whole,
+        List<Shard> shards,
+        @Nullable Kept kept,
+        String clusterId,
+        String partnerId) {
     /// Slots of a standby that get no writes until an operator decides, because the source may lack some that they have.
     ///
     /// @param untilMs the Unix time up to which they have writes
@@ -53,7 +60,9 @@ public record PairStatus(
                 PairRules.isUniform(cluster),
                 cluster.isWhole(),
                 cluster.owners().stream().map(PairStatus::shard).toList(),
-                kept);
+                kept,
+                MemberRules.idOf(cluster),
+                MemberRules.partnerOf(cluster).clusterId());
     }
 
     /// Asks the nodes. A cluster that is down is shown as far as it answers.
@@ -114,12 +123,21 @@ public record PairStatus(
         return pairing.generation();
     }
 
+    public boolean isFenced() {
+        return pairing.equals(Pairing.FENCED);
+    }
+
     public boolean isStandby() {
         return pairing.role() == Pairing.Role.STANDBY;
     }
 
     public int incompleteSlots() {
         return shards.stream().mapToInt(Shard::incompleteCount).sum();
+    }
+
+    /// {@return the Unix time up to which all shards have the writes of the source}
+    long appliedMs() {
+        return shards.stream().mapToLong(Shard::appliedMs).min().orElse(0);
     }
 
     /// {@return the longest lag of a shard; -1 if none has one}

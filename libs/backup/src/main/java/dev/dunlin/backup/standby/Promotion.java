@@ -9,6 +9,7 @@ import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.feed.PartnerAnswer;
 import dev.dunlin.base.feed.StandbyPosition;
 import java.io.IOException;
 import java.util.List;
@@ -40,6 +41,12 @@ public final class Promotion {
                         "this cluster is not a standby",
                         "name the standby with --seed or --dir");
             }
+            if (role.equals(Pairing.FENCED)) {
+                throw new BackupException(
+                        BackupException.Kind.PRECONDITION,
+                        "this cluster is not a standby, and has none of the other cluster's data",
+                        "clusterctl standby rejoin makes it the standby; clusterctl standby end makes it independent");
+            }
             if (role.role() == Pairing.Role.ACTIVE && PairRules.isUniform(report)) {
                 return PairStatus.of(report);
             }
@@ -59,16 +66,31 @@ public final class Promotion {
         }
     }
 
-    /// Makes an active cluster forget its standby. Its feed stays on only for an archive.
+    /// Makes an active cluster forget its standby, and one without a role independent.
+    /// Its feed stays on only for an archive.
     public static void end(Servers servers, Progress progress) throws IOException {
         try (var cluster = new ClusterWatch(servers);
                 var open = new Resources()) {
             ClusterReport report = cluster.awaitWhole(progress);
-            if (report.owners().stream().anyMatch(shard -> shard.pairing().refusesWrites())) {
+            if (report.owners().stream()
+                    .map(NodeReport::pairing)
+                    .anyMatch(role -> role.isInPair() && role.refusesWrites())) {
                 throw new BackupException(
                         BackupException.Kind.PRECONDITION,
                         "this cluster is not active",
                         "clusterctl standby promote first, if clients are to write to it");
+            }
+            for (NodeReport primary : report.owners()) {
+                if (primary.pairing().equals(Pairing.NONE) && primary.feed().member().aware()) {
+                    ShardLink.open(cluster.servers(), primary.address(), open)
+                            .link()
+                            .call(
+                                    "STANDBY",
+                                    "PAIR",
+                                    Pairing.NONE.encode(),
+                                    "ANSWER",
+                                    PartnerAnswer.ENDED.encode());
+                }
             }
             for (NodeReport primary : report.feeds().values()) {
                 ShardLink shard = ShardLink.open(cluster.servers(), primary.address(), open);

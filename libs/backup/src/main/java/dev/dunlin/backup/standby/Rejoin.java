@@ -20,9 +20,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// `clusterctl standby rejoin`: after a forced promotion, the old cluster is saved and then becomes the standby of the new one.
+/// A cluster that was built again, or any other, takes the standby's place in the same way.
 ///
 /// Thread: the caller's.
 public final class Rejoin {
@@ -30,96 +34,151 @@ public final class Rejoin {
 
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
-    /// @param unshipped the address of the file with the writes that the active cluster has not got
+    /// @param unshipped the address of the file with the writes that the active cluster has not got;
+    ///     empty if that has never followed this one
     /// @param unknownSlots those whose unshipped writes are only in the backup, because the log no longer has them
     public record Outcome(
             Backup.Made backup, String unshipped, long commands, String unknownSlots) {}
 
+    /// @param saves false for a cluster that has no role and no keys
+    /// @param replaces whether another cluster loses its place as the standby
+    /// @param formerId the id of that cluster; empty if it is not known
+    public record Plan(boolean saves, boolean replaces, String formerId) {}
+
+    /// @param store where the data is saved; null is allowed only if there is none
+    /// @param replacesStandby whether a standby may lose its place although it follows
+    /// @param approval throws to prevent it
+    public record Options(
+            @Nullable Store store, boolean replacesStandby, Consumer<Plan> approval) {}
+
     private final ClusterPair clusters;
-    private final Store store;
+    private final Options options;
     private final Path scratch;
     private final Progress progress;
 
-    private Rejoin(ClusterPair clusters, Store store, Path scratch, Progress progress) {
+    private Rejoin(ClusterPair clusters, Options options, Path scratch, Progress progress) {
         this.clusters = clusters;
-        this.store = store;
+        this.options = options;
         this.scratch = scratch;
         this.progress = progress;
     }
 
-    /// @param approval throws to prevent it
     /// @param stateNow is told what a failure would leave behind
-    public static Outcome run(
+    /// @return empty if there was nothing to save
+    public static Optional<Outcome> run(
             Servers own,
             Servers active,
-            Store store,
+            Options options,
             Path scratch,
-            Runnable approval,
             Progress progress,
             Consumer<String> stateNow)
             throws IOException {
         try (var clusters = new ClusterPair(own, active)) {
-            return new Rejoin(clusters, store, scratch, progress).run(own, approval, stateNow);
+            return new Rejoin(clusters, options, scratch, progress).run(own, stateNow);
         }
     }
 
-    private Outcome run(Servers servers, Runnable approval, Consumer<String> stateNow)
-            throws IOException {
+    private Optional<Outcome> run(Servers servers, Consumer<String> stateNow) throws IOException {
         ClusterWatch own = clusters.at(PairRules.Side.OWN);
         ClusterReport old = own.awaitWhole(progress);
         ClusterReport active = clusters.at(PairRules.Side.OTHER).awaitWhole(progress);
         ClusterPair.requireApart(old, active);
-        Pairing next = requireReplaced(old, active);
-        approval.run();
+        Pairing stopped = RejoinRules.stoppedRole(old, active);
+        boolean saves = needsSaving(old.owners());
+        boolean replaces = RejoinRules.replacesMember(old, active);
+        if (replaces && !options.replacesStandby()) {
+            requireStandbyGone(active);
+        }
+        options.approval()
+                .accept(new Plan(saves, replaces, MemberRules.partnerOf(active).clusterId()));
         stateNow.accept("this cluster refuses writes, and has all its data");
         try (var open = new Resources()) {
             List<ShardLink> shards = ShardLink.openAll(own.servers(), old, open);
             List<NodeReport> ends =
-                    ShardLink.each(
-                            shards,
-                            shard ->
-                                    shard.change(
-                                            next.as(Pairing.Role.DEMOTED), StandbyPosition.NONE));
-            Backup.Made backup = Backup.take(servers, store, false, progress);
-            backup.stored().verify(progress);
-            Outcome outcome = export(backup, active, ends);
+                    ShardLink.each(shards, shard -> shard.change(stopped, StandbyPosition.NONE));
+            // A client may have written since the plan.
+            Optional<Outcome> outcome =
+                    needsSaving(ends) || saves
+                            ? Optional.of(save(servers, active, ends))
+                            : Optional.empty();
             stateNow.accept(
-                    "the data of this cluster is saved in "
-                            + backup.stored().address()
-                            + ", and some of its shards may be a standby; clusterctl standby follow finishes that");
-            clusters.apply(
-                    own.awaitWhole(progress).owners().stream()
-                            .map(shard -> PairRules.toStandby(PairRules.Side.OWN, shard, next))
-                            .toList());
+                    outcome.map(saved ->
+                                    "the data of this cluster is saved in "
+                                            + saved.backup().stored().address())
+                                    .orElse("this cluster had no keys")
+                            + ", and some of its shards may be a standby; "
+                            + (replaces ? "the same command" : "clusterctl standby follow")
+                            + " finishes that");
+            join(PairRules.roleOf(active).as(Pairing.Role.STANDBY));
             return outcome;
         }
     }
 
-    /// {@return the role that the old cluster gets}
-    private static Pairing requireReplaced(ClusterReport old, ClusterReport active)
-            throws BackupException {
-        Pairing mine = PairRules.roleOf(old);
-        Pairing theirs = PairRules.roleOf(active);
-        if (mine.role() == Pairing.Role.STANDBY) {
+    /// Throws if there is something to save, and no place for it.
+    private boolean needsSaving(List<NodeReport> shards) throws BackupException {
+        boolean needed =
+                shards.stream()
+                        .anyMatch(shard ->
+                                shard.pairing().isInPair() || !shard.feed().member().empty());
+        if (needed && options.store() == null) {
             throw new BackupException(
-                    BackupException.Kind.PRECONDITION,
-                    "this cluster is a standby already",
-                    "clusterctl standby follow --from HOST:PORT");
+                    BackupException.Kind.USAGE,
+                    "rejoin needs a place for the data that it replaces",
+                    "clusterctl standby rejoin --from HOST:PORT --save PLACE");
         }
-        if (!mine.id().equals(theirs.id())
-                || theirs.role() != Pairing.Role.ACTIVE
-                || theirs.generation() < mine.generation()) {
-            throw new BackupException(
-                    BackupException.Kind.PRECONDITION,
-                    "the cluster of --from has not replaced this one",
-                    "run rejoin on the old cluster, and name the promoted one with --from; clusterctl standby status shows both");
+        return needed;
+    }
+
+    /// A standby that was lost a moment ago looks like one that follows, until its next report is overdue.
+    private void requireStandbyGone(ClusterReport active) throws IOException {
+        progress.begin("checking that the former standby is gone", 0);
+        long firstMs = RejoinRules.followedUntilMs(active);
+        long beganNs = System.nanoTime();
+        long untilMs = firstMs;
+        while (untilMs > 0
+                && Duration.ofNanos(System.nanoTime() - beganNs).toMillis()
+                        < RejoinRules.SILENCE_MS_MAX) {
+            untilMs =
+                    RejoinRules.followedUntilMs(
+                            clusters.at(PairRules.Side.OTHER).awaitWhole(progress));
+            if (untilMs > firstMs) {
+                throw new BackupException(
+                        BackupException.Kind.PRECONDITION,
+                        "the cluster of --from has a standby that follows it, and can have only one",
+                        "--replace-standby puts this cluster in its place; for a copy, use clusterctl import");
+            }
         }
-        PairRules.requireFit(old, active);
-        return theirs.as(Pairing.Role.STANDBY);
+    }
+
+    /// The active cluster is told last. Until then, a former standby keeps its place.
+    private void join(Pairing role) throws IOException {
+        ClusterWatch own = clusters.at(PairRules.Side.OWN);
+        clusters.apply(
+                own.awaitWhole(progress).owners().stream()
+                        .map(shard -> PairRules.toStandby(PairRules.Side.OWN, shard, role))
+                        .toList());
+        ClusterReport standby = own.awaitWhole(progress);
+        ClusterReport active = clusters.at(PairRules.Side.OTHER).awaitWhole(progress);
+        if (MemberRules.idOf(standby).isEmpty() && !MemberRules.admits(active, standby)) {
+            throw Servers.unsettled("the primaries of this cluster do not agree on its id yet");
+        }
+        clusters.name(PairRules.Side.OWN, standby, active);
+        clusters.name(PairRules.Side.OTHER, active, standby);
+    }
+
+    private Outcome save(Servers servers, ClusterReport active, List<NodeReport> ends)
+            throws IOException {
+        Store store = Objects.requireNonNull(options.store());
+        Backup.Made backup = Backup.take(servers, store, false, progress);
+        backup.stored().verify(progress);
+        return ends.getFirst().pairing().isInPair()
+                ? export(store, backup, active, ends)
+                : new Outcome(backup, "", 0, "");
     }
 
     /// Follows the old cluster from where the active one had stopped, up to the end of its logs.
-    private Outcome export(Backup.Made backup, ClusterReport active, List<NodeReport> ends)
+    private Outcome export(
+            Store store, Backup.Made backup, ClusterReport active, List<NodeReport> ends)
             throws IOException {
         progress.begin("saving the unshipped writes", 0);
         FeedRules rules = active.rules();

@@ -38,6 +38,9 @@ public final class StandbyFollower {
     private static final Duration USERS_PERIOD = Duration.ofSeconds(3);
     private static final Duration NOTE_PERIOD = Duration.ofSeconds(5);
 
+    /// The other cluster counts as unreachable after this time, which is longer than one attempt to connect.
+    private static final Duration ANSWER_TIME_MAX = Duration.ofSeconds(15);
+
     /// @param enrolls whether a cluster without a role becomes the standby
     /// @param acceptsSource whether a source replaces the writes that the standby has now, although it lacks them; see [Acceptance]
     /// @param acceptsUntilMs the same for slots that have no write after this Unix time; -1 for none
@@ -61,6 +64,8 @@ public final class StandbyFollower {
     private long usersNs = System.nanoTime() - USERS_PERIOD.toNanos();
     private @Nullable Task<Boolean> note;
     private long noteNs = System.nanoTime() - NOTE_PERIOD.toNanos();
+    private long membersNs = System.nanoTime() - CHANGE_PAUSE.toNanos();
+    private final long beganNs = System.nanoTime();
     private Acceptance acceptance = Acceptance.NONE;
     private volatile boolean stopping;
 
@@ -72,7 +77,7 @@ public final class StandbyFollower {
         this.options = options;
         this.scratch = scratch;
         this.progress = progress;
-        this.notices = new Notices(progress);
+        this.notices = progress.notices();
     }
 
     /// Makes [#run] return soon. Any thread.
@@ -108,7 +113,8 @@ public final class StandbyFollower {
         }
         if (mine.isEmpty()
                 || !PairRules.roleOf(mine.get()).equals(Pairing.NONE)
-                || !options.enrolls()) {
+                || !options.enrolls()
+                || MemberRules.asksPartner(mine.get())) {
             return;
         }
         Optional<ClusterReport> theirs =
@@ -117,6 +123,14 @@ public final class StandbyFollower {
         if (theirs.isPresent()) {
             ClusterPair.requireApart(mine.get(), theirs.get());
             PairRules.requireFit(mine.get(), theirs.get());
+            if (PairRules.roleOf(theirs.get()).role() == Pairing.Role.ACTIVE
+                    && decide(clusters, mine.get(), theirs.get())
+                            instanceof PairRules.Decision.Wait) {
+                throw new BackupException(
+                        BackupException.Kind.PRECONDITION,
+                        PairRules.OTHER_STANDBY,
+                        PairRules.TAKE_PLACE);
+            }
         }
     }
 
@@ -128,9 +142,9 @@ public final class StandbyFollower {
                 .filter(cluster -> !cluster.isWhole())
                 .flatMap(cluster -> Stream.ofNullable(cluster.problem()))
                 .forEach(notices::warn);
-        boolean accepts = acceptance.untilMs() >= 0 && acceptance.covers(newestWriteMs(mine));
-        switch (PairRules.decide(
-                mine, theirs, new PairRules.Options(options.enrolls(), accepts, id))) {
+        PairRules.Decision decision = decide(clusters, mine, theirs);
+        noteMembers(clusters, decision, mine, theirs);
+        switch (decision) {
             case PairRules.Decision.Follow follow ->
                     follow(
                             context,
@@ -139,23 +153,79 @@ public final class StandbyFollower {
                             follow.standby() == PairRules.Side.OWN ? theirs : mine);
             case PairRules.Decision.Change(List<PairRules.RoleChange> changes) ->
                     change(clusters, changes);
-            case PairRules.Decision.Enroll(Pairing pairing) -> enroll(clusters, mine, pairing);
-            case PairRules.Decision.Wait(String reason, boolean asks) ->
-                    await(
-                            asks
-                                    ? reason + " Next: " + Acceptance.advice(newestWriteMs(mine))
-                                    : reason);
+            case PairRules.Decision.Enroll(Pairing pairing) -> {
+                ClusterPair.requireApart(mine, theirs);
+                PairRules.requireFit(mine, theirs);
+                enroll(clusters, mine, pairing);
+            }
+            case PairRules.Decision.AdoptSource() -> {
+                endSession();
+                ClusterPair.requireApart(mine, theirs);
+                clusters.name(PairRules.Side.OWN, mine, theirs);
+                Parallel.pause(CHANGE_PAUSE);
+            }
+            case PairRules.Decision.Wait wait -> await(wait, mine);
         }
+    }
+
+    private PairRules.Decision decide(
+            ClusterPair clusters, ClusterReport mine, ClusterReport theirs) throws BackupException {
+        boolean accepts = acceptance.untilMs() >= 0 && acceptance.covers(newestWriteMs(mine));
+        return PairRules.decide(
+                mine,
+                theirs,
+                new PairRules.Options(
+                        options.enrolls(),
+                        accepts,
+                        id,
+                        clusters.seeds(PairRules.Side.OWN),
+                        clusters.seeds(PairRules.Side.OTHER)));
+    }
+
+    /// Stores what each cluster must know about the other. A shard that cannot store it now stops nothing else.
+    private void noteMembers(
+            ClusterPair clusters,
+            PairRules.Decision decision,
+            ClusterReport mine,
+            ClusterReport theirs)
+            throws IOException {
+        if (decision instanceof PairRules.Decision.Change
+                || System.nanoTime() - membersNs < CHANGE_PAUSE.toNanos()) {
+            return;
+        }
+        try {
+            if (decision instanceof PairRules.Decision.Follow
+                    && MemberRules.arePair(mine, theirs)) {
+                clusters.name(PairRules.Side.OTHER, theirs, mine);
+                clusters.name(PairRules.Side.OWN, mine, theirs);
+            }
+            boolean overdue = System.nanoTime() - beganNs > ANSWER_TIME_MAX.toNanos();
+            clusters.store(
+                    PairRules.Side.OWN,
+                    MemberRules.answers(mine, theirs, options.enrolls(), overdue));
+        } catch (BackupException e) {
+            notices.warn(e);
+        }
+        membersNs = System.nanoTime();
     }
 
     private static long newestWriteMs(ClusterReport standby) throws BackupException {
         return standby.rules().newestTimeMs(SlotSet.ALL);
     }
 
-    private void await(String reason) {
+    private void await(PairRules.Decision.Wait wait, ClusterReport mine) throws BackupException {
         endSession();
         progress.detail("waiting");
-        notices.repeated("waiting: " + reason);
+        switch (wait.need()) {
+            case NOTHING -> {
+                notices.waiting(wait.reason());
+                notices.repeated("waiting: " + wait.reason());
+            }
+            case REPAIR -> notices.blocked(wait.reason());
+            case ACCEPTANCE ->
+                    notices.blocked(
+                            wait.reason() + " Next: " + Acceptance.advice(newestWriteMs(mine)));
+        }
     }
 
     private void change(ClusterPair clusters, List<PairRules.RoleChange> changes)
@@ -167,10 +237,12 @@ public final class StandbyFollower {
         changes.forEach(change ->
                 notices.info(
                         change.shard().address()
-                                + " has the role "
-                                + change.next().role().word()
-                                + " in generation "
-                                + change.next().generation()));
+                                + (change.next().equals(Pairing.FENCED)
+                                        ? " is fenced, because the other cluster is active"
+                                        : " has the role "
+                                                + change.next().role().word()
+                                                + " in generation "
+                                                + change.next().generation())));
         Parallel.pause(CHANGE_PAUSE);
     }
 
@@ -212,7 +284,8 @@ public final class StandbyFollower {
         if (session == null && standby.isWhole()) {
             session = new StandbySession(context, order, acceptance, standby);
         }
-        progress.detail(PairStatus.of(standby).summary());
+        PairStatus status = PairStatus.of(standby);
+        progress.detail(status.summary());
         if (session != null) {
             try {
                 session.requireRunning();
@@ -220,12 +293,23 @@ public final class StandbyFollower {
                 endSession();
                 throw BackupException.of(e);
             }
+            if (session.isFollowing()) {
+                reportProgress(status, source);
+            }
             if (session.isFollowing() && order.changes().isEmpty()) {
                 tellSource(context.clusters(), order.standby());
                 copyUsers(context.clusters(), order.standby());
             }
         }
         change(context.clusters(), order.changes());
+    }
+
+    private void reportProgress(PairStatus standby, ClusterReport source) {
+        if (standby.whole() && standby.incompleteSlots() == 0) {
+            notices.advanced(standby.appliedMs());
+        } else if (standby.whole() && source.isWhole()) {
+            notices.preparing(standby.summary());
+        }
     }
 
     private void tellSource(ClusterPair clusters, PairRules.Side standby) throws IOException {

@@ -138,6 +138,7 @@ final class StandbySession implements Closeable {
             waits = !before.containsAll(now);
             before = now;
             if (waits) {
+                context.notices().waiting("another follower writes to the standby");
                 context.notices()
                         .repeated(
                                 "another clusterctl standby follow writes to the standby; this one takes over when that stops");

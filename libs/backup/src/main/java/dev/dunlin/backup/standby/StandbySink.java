@@ -207,7 +207,7 @@ final class StandbySink implements Sink {
             refusal = Map.entry(lacking, keep(rules, lacking, reason));
             refusals.put(feed, refusal);
         }
-        notices.repeated("warning: " + refusal.getValue());
+        notices.warn(refusal.getValue());
         return verdict.harmless();
     }
 

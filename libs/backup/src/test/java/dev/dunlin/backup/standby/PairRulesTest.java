@@ -98,6 +98,7 @@ class PairRulesTest {
                             "follow " + follow.standby() + text(follow.changes());
                     case PairRules.Decision.Change change -> "change" + text(change.changes());
                     case PairRules.Decision.Enroll enroll -> "enroll " + enroll.pairing();
+                    case PairRules.Decision.AdoptSource _ -> "adopt";
                     case PairRules.Decision.Wait wait -> "wait " + wait.reason();
                 };
 

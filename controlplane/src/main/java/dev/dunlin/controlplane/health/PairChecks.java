@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.health;
+
+import dev.dunlin.base.feed.FeedStatus;
+import dev.dunlin.base.feed.PartnerAnswer;
+import dev.dunlin.controlplane.health.Finding.Check;
+import dev.dunlin.controlplane.health.Finding.Severity;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import java.util.List;
+
+/// Checks a cluster that has a partner, but no role in a pair (ADR 75).
+final class PairChecks {
+    private static final Remedy REJOIN = Remedy.clusterctl("standby rejoin --from", "HOST:PORT");
+    private static final Remedy FOLLOW =
+            Remedy.clusterctl("standby status --from", "HOST:PORT")
+                    .noting(
+                            "see that clusterctl standby follow runs for this cluster, and read its warnings");
+
+    private PairChecks() {}
+
+    static List<Finding> run(ClusterSnapshot snapshot) {
+        List<FeedStatus> shards =
+                snapshot.topology().primaries().stream()
+                        .filter(node ->
+                                !node.slots().isEmpty() && snapshot.answerOf(node).isPresent())
+                        .map(node -> FeedStatus.of(snapshot.infoOf(node)))
+                        .toList();
+        List<PartnerAnswer> answers = shards.stream().map(FeedStatus::answer).toList();
+        if (shards.stream().anyMatch(FeedStatus::isFenced)) {
+            return one(
+                    Check.CLUSTER_FENCED,
+                    Severity.ERROR,
+                    "it refuses writes, because it has no role and its partner was active",
+                    REJOIN.noting("that makes it the standby; standby end makes it independent"));
+        }
+        if (answers.contains(PartnerAnswer.HAS_DATA)) {
+            return one(
+                    Check.PARTNER_HAS_DATA,
+                    Severity.ERROR,
+                    "it fails /active, because it has no role and its partner has the data",
+                    REJOIN.noting("promote the partner first, unless it is active"));
+        }
+        if (answers.contains(PartnerAnswer.NOT_ASKED)) {
+            return one(
+                    Check.PARTNER_NOT_ASKED,
+                    Severity.WARN,
+                    "it has no role, and no follower has asked its partner; /active fails for the first 5 minutes",
+                    FOLLOW);
+        }
+        if (answers.contains(PartnerAnswer.UNREACHED)) {
+            return one(
+                    Check.PARTNER_UNREACHED,
+                    Severity.WARN,
+                    "it passes /active without a role; its partner does not answer, and may be active too",
+                    FOLLOW);
+        }
+        return List.of();
+    }
+
+    private static List<Finding> one(Check check, Severity severity, String text, Remedy remedy) {
+        return List.of(new Finding(check, severity, "cluster", text, remedy));
+    }
+}
