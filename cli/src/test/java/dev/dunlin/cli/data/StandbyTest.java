@@ -310,7 +310,7 @@ class StandbyTest {
         assertThat(east.contents()).containsOnlyKeys("a", "b", "later");
     }
 
-    private static String rightsInTheManual() throws IOException {
+    static String rightsInTheManual() throws IOException {
         return Pattern.compile("\\+ping [^`\\n]*standby\\|pair[^`\\n]*")
                 .matcher(Files.readString(Checkout.path("docs/disaster-recovery.md")))
                 .results()
@@ -319,7 +319,7 @@ class StandbyTest {
                 .group();
     }
 
-    private static int active(int port) throws Exception {
+    static int active(int port) throws Exception {
         try (HttpClient http = HttpClient.newHttpClient()) {
             return http.send(
                             HttpRequest.newBuilder(
