@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -278,19 +279,24 @@ final class StandbyCommand implements Callable<Integer> {
     private Results.Result switchover(DataRun run) throws IOException {
         Servers other = partner.servers(session, cluster, run);
         Servers own = cluster.servers(session, run);
-        return StandbyResults.switched(
-                undo
-                        ? Switchover.undo(own, other, run.progress(), run::stateNow)
-                        : Switchover.run(
-                                own,
-                                other,
-                                (from, to) ->
-                                        confirm(
-                                                run,
-                                                StandbyResults.switchoverPlan(from, to),
-                                                "--yes"),
-                                run.progress(),
-                                run::stateNow));
+        if (undo) {
+            return StandbyResults.switched(
+                    Switchover.undo(own, other, run.progress(), run::stateNow));
+        }
+        List<String> warnings = new ArrayList<>();
+        Consumer<Switchover.Plan> approval =
+                plan -> {
+                    warnings.addAll(plan.warnings());
+                    String question =
+                            warnings.isEmpty() ? "Go on?" : "Go on with weaker durability?";
+                    confirm(run, StandbyResults.switchoverPlan(plan), "--yes", question);
+                };
+        try {
+            return StandbyResults.switched(
+                    Switchover.run(own, other, approval, run.progress(), run::stateNow));
+        } catch (PlanShown _) {
+            return StandbyResults.switchoverPlanned(warnings);
+        }
     }
 
     private Results.Result promote(DataRun run) throws IOException {
@@ -360,13 +366,17 @@ final class StandbyCommand implements Callable<Integer> {
 
     /// Shows a plan on stderr, and throws unless it is approved.
     private void confirm(DataRun run, String plan, String option) {
+        confirm(run, plan, option, "Go on?");
+    }
+
+    private void confirm(DataRun run, String plan, String option, String question) {
         ClusterLabel own = cluster.label(session, run);
         run.progress().note("This cluster: " + own + "\n" + plan);
         if (dryRun) {
             throw new PlanShown();
         }
         Terminal terminal = session.terminal();
-        if (!yes && !(terminal.interactive() && run.ask(() -> terminal.confirm(own, "Go on?")))) {
+        if (!yes && !(terminal.interactive() && run.ask(() -> terminal.confirm(own, question)))) {
             throw new CliException(
                     ExitCode.NEEDS_APPROVAL,
                     "confirmation is needed",

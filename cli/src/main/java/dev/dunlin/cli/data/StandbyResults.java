@@ -8,6 +8,7 @@ import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -157,7 +158,8 @@ public final class StandbyResults {
         return map;
     }
 
-    public static String switchoverPlan(PairStatus active, PairStatus standby) {
+    public static String switchoverPlan(Switchover.Plan plan) {
+        PairStatus standby = plan.standby();
         return """
         Plan: switchover
           1. The cluster of %s refuses writes.
@@ -165,9 +167,18 @@ public final class StandbyResults {
           3. This cluster becomes active, and the other one follows it.
         No write is lost. Clients must then connect to this cluster.\
         """
-                .formatted(
-                        active.shards().getFirst().address(),
-                        standby.lagMs() < 0 ? "unknown" : Words.lag(standby.lagMs()));
+                        .formatted(
+                                plan.active().shards().getFirst().address(),
+                                standby.lagMs() < 0 ? "unknown" : Words.lag(standby.lagMs()))
+                + String.join(
+                        "", plan.warnings().stream().map(text -> "\nwarning: " + text).toList());
+    }
+
+    /// {@return the result of a dry run}
+    public static Results.Result switchoverPlanned(List<String> warnings) {
+        var document = Document.of("StandbyPlan");
+        document.put("status", Document.map("warnings", warnings));
+        return new Results.Result("Nothing was changed\n", document);
     }
 
     public static Results.Result switched(Switchover.Outcome outcome) {
@@ -176,6 +187,7 @@ public final class StandbyResults {
         if (outcome.pauseMs() >= 0) {
             status.put("pauseSeconds", outcome.pauseMs() / 1e3);
         }
+        status.put("warnings", outcome.warnings());
         document.put("status", status);
         return new Results.Result(
                 "The cluster of "

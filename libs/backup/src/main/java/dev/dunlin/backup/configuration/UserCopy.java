@@ -16,6 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /// Gives a standby the ACL users and the stored function libraries of its source, as its own stored configuration.
 ///
@@ -23,6 +25,10 @@ import java.util.function.Predicate;
 ///
 /// Thread: the caller's.
 public final class UserCopy {
+    /// A connection of a follower that applies writes, or of one that only polls while it waits.
+    private static final Pattern FOLLOWER =
+            Pattern.compile(" cmd=(standby\\|apply|changefeed\\|state) user=(\\S+)");
+
     private UserCopy() {}
 
     /// The users and stored libraries of a cluster.
@@ -37,9 +43,54 @@ public final class UserCopy {
             Servers standby,
             List<HostPort> standbyPrimaries)
             throws IOException {
+        return copy(source, sourcePrimaries, standby, standbyPrimaries, _ -> false);
+    }
+
+    /// The same for a command that may log in as another user than the followers do. Their users stay as they are.
+    public static void runBesideFollowers(
+            Servers source,
+            List<HostPort> sourcePrimaries,
+            Servers standby,
+            List<HostPort> standbyPrimaries)
+            throws IOException {
+        List<String> clients = new ArrayList<>();
+        for (HostPort primary : standbyPrimaries) {
+            if (standby.ask(primary, link -> link.attempt("CLIENT", "LIST"))
+                    instanceof String list) {
+                clients.addAll(list.lines().toList());
+            }
+        }
+        var _ = copy(source, sourcePrimaries, standby, standbyPrimaries, usersOfFollowers(clients));
+    }
+
+    /// {@return which users a follower may log in as} That is any user, unless the working follower is found. Pure.
+    ///
+    /// @param clients lines of CLIENT LIST
+    static Predicate<String> usersOfFollowers(List<String> clients) {
+        List<MatchResult> followers =
+                clients.stream().flatMap(line -> FOLLOWER.matcher(line).results()).toList();
+        boolean found =
+                followers.stream().anyMatch(client -> client.group(1).equals("standby|apply"));
+        return user ->
+                !found || followers.stream().anyMatch(client -> client.group(2).equals(user));
+    }
+
+    /// @param spared the users that stay as they are, if the standby has them
+    private static List<ConfigItem> copy(
+            Servers source,
+            List<HostPort> sourcePrimaries,
+            Servers standby,
+            List<HostPort> standbyPrimaries,
+            Predicate<String> spared)
+            throws IOException {
         Items wanted = read(source, sourcePrimaries);
         Items present = read(standby, standbyPrimaries);
         Set<String> kept = new HashSet<>(List.of("default", standby.user()));
+        present.stored().values().keySet().stream()
+                .filter(item -> item.kind() == ConfigItem.Kind.USER)
+                .map(ConfigItem::name)
+                .filter(spared)
+                .forEach(kept::add);
         if (standby.ask(
                                 standbyPrimaries.getFirst(),
                                 link -> link.attempt("CONFIG", "GET", "masteruser"))

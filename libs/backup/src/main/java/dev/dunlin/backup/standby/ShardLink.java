@@ -23,7 +23,11 @@ final class ShardLink {
 
     private final Link link;
     private NodeReport report;
-    private boolean awaitsDurability;
+
+    /// Whether the replies to WAIT and WAITAOF are still to be read.
+    private boolean awaitsReplicas;
+
+    private boolean awaitsDisk;
 
     private ShardLink(Link link) throws IOException {
         this.link = link;
@@ -74,12 +78,14 @@ final class ShardLink {
 
     /// Changes the role, and waits until that would survive a failover.
     NodeReport change(Pairing next, StandbyPosition position) throws IOException {
-        beginChange(next, position);
+        beginChange(next, position, true);
         return awaitDurable();
     }
 
     /// Changes the role with the subcommand that needs the fewest rights. [#awaitDurable] must follow.
-    NodeReport beginChange(Pairing next, StandbyPosition position) throws IOException {
+    ///
+    /// @param toDisk whether that waits for the disk too
+    void beginChange(Pairing next, StandbyPosition position, boolean toDisk) throws IOException {
         Pairing now = report.pairing();
         Pairing.Verb verb = now.verbFor(next);
         long askedNs = System.nanoTime();
@@ -95,21 +101,18 @@ final class ShardLink {
         if (changed instanceof Link.Refusal refusal) {
             throw link.error("the role " + next.role().word(), refusal);
         }
-        beginDurable();
-        return report;
+        beginDurable(toDisk);
     }
 
     /// Asks to be told when the replicas and the disk have the log so far. In lossless mode, the replicas had it before the last reply.
-    private void beginDurable() throws IOException {
+    private void beginDurable(boolean toDisk) throws IOException {
         link.send(ValueCommands.words("WAIT", awaitedReplicas(), DURABLE_WAIT_MS));
-        link.send(
-                ValueCommands.words(
-                        "WAITAOF",
-                        report.feed().shape().appendOnly() ? 1 : 0,
-                        0,
-                        DURABLE_WAIT_MS / 3));
+        awaitsDisk = toDisk && report.feed().shape().appendOnly();
+        if (awaitsDisk) {
+            link.send(ValueCommands.words("WAITAOF", 1, 0, DURABLE_WAIT_MS / 3));
+        }
         link.flush();
-        awaitsDurability = true;
+        awaitsReplicas = true;
     }
 
     private int awaitedReplicas() {
@@ -118,10 +121,12 @@ final class ShardLink {
 
     /// The disk may take longer than it is waited for, as it does with `appendfsync no`.
     NodeReport awaitDurable() throws IOException {
-        if (awaitsDurability) {
-            awaitsDurability = false;
+        if (awaitsReplicas) {
+            awaitsReplicas = false;
             Object replicas = link.reply();
-            Object _ = link.reply();
+            if (awaitsDisk) {
+                Object _ = link.reply();
+            }
             requireReplicas(replicas);
         }
         return report;
@@ -131,6 +136,18 @@ final class ShardLink {
     NodeReport awaitReplicas() throws IOException {
         requireReplicas(link.attempt("WAIT", awaitedReplicas(), DURABLE_WAIT_MS));
         return report;
+    }
+
+    /// Throws unless this shard has been promoted to a role, and no failover can lose that any more.
+    void requirePromoted(Pairing promoted) throws IOException {
+        if (!report.pairing().equals(promoted)) {
+            throw Servers.unsettled(
+                    link.address() + " no longer has the role that a switchover gave it");
+        }
+        SwitchoverView.requireReplicas(report);
+        // It changes nothing. Unlike a report, its reply waits for the commit in lossless mode.
+        link.call("STANDBY", "PAIR", promoted.encode());
+        var _ = awaitReplicas();
     }
 
     private void requireReplicas(Object reply) throws BackupException {

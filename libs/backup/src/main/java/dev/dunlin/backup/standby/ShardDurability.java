@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.standby;
+
+import dev.dunlin.backup.server.ServerInfo;
+import dev.dunlin.base.feed.FeedReport;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What protects the acknowledged writes of a shard. A standby has its own settings, so a switchover may weaken that.
+///
+/// Pure.
+///
+/// @param syncsToDisk whether a reply waits for the disk
+/// @param copiesMin how many nodes must have a write in lossless mode
+record ShardDurability(
+        boolean lossless,
+        boolean syncsToDisk,
+        long copiesMin,
+        boolean appendOnly,
+        boolean replicated) {
+    static ShardDurability of(FeedReport.Shape shape, ServerInfo info) {
+        return new ShardDurability(
+                shape.lossless(),
+                info.text("durability_strength").equals("disk"),
+                Math.max(1, info.number("durability_min_copies")),
+                shape.appendOnly(),
+                shape.replicas() > 0);
+    }
+
+    /// {@return in what the standby is weaker than the active cluster} Each counts as its weakest shards.
+    static List<String> warnings(List<ShardDurability> active, List<ShardDurability> standby) {
+        ShardDurability from = active.stream().reduce(ShardDurability::weakest).orElseThrow();
+        ShardDurability to = standby.stream().reduce(ShardDurability::weakest).orElseThrow();
+        List<String> warnings = new ArrayList<>();
+        if (from.lossless && !to.lossless) {
+            warnings.add(
+                    "the other cluster is lossless, and this one is not: a failover can lose acknowledged writes."
+                            + " Next: clusterctl durability lossless");
+        } else if (from.lossless && to.copiesMin < from.copiesMin) {
+            warnings.add(
+                    "the other cluster acknowledges a write when "
+                            + from.copiesMin
+                            + " nodes have it, and this one needs only "
+                            + to.copiesMin
+                            + ". Next: clusterctl durability lossless --min-copies "
+                            + from.copiesMin);
+        }
+        if (from.appendOnly && !to.appendOnly) {
+            warnings.add(
+                    "the other cluster has append-only files, and this one does not: a restart can lose writes."
+                            + " Next: clusterctl config set appendonly=yes");
+        } else if (from.syncsToDisk && !to.syncsToDisk) {
+            warnings.add(
+                    "the other cluster syncs each write to disk, and this one does not:"
+                            + " a power failure can lose acknowledged writes. Next: clusterctl "
+                            + (from.lossless
+                                    ? "durability lossless --strength disk"
+                                    : "config set appendfsync=always"));
+        }
+        if (from.replicated && !to.replicated) {
+            warnings.add(
+                    "each shard of the other cluster has a replica, and a shard of this one has none."
+                            + " Next: clusterctl add-node");
+        }
+        return warnings;
+    }
+
+    private ShardDurability weakest(ShardDurability other) {
+        return new ShardDurability(
+                lossless && other.lossless,
+                syncsToDisk && other.syncsToDisk,
+                Math.min(copiesMin, other.copiesMin),
+                appendOnly && other.appendOnly,
+                replicated && other.replicated);
+    }
+}

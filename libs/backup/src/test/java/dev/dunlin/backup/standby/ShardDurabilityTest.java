@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.standby;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.backup.server.ServerInfo;
+import dev.dunlin.base.feed.FeedReport;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ShardDurabilityTest {
+    private static ShardDurability shard(String words) {
+        int replicas = words.contains("replica") ? 1 : 0;
+        return ShardDurability.of(
+                new FeedReport.Shape(
+                        false,
+                        1,
+                        words.contains("aof"),
+                        words.contains("lossless"),
+                        replicas,
+                        replicas,
+                        false),
+                new ServerInfo(
+                        Map.of(
+                                "durability_strength",
+                                words.contains("disk") ? "disk" : "memory",
+                                "durability_min_copies",
+                                words.contains("two") ? "2" : "1")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "lossless aof, aof, a failover can lose acknowledged writes",
+        "lossless two, lossless, --min-copies 2",
+        "lossless aof disk, lossless aof, --strength disk",
+        "aof disk, aof, appendfsync=always",
+        "aof disk, nothing, appendonly=yes",
+        "replica, nothing, has none"
+    })
+    void givenOneWeakerShard_whenCompared_thenOnlyTheSwitchoverToItsClusterWarns(
+            String strong, String weak, String warning) {
+        List<ShardDurability> stronger = List.of(shard(strong));
+        List<ShardDurability> weaker = List.of(shard(strong), shard(weak));
+
+        assertThat(ShardDurability.warnings(stronger, weaker))
+                .singleElement()
+                .asString()
+                .contains(warning);
+        assertThat(ShardDurability.warnings(weaker, stronger)).isEmpty();
+        assertThat(ShardDurability.warnings(stronger, stronger)).isEmpty();
+    }
+}
