@@ -445,9 +445,9 @@ final class MigrationSource implements TargetLink.Listener {
                 "CLUSTER",
                 "SYNCSLOTS",
                 "HANDOVER",
-                cluster.feed().release(slots).toString(),
-                feed.state().pairing().toString(),
-                feed.position().within(slots).toString());
+                cluster.feed().release(slots).encode(),
+                feed.state().pairing().encode(),
+                feed.position().within(slots).encode());
     }
 
     private List<String> offer() {

@@ -141,8 +141,8 @@ public record Cursor(
                                 + "/"
                                 + following.getOrDefault(feed, SlotSet.EMPTY)));
         stopped.forEach(stop -> fields.add("stopped", stop.encode()));
-        fields.addAll("origin", origins);
+        origins.forEach(origin -> fields.add("origin", origin.encode()));
         incomplete.forEach(each -> fields.add("incomplete", each.encode()));
-        return (kept.isEmpty() ? fields : fields.add("kept", kept)).toString();
+        return (kept.isEmpty() ? fields : fields.add("kept", kept)).encode();
     }
 }

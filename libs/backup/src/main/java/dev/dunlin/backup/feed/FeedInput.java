@@ -286,7 +286,7 @@ final class FeedInput implements Closeable {
         String refusal =
                 stale.isEmpty() ? null : sink.refusesCopy(rules, stale, copy.keysIn(stale));
         if (refusal != null) {
-            notices.info("warning: " + refusal);
+            notices.warn(refusal);
         }
         if (stale.isEmpty() || refusal != null) {
             endCopy(log, copy, refusal == null ? COPY_PAUSE : REFUSED_COPY_PAUSE);
