@@ -68,6 +68,22 @@ final class ArchiveCommand implements Callable<Integer> {
     double baseHours;
 
     @Option(
+            names = "--verify-hours",
+            paramLabel = "N",
+            defaultValue = "24",
+            description =
+                    "How often all objects of the archive are read and checked. Default: ${DEFAULT-VALUE}.")
+    double verifyHours;
+
+    @Option(
+            names = "--verify-rate",
+            paramLabel = "MB",
+            defaultValue = "32",
+            description =
+                    "The limit of that reading, in megabytes a second. Default: ${DEFAULT-VALUE}.")
+    int verifyMegabytes;
+
+    @Option(
             names = "--end",
             description =
                     "Only tell the nodes that the archive has ended, which ends its alert. Deletes nothing.")
@@ -100,6 +116,11 @@ final class ArchiveCommand implements Callable<Integer> {
             throw CliException.usage(
                     "--keep-days and --base-hours must be above 0, and at most 100 years",
                     "clusterctl archive PLACE --keep-days 7");
+        }
+        if (!(verifyHours > 0 && verifyHours <= 24 * DAYS_MAX && verifyMegabytes > 0)) {
+            throw CliException.usage(
+                    "--verify-hours and --verify-rate must be above 0, and the hours at most 100 years",
+                    "clusterctl archive PLACE --verify-hours 24 --verify-rate 32");
         }
         return new DataRun(session.terminal()).run(cluster.output, this::work);
     }
@@ -135,7 +156,11 @@ final class ArchiveCommand implements Callable<Integer> {
                     new Archiver(
                             servers,
                             opened,
-                            new Archiver.Options(hours(24 * keepDays), hours(baseHours)),
+                            new Archiver.Options(
+                                    hours(24 * keepDays),
+                                    hours(baseHours),
+                                    new Archiver.Verification(
+                                            hours(verifyHours), (long) verifyMegabytes << 20)),
                             DataOptions.scratch(session.environment()),
                             run.progress());
             stop.accept(archiver::stop);

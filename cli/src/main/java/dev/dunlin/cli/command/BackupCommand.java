@@ -8,6 +8,7 @@ import dev.dunlin.backup.Retention;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.archive.ArchiveIndex;
 import dev.dunlin.backup.archive.ArchiveLog;
+import dev.dunlin.backup.archive.ArchiveSurvey;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.cli.CliException;
@@ -70,7 +71,9 @@ final class BackupCommand implements Callable<Integer> {
 
     @Option(
             names = "--verify",
-            description = "Only verify the checksums of the newest backup, or of PLACE/NAME.")
+            description =
+                    "Only verify the checksums of the newest backup, or of PLACE/NAME."
+                            + " In an archive, verify all base backups and the log.")
     boolean verify;
 
     @Mixin DataOptions cluster = new DataOptions();
@@ -105,12 +108,30 @@ final class BackupCommand implements Callable<Integer> {
                     Results.list(new Catalog(store).states()),
                     new ArchiveLog(store).index(run.progress()).map(ArchiveIndex::restorable));
         }
-        if (verify) {
-            StoredBackup backup = new Catalog(store(run)).chosen();
+        return verify ? verify(run) : make(run);
+    }
+
+    private Results.Result verify(DataRun run) throws IOException {
+        Store store = store(run);
+        var catalog = new Catalog(store);
+        ArchiveSurvey.Intact archive =
+                new ArchiveSurvey(store, run.progress()).verify().orElse(null);
+        if (archive == null) {
+            StoredBackup backup = catalog.chosen();
             backup.verify(run.progress());
             return Results.verified(backup);
         }
-        return make(run);
+        // A user's backup beside the archive may be the newest. A base that is being written is no
+        // damage.
+        StoredBackup newest =
+                catalog.all().reversed().stream()
+                        .filter(StoredBackup::isComplete)
+                        .findFirst()
+                        .orElse(archive.newestBase());
+        if (!newest.name().equals(archive.newestBase().name())) {
+            newest.verify(run.progress());
+        }
+        return Results.verified(newest, archive);
     }
 
     private Store store(DataRun run) throws IOException {

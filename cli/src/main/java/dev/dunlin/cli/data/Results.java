@@ -5,6 +5,7 @@ import dev.dunlin.backup.Backup;
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.archive.ArchiveIndex;
+import dev.dunlin.backup.archive.ArchiveSurvey;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.backup.load.Omissions;
@@ -60,6 +61,21 @@ public final class Results {
     public static Result verified(StoredBackup backup) throws IOException {
         return new Result(
                 backup.address() + " is intact\n", document(backup, Map.of("verified", true)));
+    }
+
+    public static Result verified(StoredBackup newest, ArchiveSurvey.Intact archive)
+            throws IOException {
+        Result backup = verified(newest);
+        var document = new LinkedHashMap<>(backup.document());
+        document.put(
+                "archive", Document.map("bases", archive.bases(), "segments", archive.segments()));
+        String text =
+                "The archive is intact: %s and %s of the log\n"
+                        .formatted(
+                                Words.count(archive.bases(), "base backup"),
+                                Words.count(archive.segments(), "segment"));
+        return withArchive(
+                new Result(backup.text() + text, document), Optional.of(archive.restorable()));
     }
 
     public static Result list(Map<StoredBackup, StoredBackup.State> backups) throws IOException {

@@ -18,6 +18,7 @@ import dev.dunlin.backup.store.Store;
 import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.StoredConfiguration;
+import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.base.feed.LogPosition;
 import java.io.IOException;
 import java.security.MessageDigest;
@@ -43,12 +44,26 @@ public final class Backup {
     }
 
     /// What a backup has of its cluster besides the data. It is read before the snapshots begin.
-    private record Source(ClusterTag cluster, Optional<StoredConfiguration> configuration) {
-        static Source read(Servers servers, List<Shard> shards, Progress progress)
+    private record Source(
+            ClusterTag cluster, Optional<StoredConfiguration> configuration, long archiveSegment) {
+        static Source read(
+                Servers servers, List<Shard> shards, long archiveSegment, Progress progress)
                 throws IOException {
+            for (Shard shard : shards) {
+                int incomplete = FeedStatus.of(servers.info(shard).fields()).incompleteSlots();
+                if (incomplete > 0) {
+                    progress.note(
+                            "warning: "
+                                    + shard.address()
+                                    + " is a standby that is still copying "
+                                    + incomplete
+                                    + " slots, so the backup may lack keys of them");
+                }
+            }
             return new Source(
                     ClusterTag.of(servers, shards.stream().map(Shard::address).toList()),
-                    ServerConfiguration.forBackup(servers, shards, progress));
+                    ServerConfiguration.forBackup(servers, shards, progress),
+                    archiveSegment);
         }
     }
 
@@ -76,7 +91,9 @@ public final class Backup {
         }
         // A connection that fails from the start is not worth a second attempt.
         Source source =
-                servers.withRetries(progress, () -> Source.read(servers, shards.run(), progress));
+                servers.withRetries(
+                        progress,
+                        () -> Source.read(servers, shards.run(), Manifest.NO_ARCHIVE, progress));
         try {
             return attempt(servers, shards, ClusterSnapshot.Content.DATA, source, store, progress);
         } catch (BackupException e) {
@@ -94,11 +111,16 @@ public final class Backup {
 
     /// Adds a backup of all shards for an archive. Its snapshots do not slow clients down, however slow the store is.
     ///
+    /// @param firstSegment see [StoredBackup#archiveSegment]
     /// @param onStart gets the positions of the snapshots as soon as they have begun
     public static Made takeBase(
-            Servers servers, Store store, Progress progress, Consumer<List<LogPosition>> onStart)
+            Servers servers,
+            Store store,
+            long firstSegment,
+            Progress progress,
+            Consumer<List<LogPosition>> onStart)
             throws IOException {
-        Source source = Source.read(servers, servers.shards(), progress);
+        Source source = Source.read(servers, servers.shards(), firstSegment, progress);
         try (ClusterSnapshot snapshots =
                 ClusterSnapshot.take(servers, ClusterSnapshot.Content.FOR_FOLLOWER, progress)) {
             onStart.accept(snapshots.snapshots().stream().map(Snapshot::position).toList());
@@ -156,7 +178,8 @@ public final class Backup {
                                 source.cluster().id(),
                                 source.cluster().name(),
                                 clusterSnapshot.keys(),
-                                List.copyOf(files.values()))
+                                List.copyOf(files.values()),
+                                source.archiveSegment())
                         .toBytes());
         if (source.configuration().isPresent()) {
             put(

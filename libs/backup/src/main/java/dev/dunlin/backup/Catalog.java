@@ -58,6 +58,14 @@ public final class Catalog {
                 .toList();
     }
 
+    /// {@return the names of the backups from before a time, the oldest first} It lists only the root.
+    public List<String> namesBefore(Instant time) throws IOException {
+        return store.list("").keySet().stream()
+                .filter(folder -> timeOf(folder).filter(time::isAfter).isPresent())
+                .map(folder -> folder.replace("/", ""))
+                .toList();
+    }
+
     /// {@return the backup of this name, whether or not it exists}
     public StoredBackup named(String name) throws IOException {
         return StoredBackup.at(store, name + "/");

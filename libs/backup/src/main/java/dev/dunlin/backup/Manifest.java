@@ -14,8 +14,15 @@ import java.util.List;
 ///
 /// @param keys how many the cluster had just before the snapshots
 /// @param clusterId empty if the source had no identity, as is `clusterName`; earlier releases wrote neither
+/// @param archiveSegment the segment at which an archiver began it as a base; else [#NO_ARCHIVE], which is not written
 record Manifest(
-        int format, String clusterId, String clusterName, long keys, List<ShardFile> shards) {
+        int format,
+        String clusterId,
+        String clusterName,
+        long keys,
+        List<ShardFile> shards,
+        long archiveSegment) {
+    static final long NO_ARCHIVE = -1;
     static final int FORMAT = 1;
     private static final ObjectMapper JSON =
             new ObjectMapper()
@@ -38,6 +45,7 @@ record Manifest(
         for (String added : List.of("clusterId", "clusterName")) {
             fields.put(added, fields.path(added).asText(""));
         }
+        fields.put("archiveSegment", fields.path("archiveSegment").asLong(NO_ARCHIVE));
         return JSON.treeToValue(fields, Manifest.class);
     }
 
@@ -46,7 +54,24 @@ record Manifest(
     }
 
     byte[] toBytes() throws IOException {
-        return (JSON.writerWithDefaultPrettyPrinter().writeValueAsString(this) + "\n")
+        ObjectNode fields =
+                JSON.createObjectNode()
+                        .put("format", format)
+                        .put("clusterId", clusterId)
+                        .put("clusterName", clusterName)
+                        .put("keys", keys);
+        var files = fields.putArray("shards");
+        for (ShardFile shard : shards) {
+            files.addObject()
+                    .put("file", shard.file())
+                    .put("slots", shard.slots())
+                    .put("source", shard.source())
+                    .put("offset", shard.offset());
+        }
+        if (archiveSegment != NO_ARCHIVE) {
+            fields.put("archiveSegment", archiveSegment);
+        }
+        return (JSON.writerWithDefaultPrettyPrinter().writeValueAsString(fields) + "\n")
                 .getBytes(UTF_8);
     }
 }

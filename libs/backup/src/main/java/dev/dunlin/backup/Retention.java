@@ -9,7 +9,7 @@ import java.time.Duration;
 /// @param age those that are younger stay
 public record Retention(int count, Duration age) {
     /// An incomplete backup that is younger may still be running.
-    private static final Duration RUNNING_MAX = Duration.ofDays(1);
+    public static final Duration RUNNING_MAX = Duration.ofDays(1);
 
     /// @param newer how many backups with data are newer
     boolean keeps(boolean complete, int newer, Duration itsAge) {

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +73,7 @@ public final class StoredBackup {
         return new StoredBackup(store, folder, store.list(folder));
     }
 
-    boolean exists() {
+    public boolean exists() {
         return files.containsKey(MANIFEST) || shards() > 0;
     }
 
@@ -146,25 +148,36 @@ public final class StoredBackup {
     /// {@return the cluster that it was made of; [ClusterTag#NONE] if it does not say, or its manifest cannot be used}
     public ClusterTag cluster() throws IOException {
         ClusterTag known = cluster;
-        if (known != null) {
-            return known;
-        }
+        return known != null
+                ? known
+                : usableManifest().map(Manifest::cluster).orElse(ClusterTag.NONE);
+    }
+
+    private Optional<Manifest> usableManifest() throws IOException {
         byte[] manifest;
         try {
             manifest = text(MANIFEST);
         } catch (BackupException e) {
             return switch (e.kind()) {
                 // It is missing or archived.
-                case DAMAGED, PRECONDITION -> ClusterTag.NONE;
+                case DAMAGED, PRECONDITION -> Optional.empty();
                 default -> throw e;
             };
         }
         try {
-            return Manifest.parse(manifest).cluster();
+            return Optional.of(Manifest.parse(manifest));
         } catch (IOException _) {
             // A restore of this backup reports the error.
-            return ClusterTag.NONE;
+            return Optional.empty();
         }
+    }
+
+    /// {@return the segment at which an archiver began it; empty for a user's backup, and if it does not say}
+    public OptionalLong archiveSegment() throws IOException {
+        return usableManifest().stream()
+                .mapToLong(Manifest::archiveSegment)
+                .filter(segment -> segment != Manifest.NO_ARCHIVE)
+                .findAny();
     }
 
     /// {@return what a plan must say if this backup is not one of `target`} A backup without an identity may be of any cluster.
@@ -211,6 +224,23 @@ public final class StoredBackup {
     public void verify(Progress progress) throws IOException {
         var phase = progress.begin("checking", bytes());
         Parallel.map(shardInputs(), FILES_AT_ONCE, shard -> shard.checked(phase, _ -> 0L));
+        verifyConfiguration(progress);
+    }
+
+    /// Same, but one file at a time.
+    ///
+    /// @param pace gets each block, and may wait
+    public void verify(Progress progress, BlockInput.Tap pace) throws IOException {
+        var phase = progress.begin("checking", bytes());
+        for (ShardInput shard : shardInputs()) {
+            shard.checked(
+                    phase,
+                    in -> BlockInput.tapped(in, pace).transferTo(OutputStream.nullOutputStream()));
+        }
+        verifyConfiguration(progress);
+    }
+
+    private void verifyConfiguration(Progress progress) throws IOException {
         try {
             var _ = configuration();
         } catch (AccessDeniedException e) {
@@ -267,8 +297,19 @@ public final class StoredBackup {
 
     private byte[] text(String file) throws IOException {
         requireFile(file);
-        try (InputStream in = store.read(folder + file)) {
+        try (InputStream in = open(file)) {
             return in.readNBytes(TEXT_BYTES_MAX);
+        }
+    }
+
+    /// Retention may have deleted the file since it was listed.
+    private InputStream open(String file) throws IOException {
+        try {
+            return store.read(folder + file);
+        } catch (NoSuchFileException _) {
+            throw damaged(file, "is missing");
+        } catch (BackupException e) {
+            throw e.kind() == BackupException.Kind.NOT_FOUND ? damaged(file, "is missing") : e;
         }
     }
 
@@ -333,7 +374,7 @@ public final class StoredBackup {
             MessageDigest sum = Digests.sha256();
             try (InputStream in =
                     BlockInput.tapped(
-                            store.read(folder + file),
+                            open(file),
                             (bytes, index, count) -> {
                                 sum.update(bytes, index, count);
                                 phase.addBytes(count);

@@ -35,7 +35,14 @@ class CatalogTest {
                                         Instant.EPOCH.plus(Duration.ofHours(hour)), partial)));
         var shard = new Manifest.ShardFile("shard-0.rdb", partial ? "0-99" : "0-16383", "a:1", 0);
         byte[] manifest =
-                new Manifest(Manifest.FORMAT, SHOP.id(), SHOP.name(), 1, List.of(shard)).toBytes();
+                new Manifest(
+                                Manifest.FORMAT,
+                                SHOP.id(),
+                                SHOP.name(),
+                                1,
+                                List.of(shard),
+                                Manifest.NO_ARCHIVE)
+                        .toBytes();
         Files.write(folder.resolve(StoredBackup.MANIFEST), manifest);
         Files.createFile(folder.resolve(shard.file()));
         Files.writeString(
@@ -64,7 +71,7 @@ class CatalogTest {
         String edited = earlier + ",\"clusterId\":\"" + SHOP.id() + "\",\"clusterName\":\"a\\nb\"";
 
         assertThat(Manifest.parse((earlier + "}").getBytes(UTF_8)))
-                .isEqualTo(new Manifest(1, "", "", 7, List.of()));
+                .isEqualTo(new Manifest(1, "", "", 7, List.of(), Manifest.NO_ARCHIVE));
         assertThat(Manifest.parse((edited + "}").getBytes(UTF_8)).cluster().label())
                 .isEqualTo("aaaaaaaa");
     }

@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// What an archive has up to the end of a segment. Fields may be added; any other change needs a new `format`.
+/// What an archive has up to the end of a segment. [IndexJson] has its stored form.
 ///
 /// All times are Unix times in milliseconds. Pure.
 ///
@@ -22,17 +22,16 @@ import java.util.stream.Stream;
 /// @param retired the bases that retention has dropped, and whose files a running restore may still need
 /// @param gaps the oldest first
 public record ArchiveIndex(
-        int format,
         long sequence,
         long previousSum,
         long untilMs,
         String cursor,
         List<Base> bases,
         List<Retired> retired,
-        List<Interval> gaps) {
-    static final int FORMAT = 1;
+        List<Interval> gaps,
+        CheckState checks) {
     static final ArchiveIndex EMPTY =
-            new ArchiveIndex(FORMAT, -1, 0, 0, "", List.of(), List.of(), List.of());
+            new ArchiveIndex(-1, 0, 0, "", List.of(), List.of(), List.of(), CheckState.NONE);
 
     /// Each segment repeats the gaps. Beyond this number the two oldest become one, with the time between them.
     private static final int GAPS_MAX = 200;
@@ -65,7 +64,7 @@ public record ArchiveIndex(
         }
     }
 
-    /// {@return the times that can be restored, the oldest first}
+    /// {@return the times that can be restored, the oldest first} [ArchiveLog#index] takes damage into account.
     public List<Interval> restorable() {
         List<Interval> intervals = new ArrayList<>();
         long fromMs = bases.isEmpty() ? untilMs : bases.getFirst().fromMs();
@@ -84,7 +83,7 @@ public record ArchiveIndex(
 
     /// {@return whether some time can be restored from this base}
     boolean restoresFrom(String name) {
-        return !onlyWith(Set.of(name)).restorable().isEmpty();
+        return !onlyWith(base -> base.name().equals(name)).restorable().isEmpty();
     }
 
     /// {@return the base from which a restorable time is reached soonest}
@@ -95,14 +94,52 @@ public record ArchiveIndex(
     /// {@return the index of the next segment}
     ArchiveIndex next(long sum, long completeMs, String newCursor) {
         return new ArchiveIndex(
-                FORMAT,
                 sequence + 1,
                 sum,
                 Math.max(untilMs, completeMs),
                 newCursor,
                 bases,
                 retired,
-                gaps);
+                gaps,
+                checks);
+    }
+
+    /// {@return the index that continues from this one, although the later segments up to `newest` cannot be read}
+    ArchiveIndex skippingTo(long newest, long nowMs) {
+        Damage lost = Damage.ofSegments(Damage.Kind.CORRUPT, sequence + 1, newest, nowMs);
+        return new ArchiveIndex(newest, previousSum, untilMs, cursor, bases, retired, gaps, checks)
+                .checked(
+                        new CheckState.Result(
+                                lost.kind(), lost.first(), lost.last(), List.of(lost)));
+    }
+
+    /// {@return the first segment that a restore may need; without a base, the next one}
+    long firstSegment() {
+        return bases.isEmpty() ? sequence + 1 : bases.getFirst().firstSegment();
+    }
+
+    /// {@return whether damage is known in the newest base or in its log} Only a new base helps then.
+    boolean isBroken() {
+        return !bases.isEmpty()
+                && (checks.isDamaged(bases.getLast())
+                        || checks.firstDamageAfter(bases.getLast()).isPresent());
+    }
+
+    ArchiveIndex checked(CheckState.Result result) {
+        return withChecks(checks.with(result));
+    }
+
+    /// What retention has dropped is no damage, even if a check has missed it.
+    ArchiveIndex withChecks(CheckState state) {
+        return new ArchiveIndex(
+                sequence,
+                previousSum,
+                untilMs,
+                cursor,
+                bases,
+                retired,
+                gaps,
+                state.from(firstSegment()));
     }
 
     ArchiveIndex withGap(Interval gap) {
@@ -123,42 +160,46 @@ public record ArchiveIndex(
         return with(Stream.concat(bases.stream(), Stream.of(base)).toList(), retired, gaps);
     }
 
-    /// {@return the index without the bases that are not among these backups}
-    public ArchiveIndex onlyWith(Set<String> backups) {
-        return with(
-                bases.stream().filter(base -> backups.contains(base.name())).toList(),
-                retired,
-                gaps);
+    ArchiveIndex onlyWith(Predicate<Base> kept) {
+        return with(bases.stream().filter(kept).toList(), retired, gaps);
     }
 
-    /// {@return the index without what only the times before `keepFromMs` need}
+    /// {@return the index without what only the times before `keepFromMs` need} A damaged base replaces none.
     ArchiveIndex retiringBefore(long keepFromMs, long nowMs) {
-        int unneeded = (int) bases.stream().filter(base -> base.fromMs() <= keepFromMs).count() - 1;
+        int unneeded =
+                bases.stream()
+                        .filter(base -> base.fromMs() <= keepFromMs && !checks.isDamaged(base))
+                        .mapToInt(bases::indexOf)
+                        .max()
+                        .orElse(0);
         if (unneeded <= 0) {
             return this;
         }
         long fromMs = bases.get(unneeded).fromMs();
         return with(
-                List.copyOf(bases.subList(unneeded, bases.size())),
-                Stream.concat(
-                                retired.stream(),
-                                bases.stream()
-                                        .limit(unneeded)
-                                        .map(base -> new Retired(base, nowMs)))
-                        .toList(),
-                gaps.stream().filter(gap -> gap.untilMs() > fromMs).toList());
+                        List.copyOf(bases.subList(unneeded, bases.size())),
+                        Stream.concat(
+                                        retired.stream(),
+                                        bases.stream()
+                                                .limit(unneeded)
+                                                .map(base -> new Retired(base, nowMs)))
+                                .toList(),
+                        gaps.stream().filter(gap -> gap.untilMs() > fromMs).toList())
+                .withChecks(checks);
     }
 
-    ArchiveIndex withoutRetired(String name) {
-        return with(
-                bases,
-                retired.stream().filter(each -> !each.base().name().equals(name)).toList(),
-                gaps);
+    /// {@return the bases that retention had dropped by this time}
+    List<Retired> retiredUntil(long timeMs) {
+        return retired.stream().filter(each -> each.sinceMs() <= timeMs).toList();
+    }
+
+    ArchiveIndex withoutRetired(List<Retired> gone) {
+        return with(bases, retired.stream().filter(each -> !gone.contains(each)).toList(), gaps);
     }
 
     private ArchiveIndex with(
             List<Base> newBases, List<Retired> newRetired, List<Interval> newGaps) {
         return new ArchiveIndex(
-                format, sequence, previousSum, untilMs, cursor, newBases, newRetired, newGaps);
+                sequence, previousSum, untilMs, cursor, newBases, newRetired, newGaps, checks);
     }
 }

@@ -1,33 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.archive;
 
-import dev.dunlin.backup.Catalog;
-import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.NoSuchFileException;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /// The segments of an archive in its store. They are numbered, so only the newest must be searched for.
 ///
 /// Thread: any.
 public final class ArchiveLog {
-    private static final String ROOT = "log/";
-    private static final int DOWNLOADS_AT_ONCE = 16;
-    private static final int SEGMENTS_IN_FOLDER = 4096;
-    private static final Pattern FOLDER = Pattern.compile("\\d{8}/");
-    private static final Pattern FILE = Pattern.compile("\\d{12}\\.gz");
+    static final int DOWNLOADS_AT_ONCE = 16;
 
     /// So many damaged segments at the end do not keep earlier times from being restored.
     private static final int DAMAGED_MAX = 100;
@@ -42,60 +33,79 @@ public final class ArchiveLog {
         this.store = store;
     }
 
-    private static String folderOf(long sequence) {
-        return String.format(Locale.ROOT, "%s%08d/", ROOT, sequence / SEGMENTS_IN_FOLDER);
-    }
-
-    private static String fileOf(long sequence) {
-        return String.format(Locale.ROOT, "%012d.gz", sequence);
-    }
-
     /// {@return the number of the newest segment; -1 if the store has no archive}
     public long newest() throws IOException {
         for (String folder : folders().reversed()) {
-            List<String> files =
-                    store.list(ROOT + folder).keySet().stream()
-                            .filter(FILE.asMatchPredicate())
-                            .toList();
-            if (!files.isEmpty()) {
-                return Long.parseLong(files.getLast().replace(".gz", ""));
+            List<Long> numbers = segmentsAmong(store.list(folder).keySet());
+            if (!numbers.isEmpty()) {
+                return numbers.getLast();
             }
         }
         return -1;
     }
 
-    private List<String> folders() throws IOException {
-        return store.list(ROOT).keySet().stream().filter(FOLDER.asMatchPredicate()).toList();
+    /// {@return the same} While the log grows from a segment that was seen before, that takes one short listing.
+    long newestSince(long seen) throws IOException {
+        List<Long> later = listFrom(seen + 1);
+        return later.isEmpty() || (later.getLast() + 1) % LogNames.SEGMENTS_IN_FOLDER == 0
+                ? newest()
+                : later.getLast();
     }
 
-    /// {@return the newest index that can be read, without the bases that are gone or damaged; empty if the store has no archive}
+    /// {@return the segments that exist, from this one to the end of its folder}
+    List<Long> listFrom(long sequence) throws IOException {
+        return segmentsAmong(
+                store.listAfter(LogNames.folderOf(sequence), LogNames.prefixOf(sequence)).keySet());
+    }
+
+    private static List<Long> segmentsAmong(Set<String> names) {
+        return names.stream().filter(LogNames.SEGMENT).map(LogNames::numberOf).toList();
+    }
+
+    private List<String> folders() throws IOException {
+        return store.list(LogNames.ROOT).keySet().stream()
+                .filter(LogNames.FOLDER)
+                .map(name -> LogNames.ROOT + name)
+                .toList();
+    }
+
+    /// {@return the newest index, without the times that need a missing or corrupt object; empty without an archive}
+    ///
+    /// It lists the whole log. Of corrupt objects, it knows those that an archiver has found.
     public Optional<ArchiveIndex> index(Progress progress) throws IOException {
-        long newest = newest();
+        return new ArchiveSurvey(store, progress).listed();
+    }
+
+    /// {@return the newest index that can be read, as it is stored; empty without an archive}
+    Optional<ArchiveIndex> storedIndex(Progress progress) throws IOException {
+        return readableUpTo(newest(), e -> progress.note("warning: " + e.getMessage()))
+                .map(Stored::index);
+    }
+
+    /// {@return the last segment up to this one that can be read; empty for -1}
+    ///
+    /// @param skipped gets the damage of each later one
+    Optional<Stored> readableUpTo(long newest, Consumer<BackupException> skipped)
+            throws IOException {
         for (long sequence = newest; sequence >= 0; sequence--) {
             try {
-                ArchiveIndex index = read(sequence).index();
-                Set<String> complete = new HashSet<>();
-                new Catalog(store)
-                        .states()
-                        .forEach((backup, state) ->
-                                complete.add(
-                                        state == StoredBackup.State.COMPLETE ? backup.name() : ""));
-                return Optional.of(index.onlyWith(complete));
+                return Optional.of(read(sequence));
             } catch (BackupException e) {
                 if (e.kind() != BackupException.Kind.DAMAGED
                         || sequence == 0
                         || newest - sequence == DAMAGED_MAX) {
                     throw e;
                 }
-                progress.note("warning: " + e.getMessage());
+                skipped.accept(e);
             }
         }
         return Optional.empty();
     }
 
-    /// {@return the same as [#index]} Throws if the store has no archive.
+    /// {@return the same as [ArchiveSurvey#forRestore]} Throws if the store has no archive.
     ArchiveIndex requireIndex(Progress progress) throws IOException {
-        return index(progress)
+        return new ArchiveSurvey(store, progress)
+                .forRestore()
                 .orElseThrow(() ->
                         new BackupException(
                                 BackupException.Kind.NOT_FOUND,
@@ -149,19 +159,21 @@ public final class ArchiveLog {
     }
 
     Stored read(long sequence) throws IOException {
-        byte[] object;
-        try (InputStream in = store.read(folderOf(sequence) + fileOf(sequence))) {
-            object = in.readAllBytes();
-        } catch (NoSuchFileException _) {
-            throw damaged(sequence, "is missing");
-        } catch (BackupException e) {
-            throw e.kind() == BackupException.Kind.NOT_FOUND ? damaged(sequence, "is missing") : e;
-        }
+        return parse(
+                sequence,
+                store.readAll(LogNames.pathOf(sequence))
+                        .orElseThrow(() -> damaged(sequence, "is missing")));
+    }
+
+    /// Throws if the object is not this segment.
+    Stored parse(long sequence, byte[] object) throws BackupException {
         ArchiveIndex index;
         try {
             index = Segment.verify(object);
         } catch (IOException e) {
-            throw damaged(sequence, "cannot be read: " + e.getMessage());
+            BackupException failure = damaged(sequence, "cannot be read: " + e.getMessage());
+            failure.initCause(e);
+            throw failure;
         }
         if (index.sequence() != sequence) {
             throw damaged(sequence, "is a copy of another segment");
@@ -172,26 +184,19 @@ public final class ArchiveLog {
     BackupException damaged(long sequence, String why) {
         return new BackupException(
                 BackupException.Kind.DAMAGED,
-                "the archive is damaged: "
-                        + store.address(folderOf(sequence) + fileOf(sequence))
-                        + " "
-                        + why,
-                "restore an earlier time, or one after the next base; if it is the newest segment, delete it so that clusterctl archive can continue");
+                "the archive is damaged: " + store.address(LogNames.pathOf(sequence)) + " " + why,
+                "restore an earlier time, or one after the next base; clusterctl backup PLACE --verify names them");
     }
 
-    /// Fails if another archiver has written the segment.
-    void write(long sequence, byte[] object) throws IOException {
-        try (Store.Upload upload = store.writeNew(folderOf(sequence) + fileOf(sequence))) {
-            upload.write(object, 0, object.length);
-            upload.commit();
-        }
-    }
-
-    /// Deletes the folders that have only earlier segments.
+    /// Deletes the earlier segments, and the proposals that are left of them.
     void deleteBefore(long sequence) throws IOException {
+        Predicate<String> earlier =
+                LogNames.SEGMENT
+                        .or(LogNames.PROPOSAL)
+                        .and(name -> LogNames.numberOf(name) < sequence);
         for (String folder : folders()) {
-            if ((ROOT + folder).compareTo(folderOf(sequence)) < 0) {
-                store.delete(ROOT + folder, FILE.asMatchPredicate());
+            if (folder.compareTo(LogNames.folderOf(sequence - 1)) <= 0) {
+                store.delete(folder, earlier);
             }
         }
     }

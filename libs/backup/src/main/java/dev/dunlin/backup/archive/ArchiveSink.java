@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.time.Instant;
-import org.jspecify.annotations.Nullable;
 
 /// Writes a segment every second.
 ///
@@ -25,23 +24,32 @@ final class ArchiveSink implements Sink {
     /// Meanwhile the logs of the source are spooled. After that the archiver starts over, and they may have a gap.
     private static final Duration RETRY_TIME_MAX = Duration.ofMinutes(30);
 
-    private final ArchiveLog log;
+    /// Another archiver and its retention cannot have passed this one in less time.
+    private static final Duration LONG_PAUSE = Duration.ofSeconds(5);
+
+    private final LogWriter writer;
     private final Bases bases;
+    private final ArchiveRetention retention;
+    private final SelfCheck check;
     private final Notices notices;
     private Segment segment = new Segment();
     private ArchiveIndex index;
-    private long previousSum;
     private long closedNs = System.nanoTime();
     private volatile ArchiveIndex stored;
 
-    /// @param last null for a new archive
-    ArchiveSink(ArchiveLog log, ArchiveLog.@Nullable Stored last, Bases bases, Notices notices)
+    ArchiveSink(
+            LogWriter writer,
+            Bases bases,
+            ArchiveRetention retention,
+            SelfCheck check,
+            Notices notices)
             throws IOException {
-        this.log = log;
+        this.writer = writer;
         this.bases = bases;
+        this.retention = retention;
+        this.check = check;
         this.notices = notices;
-        index = last == null ? ArchiveIndex.EMPTY : last.index();
-        previousSum = last == null ? 0 : Segment.sum(last.object());
+        index = writer.index();
         stored = index;
     }
 
@@ -80,47 +88,46 @@ final class ArchiveSink implements Sink {
                 && segment.bytes() < SEGMENT_BYTES) {
             return;
         }
+        long previousNs = closedNs;
         closedNs = System.nanoTime();
+        long nowMs = System.currentTimeMillis();
+        if (!rules.incompleteInSource().isEmpty()) {
+            notices.blocked(
+                    "this cluster is a standby whose copy of some slots has not ended,"
+                            + " so these times cannot be restored. Next: clusterctl standby status");
+        }
         long completeMs = rules.everComplete().equals(SlotSet.ALL) ? rules.timeMs(SlotSet.ALL) : 0;
-        index =
-                bases.update(
-                        index.next(
-                                previousSum, completeMs, Cursor.text(rules.cursors(SlotSet.ALL))),
-                        rules);
-        byte[] object = segment.finish(index);
-        upload(object);
-        previousSum = Segment.sum(object);
+        index = index.next(writer.sum(), completeMs, Cursor.text(rules.cursors(SlotSet.ALL)));
+        index = check.update(index, nowMs);
+        index = bases.update(index, rules, nowMs);
+        index = retention.update(index, nowMs);
+        upload(segment.finish(index), previousNs);
         stored = index;
-        bases.onStored(index);
         segment = new Segment();
+        bases.onStored(index);
+        retention.onStored(index, nowMs);
+        check.onStored(index, nowMs);
     }
 
-    private void upload(byte[] object) throws IOException {
-        long beganNs = System.nanoTime();
+    /// @param previousNs when the segment before it was closed
+    private void upload(byte[] object, long previousNs) throws IOException {
         while (true) {
             try {
-                log.write(index.sequence(), object);
+                if (System.nanoTime() - previousNs > LONG_PAUSE.toNanos()) {
+                    writer.requireAtEnd();
+                }
+                writer.append(index, object);
                 return;
+            } catch (InterruptedIOException | DisplacedException e) {
+                throw e;
             } catch (IOException e) {
                 Parallel.giveWay();
-                if (e instanceof InterruptedIOException
-                        || isTaken()
-                        || System.nanoTime() - beganNs > RETRY_TIME_MAX.toNanos()) {
+                if (System.nanoTime() - closedNs > RETRY_TIME_MAX.toNanos()) {
                     throw e;
                 }
                 notices.warn(e);
             }
             Parallel.pause(RETRY_PAUSE);
-        }
-    }
-
-    /// {@return whether the segment is in the store} Another archiver has written it, or the reply to this one was lost.
-    private boolean isTaken() {
-        try {
-            return log.newest() >= index.sequence();
-        } catch (IOException _) {
-            // The store is down, which the caller reports.
-            return false;
         }
     }
 }

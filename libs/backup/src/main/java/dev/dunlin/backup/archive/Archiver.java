@@ -14,14 +14,17 @@ import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Task;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
+import dev.dunlin.backup.store.StoreProbe;
 import dev.dunlin.base.feed.Pairing;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// `clusterctl archive`: follows a cluster into a store until it is stopped. It outlasts failures of both, and reports them.
@@ -31,15 +34,18 @@ public final class Archiver {
     private static final Duration POLL_PERIOD = Duration.ofMillis(200);
     private static final Duration REPORT_PERIOD = Duration.ofSeconds(5);
 
-    /// Another archiver would write several segments in this time.
-    private static final Duration QUIET_TIME = Duration.ofMillis(2500);
+    private static final Duration RESTART_PAUSE = Duration.ofSeconds(1);
 
     /// A follower that is stopped has so long to store what was written until then.
     private static final Duration FINISH_TIME_MAX = Duration.ofSeconds(5);
 
     /// @param keep how far back times stay restorable
     /// @param basePeriod the time between two base backups
-    public record Options(Duration keep, Duration basePeriod) {}
+    public record Options(Duration keep, Duration basePeriod, Verification verification) {}
+
+    /// @param period the time between the starts of two passes that read all objects
+    /// @param bytesPerSecond the limit of that reading
+    public record Verification(Duration period, long bytesPerSecond) {}
 
     private final Servers servers;
     private final Store store;
@@ -48,6 +54,9 @@ public final class Archiver {
     private final Path scratch;
     private final Progress progress;
     private final Notices notices;
+
+    /// Used by one follower after the other.
+    private final TakeoverRules takeover = new TakeoverRules();
 
     /// Null between two followers.
     private volatile @Nullable ArchiveSink sink;
@@ -64,7 +73,7 @@ public final class Archiver {
         this.options = options;
         this.scratch = scratch;
         this.progress = progress;
-        this.notices = new Notices(progress);
+        this.notices = progress.notices();
     }
 
     /// Makes [#run] return soon. Any thread.
@@ -78,7 +87,7 @@ public final class Archiver {
             Optional<ClusterReport> first =
                     cluster.awaitWholeUnless(() -> stopping, progress, notices);
             if (first.isPresent()) {
-                requireSameCluster(first.get());
+                requireSameCluster(firstIndex(), first.get());
             }
             progress.begin("archiving", 0);
             while (!stopping) {
@@ -90,10 +99,9 @@ public final class Archiver {
         return log.index(progress).map(ArchiveIndex::restorable).orElse(List.of());
     }
 
-    /// The times of one archive must all be those of one cluster. It also finds a store that cannot be read.
-    private void requireSameCluster(ClusterReport report) throws IOException {
-        long newest = log.newest();
-        ArchiveIndex index = newest < 0 ? ArchiveIndex.EMPTY : log.read(newest).index();
+    /// The times of one archive must all be those of one cluster.
+    private void requireSameCluster(ArchiveIndex index, ClusterReport report)
+            throws BackupException {
         if (!index.bases().isEmpty()
                 && Collections.disjoint(
                         new FeedRules(Cursor.parse(index.cursor())).feeds(),
@@ -106,10 +114,32 @@ public final class Archiver {
         }
     }
 
+    private ArchiveIndex firstIndex() throws IOException {
+        try {
+            return log.storedIndex(progress).orElse(ArchiveIndex.EMPTY);
+        } catch (BackupException e) {
+            // A source of credentials that is down can look like none at all, and a service must
+            // outlast that.
+            throw e.kind() == BackupException.Kind.USAGE
+                    ? new BackupException(
+                            BackupException.Kind.FAILED, String.valueOf(e.getMessage()), e.next())
+                    : e;
+        }
+    }
+
     private void supervise(ClusterWatch cluster, Task<Boolean> follower) throws IOException {
         while (!stopping && !follower.isDone()) {
             try {
-                attend(cluster);
+                ClusterReport report = cluster.report();
+                servers.knownNodes(report.addresses());
+                if (!report.isWhole() && report.problem() != null) {
+                    notices.warn(report.problem());
+                }
+                OptionalLong untilMs = showProgress();
+                enableFeeds(cluster, report);
+                if (untilMs.isPresent()) {
+                    reportProgress(cluster, report, untilMs.getAsLong());
+                }
             } catch (BackupException e) {
                 Parallel.giveWay();
                 notices.warn(e);
@@ -122,9 +152,12 @@ public final class Archiver {
         }
         try {
             boolean _ = follower.result();
+        } catch (DisplacedException e) {
+            takeover.onDisplaced();
+            notices.info(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             notices.warn(e);
-            Parallel.pause(POLL_PERIOD);
+            Parallel.pause(RESTART_PAUSE);
         }
     }
 
@@ -142,54 +175,73 @@ public final class Archiver {
         return Optional.ofNullable(sink).map(ArchiveSink::stored);
     }
 
-    /// Switches the feeds of new shards on, and tells all shards how far the archive is.
-    private void attend(ClusterWatch cluster) throws IOException {
-        ClusterReport report = cluster.report();
-        servers.knownNodes(report.addresses());
-        if (!report.isWhole() && report.problem() != null) {
-            notices.warn(report.problem());
-        }
-        List<ArchiveIndex.Interval> restorable =
-                stored().map(ArchiveIndex::restorable).orElse(List.of());
-        boolean due =
-                !restorable.isEmpty() && System.nanoTime() - reportedNs >= REPORT_PERIOD.toNanos();
-        reportedNs = due ? System.nanoTime() : reportedNs;
-        progress.detail(sink == null ? "waiting" : summary(restorable));
+    private static void enableFeeds(ClusterWatch cluster, ClusterReport report) throws IOException {
         for (NodeReport primary : report.primaries()) {
             if (primary.feed().serves()
                     && !primary.state().isOn()
                     && !primary.feed().slots().isEmpty()) {
                 cluster.servers().ask(primary.address(), link -> link.call("CHANGEFEED", "ON"));
-            } else if (primary.feed().serves() && primary.state().isOn() && due) {
-                cluster.servers()
-                        .ask(
-                                primary.address(),
-                                link ->
-                                        link.call(
-                                                "CHANGEFEED",
-                                                "ARCHIVED",
-                                                restorable.getLast().untilMs()));
             }
         }
     }
 
-    private static String summary(List<ArchiveIndex.Interval> restorable) {
-        return restorable.isEmpty()
-                ? "no time is restorable yet"
-                : "restorable up to " + Instant.ofEpochMilli(restorable.getLast().untilMs() - 1);
+    /// {@return the end of the newest restorable times; empty while it waits, or needs a base}
+    private OptionalLong showProgress() {
+        ArchiveIndex index = stored().orElse(null);
+        if (index == null) {
+            progress.detail("waiting");
+            return OptionalLong.empty();
+        }
+        List<ArchiveIndex.Interval> restorable = index.restorable();
+        if (restorable.isEmpty() || index.isBroken()) {
+            progress.detail(
+                    index.isBroken()
+                            ? "damaged, and needs a new base"
+                            : "no time is restorable yet");
+            if (index.sequence() >= 0) {
+                notices.preparing(index.isBroken() ? "a new base backup" : "the first base backup");
+            }
+            return OptionalLong.empty();
+        }
+        long untilMs = restorable.getLast().untilMs();
+        progress.detail("restorable up to " + Instant.ofEpochMilli(untilMs - 1));
+        notices.advanced(untilMs);
+        return OptionalLong.of(untilMs);
+    }
+
+    /// Tells all shards how far the archive is, if that is due.
+    private void reportProgress(ClusterWatch cluster, ClusterReport report, long untilMs)
+            throws IOException {
+        if (System.nanoTime() - reportedNs < REPORT_PERIOD.toNanos()) {
+            return;
+        }
+        reportedNs = System.nanoTime();
+        for (NodeReport primary : report.primaries()) {
+            if (primary.feed().serves() && primary.state().isOn()) {
+                cluster.servers()
+                        .ask(
+                                primary.address(),
+                                link -> link.call("CHANGEFEED", "ARCHIVED", untilMs));
+            }
+        }
     }
 
     private boolean follow(ClusterWatch cluster) throws IOException {
-        long newest = awaitOnlyWriter();
-        ArchiveLog.Stored last = newest < 0 ? null : log.read(newest);
-        var rules = new FeedRules(last == null ? List.of() : Cursor.parse(last.index().cursor()));
-        try (var bases = new Bases(servers, store, options, notices)) {
-            var opened = new ArchiveSink(log, last, bases, notices);
+        LogWriter writer = takeOver();
+        // The archiver of another cluster may have begun here while this one waited.
+        ClusterReport report = cluster.report();
+        if (report.isWhole()) {
+            requireSameCluster(writer.index(), report);
+        }
+        boolean isNew = writer.index().sequence() < 0;
+        var rules = new FeedRules(isNew ? List.of() : Cursor.parse(writer.index().cursor()));
+        try (var bases = new Bases(servers, store, options.basePeriod(), notices);
+                var retention = new ArchiveRetention(store, options.keep(), notices);
+                var check = new SelfCheck(store, options.verification(), notices)) {
+            var opened = new ArchiveSink(writer, bases, retention, check, notices);
             sink = opened;
             notices.info(
-                    (last == null ? "beginning" : "continuing")
-                            + " the archive in "
-                            + store.address(""));
+                    (isNew ? "beginning" : "continuing") + " the archive in " + store.address(""));
             try (var follower = new Follower(cluster, rules, opened, scratch, notices)) {
                 follower.run();
             }
@@ -199,22 +251,38 @@ public final class Archiver {
         return true;
     }
 
-    /// {@return the number of the newest segment, once no other archiver adds any}
-    private long awaitOnlyWriter() throws IOException {
+    private LogWriter takeOver() throws IOException {
+        StoreProbe probe;
+        try {
+            probe = StoreLimits.probe(store, notices);
+            awaitOnlyWriter();
+        } catch (IOException e) {
+            takeover.onOutage();
+            throw e;
+        }
+        return LogWriter.open(
+                store, probe, new SecureRandom().nextLong(), System.currentTimeMillis());
+    }
+
+    /// Returns when no other archiver adds segments.
+    private void awaitOnlyWriter() throws IOException {
         long newest = log.newest();
-        while (newest >= 0) {
-            Parallel.pause(QUIET_TIME);
-            long now = log.newest();
-            if (now == newest) {
-                break;
+        long stillNs = System.nanoTime();
+        while (!takeover.mayTakeOver(newest < 0, Duration.ofNanos(System.nanoTime() - stillNs))) {
+            Parallel.pause(TakeoverRules.QUIET_TIME);
+            long askedNs = System.nanoTime();
+            long now = log.newestSince(newest);
+            boolean grown = now != newest;
+            if (grown) {
+                String reason = "another clusterctl archive writes to " + store.address("");
+                notices.repeated(reason + "; this one takes over when that stops");
+                notices.waiting(reason);
             }
-            notices.repeated(
-                    "another clusterctl archive writes to "
-                            + store.address("")
-                            + "; this one takes over when that stops");
+            if (takeover.onPoll(grown, Duration.ofNanos(System.nanoTime() - askedNs))) {
+                stillNs = System.nanoTime();
+            }
             newest = now;
         }
-        return newest;
     }
 
     /// `clusterctl archive --end`: the nodes forget the archive, so that no alert reports its lag. Those without a standby switch their feed off.

@@ -42,6 +42,7 @@ final class BaseRules {
     /// {@return whether a backup that begins now has a chance}
     static boolean mayBegin(FeedRules rules) {
         return rules.following().equals(SlotSet.ALL)
+                && rules.incompleteInSource().isEmpty()
                 && rules.feeds().stream().allMatch(feed -> rules.stale(feed).isEmpty());
     }
 

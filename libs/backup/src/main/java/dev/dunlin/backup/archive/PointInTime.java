@@ -83,7 +83,8 @@ public final class PointInTime implements Input, Closeable {
             SlotLoad load, Store store, Path scratch, Resources open, Progress progress)
             throws IOException {
         try {
-            ArchiveIndex index = new ArchiveLog(store).index(progress).orElse(ArchiveIndex.EMPTY);
+            ArchiveIndex index =
+                    new ArchiveSurvey(store, progress).forRestore().orElse(ArchiveIndex.EMPTY);
             RestorePoint point = RestorePoint.endOf(index, load.slots()).orElse(null);
             if (point == null || hasNewerBackup(store, point)) {
                 return Optional.empty();
@@ -116,8 +117,8 @@ public final class PointInTime implements Input, Closeable {
 
     /// {@return the newest time that can be restored; empty if the store has no archive, or that has no time yet}
     public static Optional<Instant> latest(Store store, Progress progress) throws IOException {
-        return new ArchiveLog(store)
-                .index(progress)
+        return new ArchiveSurvey(store, progress)
+                .forRestore()
                 .flatMap(RestorePoint::latest)
                 .map(point -> Instant.ofEpochMilli(point.timeMs()));
     }

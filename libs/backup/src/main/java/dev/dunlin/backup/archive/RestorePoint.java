@@ -40,16 +40,16 @@ record RestorePoint(ArchiveIndex.Base base, long timeMs, long lastMarkMs) {
             return Optional.empty();
         }
         List<Cursor> cursors = Cursor.parse(index.cursor());
+        var rules = new FeedRules(cursors);
         boolean copying =
-                cursors.stream()
-                        .flatMap(cursor -> cursor.stopped().stream())
-                        .anyMatch(stop -> !stop.complete() && stop.slots().intersects(slots));
+                rules.incompleteInSource().intersects(slots)
+                        || cursors.stream()
+                                .flatMap(cursor -> cursor.stopped().stream())
+                                .anyMatch(
+                                        stop -> !stop.complete() && stop.slots().intersects(slots));
         return copying
                 ? latest(index)
                 : Optional.of(
-                        new RestorePoint(
-                                index.bases().getLast(),
-                                new FeedRules(cursors).timeMs(slots),
-                                WHOLE_LOG));
+                        new RestorePoint(index.bases().getLast(), rules.timeMs(slots), WHOLE_LOG));
     }
 }

@@ -3,8 +3,6 @@ package dev.dunlin.backup.archive;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.backup.feed.Change;
 import dev.dunlin.backup.feed.Write;
 import dev.dunlin.base.cluster.SlotSet;
@@ -39,10 +37,13 @@ final class Segment {
     private static final byte[] MAGIC = "DUNLIN-LOG-1".getBytes(US_ASCII);
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int SEVERAL_SLOTS = -1;
-    private static final ObjectMapper JSON =
-            new ObjectMapper()
-                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
+
+    /// The checksum is right, so a later release has probably written the object.
+    static final class UnknownFormatException extends IOException {
+        UnknownFormatException() {
+            super("it has a format that this clusterctl does not read");
+        }
+    }
 
     /// Gets the changes of a segment.
     @FunctionalInterface
@@ -99,7 +100,7 @@ final class Segment {
     /// {@return the object}
     byte[] finish(ArchiveIndex index) throws IOException {
         out.writeBoolean(false);
-        write(JSON.writeValueAsBytes(index));
+        write(IndexJson.encode(index));
         out.close();
         return compressed.toByteArray();
     }
@@ -133,16 +134,12 @@ final class Segment {
                                 new GZIPInputStream(new ByteArrayInputStream(object), BUFFER_BYTES),
                                 BUFFER_BYTES))) {
             if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) {
-                throw new IOException("it is not a segment of a format that this clusterctl reads");
+                throw new UnknownFormatException();
             }
             while (in.readBoolean()) {
                 reader.accept(new Change(in.readUTF(), in.readLong(), in.readLong(), writes(in)));
             }
-            ArchiveIndex index = JSON.readValue(bytes(in), ArchiveIndex.class);
-            if (index == null || index.format() != ArchiveIndex.FORMAT) {
-                throw new IOException("its index has a format that this clusterctl does not read");
-            }
-            return index;
+            return IndexJson.decode(bytes(in));
         }
     }
 

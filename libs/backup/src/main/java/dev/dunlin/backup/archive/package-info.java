@@ -6,6 +6,8 @@
 /// ```
 /// PLACE/20260301T020000.123Z/          an ordinary backup, as a base
 /// PLACE/log/00000001/000000004097.gz   a Segment: the writes of one second, and the index after them
+/// PLACE/log/probe                      what StoreProbe writes
+/// PLACE/log/claims/                    only without conditional writes: see Claim
 /// ```
 @NullMarked
 package dev.dunlin.backup.archive;

@@ -8,8 +8,12 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -59,6 +63,8 @@ public final class DirectoryStore implements Store {
                         file.toFile().length());
                 requireFew(folder, entries.size());
             }
+        } catch (NoSuchFileException _) {
+            // Retention has just deleted the directory.
         }
         return entries;
     }
@@ -80,20 +86,65 @@ public final class DirectoryStore implements Store {
 
     @Override
     public Upload write(String path) throws IOException {
-        return write(path, UNFINISHED, "rw-r-----");
+        return write(path, UNFINISHED, "rw-r-----", Files::move);
     }
 
     @Override
     public Upload writePrivate(String path) throws IOException {
-        return write(path, UNFINISHED, "rw-------");
+        return write(path, UNFINISHED, "rw-------", Files::move);
+    }
+
+    /// A rename cannot refuse an existing name atomically, but a hard link can.
+    @Override
+    public Creation create(String path, byte[] content) throws IOException {
+        try {
+            writeWhole(path, content, DirectoryStore::link);
+            return Creation.CREATED;
+        } catch (LinkRefusedException e) {
+            return e.getCause() instanceof FileAlreadyExistsException
+                    ? Creation.EXISTS
+                    : Creation.UNSUPPORTED;
+        }
+    }
+
+    private static final class LinkRefusedException extends IOException {
+        LinkRefusedException(Exception cause) {
+            super(cause);
+        }
+    }
+
+    private static void link(Path unfinished, Path target) throws IOException {
+        try {
+            Files.createLink(target, unfinished);
+        } catch (NoSuchFileException e) {
+            throw e;
+        } catch (FileSystemException | UnsupportedOperationException e) {
+            throw new LinkRefusedException(e);
+        }
     }
 
     @Override
-    public Upload writeNew(String path) throws IOException {
-        return write(path, "." + UUID.randomUUID() + UNFINISHED, "rw-r-----");
+    public void put(String path, byte[] content) throws IOException {
+        writeWhole(
+                path, content, (from, to) -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE));
     }
 
-    private Upload write(String path, String suffix, String permissions) throws IOException {
+    /// Gives a finished file its name.
+    @FunctionalInterface
+    private interface Naming {
+        void apply(Path unfinished, Path target) throws IOException;
+    }
+
+    private void writeWhole(String path, byte[] content, Naming naming) throws IOException {
+        try (Upload upload =
+                write(path, "." + UUID.randomUUID() + UNFINISHED, "rw-r-----", naming)) {
+            upload.write(content, 0, content.length);
+            upload.commit();
+        }
+    }
+
+    private Upload write(String path, String suffix, String permissions, Naming naming)
+            throws IOException {
         Path unfinished = root.resolve(path + suffix);
         Path folder = Files.createDirectories(Objects.requireNonNull(unfinished.getParent()));
         FileChannel file =
@@ -144,7 +195,7 @@ public final class DirectoryStore implements Store {
             public void commit() throws IOException {
                 Parallel.result(syncing);
                 file.force(true);
-                Files.move(unfinished, root.resolve(path));
+                naming.apply(unfinished, root.resolve(path));
                 for (Path changed : List.of(folder, root)) {
                     try (var entries = FileChannel.open(changed)) {
                         entries.force(true);
@@ -170,6 +221,11 @@ public final class DirectoryStore implements Store {
         if (list(folder).isEmpty()) {
             Files.deleteIfExists(root.resolve(folder));
         }
+    }
+
+    @Override
+    public void deleteFile(String path) throws IOException {
+        Files.deleteIfExists(root.resolve(path));
     }
 
     @Override

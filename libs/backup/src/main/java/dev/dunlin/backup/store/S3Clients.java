@@ -2,7 +2,6 @@
 package dev.dunlin.backup.store;
 
 import dev.dunlin.backup.run.BackupException;
-import dev.dunlin.base.secrets.TlsFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -10,16 +9,11 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
-import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
@@ -38,7 +32,9 @@ final class S3Clients {
 
     private S3Clients() {}
 
-    static S3Client create(S3Options options, Map<String, String> variables) throws IOException {
+    static S3Client create(
+            S3Options options, Map<String, String> variables, S3Credentials credentials)
+            throws IOException {
         options.validate();
         String url =
                 options.endpoint() != null
@@ -52,11 +48,8 @@ final class S3Clients {
                         .connectionTimeout(Duration.ofSeconds(10));
         Optional<String> authorities = first(variables, "AWS_CA_BUNDLE");
         if (authorities.isPresent()) {
-            http.tlsTrustManagersProvider(
-                    new TlsFiles(null, null, "", Path.of(authorities.get()), null)
-                                    .load()
-                                    .trustManagers()
-                            ::getTrustManagers);
+            var trust = new RenewedTrust(Path.of(authorities.get()));
+            http.tlsTrustManagersProvider(() -> new TrustManager[] {trust});
         }
         var pauses =
                 BackoffStrategy.exponentialDelay(Duration.ofMillis(100), Duration.ofSeconds(10));
@@ -95,49 +88,10 @@ final class S3Clients {
             }
             builder.endpointOverride(URI.create(url));
         }
-        return builder.credentialsProvider(credentials(variables)).build();
+        return builder.credentialsProvider(credentials).build();
     }
 
-    private static AwsCredentialsProvider credentials(Map<String, String> variables)
-            throws BackupException {
-        Optional<String> id = first(variables, "AWS_ACCESS_KEY_ID");
-        Optional<String> secret = first(variables, "AWS_SECRET_ACCESS_KEY");
-        Optional<String> token = first(variables, "AWS_SESSION_TOKEN");
-        if (id.isEmpty() && secret.isEmpty()) {
-            return standardChain();
-        }
-        if (id.isEmpty() || secret.isEmpty()) {
-            throw new BackupException(
-                    BackupException.Kind.USAGE,
-                    "the credentials for the store are incomplete",
-                    "set both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
-        }
-        return StaticCredentialsProvider.create(
-                token.isEmpty()
-                        ? AwsBasicCredentials.create(id.get(), secret.get())
-                        : AwsSessionCredentials.create(id.get(), secret.get(), token.get()));
-    }
-
-    /// {@return the SDK's chain: web identity, profile, container, instance role} It renews
-    /// temporary credentials during a long backup.
-    private static AwsCredentialsProvider standardChain() throws BackupException {
-        var chain = DefaultCredentialsProvider.builder().build();
-        try {
-            // Otherwise the first request would fail as if the store could not be reached.
-            chain.resolveCredentials();
-            return chain;
-        } catch (SdkException e) {
-            chain.close();
-            // The message first describes the chain, and then gives the failure of each source.
-            String failures = String.valueOf(e.getMessage()).replaceFirst("(?s)^.*?\\) : ", "");
-            throw new BackupException(
-                    BackupException.Kind.USAGE,
-                    "there are no credentials for the store: " + failures,
-                    "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY or AWS_PROFILE, or give the pod or machine an IAM role");
-        }
-    }
-
-    private static Optional<String> first(Map<String, String> variables, String... names) {
+    static Optional<String> first(Map<String, String> variables, String... names) {
         return Stream.of(names)
                 .map(name -> variables.getOrDefault(name, "").strip())
                 .filter(value -> !value.isEmpty())

@@ -3,23 +3,44 @@ package dev.dunlin.backup.store;
 
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BackupException.Kind;
+import java.util.Optional;
+import java.util.Set;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /// Says what to do about an error of an S3 server. The error code comes first, because one HTTP
 /// status has many causes.
 final class S3Errors {
+    /// With the status 400, these can mean that a store does not know a header.
+    private static final Set<String> UNKNOWN_HEADER =
+            Set.of("NotImplemented", "InvalidArgument", "InvalidRequest", "UnsupportedHeader");
+
     private S3Errors() {}
+
+    /// {@return what the error of a conditional write says about its condition, if anything}
+    static Optional<Store.Creation> ofCondition(S3Exception error) {
+        int status = error.statusCode();
+        if (status == 412) {
+            return Optional.of(Store.Creation.EXISTS);
+        }
+        return status == 501 || (status == 400 && UNKNOWN_HEADER.contains(codeOf(error)))
+                ? Optional.of(Store.Creation.UNSUPPORTED)
+                : Optional.empty();
+    }
+
+    private static String codeOf(S3Exception error) {
+        var details = error.awsErrorDetails();
+        return details == null || details.errorCode() == null ? "" : details.errorCode();
+    }
 
     /// @param verb what was tried, as given to [S3Store#call]
     /// @param what the beginning of the message
     static BackupException explain(String verb, String what, S3Exception error) {
-        var details = error.awsErrorDetails();
-        String code = details == null || details.errorCode() == null ? "" : details.errorCode();
+        String code = codeOf(error);
         String text =
                 what
                         + (code.isEmpty()
                                 ? "HTTP status " + error.statusCode()
-                                : code + ": " + details.errorMessage());
+                                : code + ": " + error.awsErrorDetails().errorMessage());
         return switch (code) {
             case "ExpiredToken", "InvalidToken", "TokenRefreshRequired" ->
                     new BackupException(
@@ -70,7 +91,7 @@ final class S3Errors {
                     new BackupException(
                             Kind.PRECONDITION,
                             text,
-                            "run only one clusterctl archive for each place");
+                            "the object was replaced while it was read: try again");
             case 404 ->
                     new BackupException(
                             Kind.NOT_FOUND, text, "check the name; the bucket must exist");

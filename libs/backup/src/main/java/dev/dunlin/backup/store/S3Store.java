@@ -4,18 +4,23 @@ package dev.dunlin.backup.store;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.ScratchFile;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /// A store below a prefix of a bucket.
@@ -26,6 +31,7 @@ public final class S3Store implements Store {
     private final String prefix;
     private final Path scratch;
     private final S3Options options;
+    private final S3Credentials credentials;
     private final S3Client client;
 
     /// @param url `s3://BUCKET/PREFIX`
@@ -45,7 +51,8 @@ public final class S3Store implements Store {
                 parts.group(2) == null || parts.group(2).isEmpty() ? "" : parts.group(2) + "/";
         this.scratch = scratch;
         this.options = options;
-        this.client = S3Clients.create(options, variables);
+        this.credentials = new S3Credentials(variables);
+        this.client = S3Clients.create(options, variables, credentials);
     }
 
     String bucket() {
@@ -63,7 +70,13 @@ public final class S3Store implements Store {
 
     @Override
     public NavigableMap<String, Long> list(String folder) throws IOException {
+        return listAfter(folder, "");
+    }
+
+    @Override
+    public NavigableMap<String, Long> listAfter(String folder, String name) throws IOException {
         String start = key(folder);
+        String after = name.isEmpty() ? null : start + name;
         return call(
                 "list",
                 folder,
@@ -72,7 +85,10 @@ public final class S3Store implements Store {
                     int seen = 0;
                     for (var page :
                             s3.listObjectsV2Paginator(request ->
-                                    request.bucket(bucket).prefix(start).delimiter("/"))) {
+                                    request.bucket(bucket)
+                                            .prefix(start)
+                                            .startAfter(after)
+                                            .delimiter("/"))) {
                         page.commonPrefixes()
                                 .forEach(child ->
                                         entries.put(child.prefix().substring(start.length()), 0L));
@@ -83,7 +99,7 @@ public final class S3Store implements Store {
                         seen += Math.max(1, page.commonPrefixes().size() + page.contents().size());
                         requireFew(folder, seen);
                     }
-                    return entries;
+                    return entries.tailMap(name, name.isEmpty());
                 });
     }
 
@@ -94,13 +110,65 @@ public final class S3Store implements Store {
 
     @Override
     public Upload write(String path) throws IOException {
-        return new S3Upload(this, options, path, new ScratchFile(scratch), null);
+        return new S3Upload(this, options, path, new ScratchFile(scratch));
     }
 
-    /// A server that does not know conditional writes replaces the object.
+    /// It is one request at any size, so the probe has tried the request that a large file uses.
     @Override
-    public Upload writeNew(String path) throws IOException {
-        return new S3Upload(this, options, path, new ScratchFile(scratch), "*");
+    public Creation create(String path, byte[] content) throws IOException {
+        return call(
+                "write",
+                path,
+                s3 -> {
+                    try {
+                        s3.putObject(
+                                putRequest(path, content).ifNoneMatch("*").build(), body(content));
+                        return Creation.CREATED;
+                    } catch (S3Exception e) {
+                        return S3Errors.ofCondition(e).orElseThrow(() -> e);
+                    }
+                });
+    }
+
+    @Override
+    public void put(String path, byte[] content) throws IOException {
+        call("write", path, s3 -> s3.putObject(putRequest(path, content).build(), body(content)));
+    }
+
+    private PutObjectRequest.Builder putRequest(String path, byte[] content) {
+        return putRequest(path)
+                .contentMD5(Base64.getEncoder().encodeToString(Digests.md5().digest(content)));
+    }
+
+    PutObjectRequest.Builder putRequest(String path) {
+        return PutObjectRequest.builder()
+                .bucket(bucket)
+                .key(key(path))
+                .serverSideEncryption(options.encryption())
+                .ssekmsKeyId(options.kmsKeyId());
+    }
+
+    /// Unlike `RequestBody.fromBytes`, it makes no copy.
+    private static RequestBody body(byte[] content) {
+        return RequestBody.fromContentProvider(
+                () -> new ByteArrayInputStream(content),
+                content.length,
+                "application/octet-stream");
+    }
+
+    @Override
+    public void deleteFile(String path) throws IOException {
+        try {
+            call(
+                    "delete",
+                    path,
+                    s3 -> s3.deleteObject(request -> request.bucket(bucket).key(key(path))));
+        } catch (BackupException e) {
+            // Amazon S3 accepts a missing key, but not every store does.
+            if (e.kind() != BackupException.Kind.NOT_FOUND) {
+                throw e;
+            }
+        }
     }
 
     @Override
@@ -122,12 +190,7 @@ public final class S3Store implements Store {
         }
         for (String name : list(folder).keySet()) {
             if (names.test(name)) {
-                call(
-                        "delete",
-                        folder + name,
-                        s3 ->
-                                s3.deleteObject(
-                                        request -> request.bucket(bucket).key(key(folder + name))));
+                deleteFile(folder + name);
             }
         }
     }
@@ -145,11 +208,19 @@ public final class S3Store implements Store {
     /// errors.
     <T> T call(String verb, String path, Parallel.Task<S3Client, T> request) throws IOException {
         String what = "cannot " + verb + " " + address(path) + ": ";
+        credentials.require();
         try {
             return request.run(client);
         } catch (S3Exception e) {
-            throw S3Errors.explain(verb, what, e);
+            BackupException failure = S3Errors.explain(verb, what, e);
+            if (failure.kind() == BackupException.Kind.DENIED) {
+                credentials.forget();
+            }
+            throw failure;
         } catch (SdkException | UncheckedIOException e) {
+            if (Thread.interrupted() || e instanceof AbortedException) {
+                throw Parallel.interrupted();
+            }
             throw new BackupException(
                     BackupException.Kind.FAILED,
                     what + e.getMessage(),
@@ -160,5 +231,6 @@ public final class S3Store implements Store {
     @Override
     public void close() {
         client.close();
+        credentials.forget();
     }
 }

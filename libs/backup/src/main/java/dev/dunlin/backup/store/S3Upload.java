@@ -21,20 +21,12 @@ final class S3Upload implements Store.Upload {
     private final S3Options options;
     private final String path;
     private final ScratchFile part;
-    private final @Nullable String ifNoneMatch;
     private final MessageDigest md5 = Digests.md5();
     private final List<CompletedPart> sent = new ArrayList<>();
     private long filled;
     private @Nullable String uploadId;
 
-    /// @param ifNoneMatch `*` if the object must not exist, else null
-    S3Upload(
-            S3Store store,
-            S3Options options,
-            String path,
-            ScratchFile part,
-            @Nullable String ifNoneMatch) {
-        this.ifNoneMatch = ifNoneMatch;
+    S3Upload(S3Store store, S3Options options, String path, ScratchFile part) {
         this.store = store;
         this.options = options;
         this.path = path;
@@ -117,14 +109,7 @@ final class S3Upload implements Store.Upload {
                     path,
                     s3 ->
                             s3.putObject(
-                                    request ->
-                                            request.bucket(store.bucket())
-                                                    .key(store.key(path))
-                                                    .serverSideEncryption(options.encryption())
-                                                    .ssekmsKeyId(options.kmsKeyId())
-                                                    .contentMD5(digest())
-                                                    .ifNoneMatch(ifNoneMatch),
-                                    body()));
+                                    store.putRequest(path).contentMD5(digest()).build(), body()));
             return;
         }
         sendPart();
@@ -136,7 +121,6 @@ final class S3Upload implements Store.Upload {
                                 request.bucket(store.bucket())
                                         .key(store.key(path))
                                         .uploadId(uploadId)
-                                        .ifNoneMatch(ifNoneMatch)
                                         .multipartUpload(all -> all.parts(sent))));
         uploadId = null;
     }

@@ -5,7 +5,9 @@ import dev.dunlin.backup.run.BackupException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /// The files below one directory or S3 prefix. Paths are relative to it. The path of a directory
@@ -24,6 +26,15 @@ public interface Store extends Closeable {
         void commit() throws IOException;
     }
 
+    /// The answer to a conditional write.
+    enum Creation {
+        CREATED,
+        /// This is also the answer to a retry whose first attempt had succeeded.
+        EXISTS,
+        /// The store refuses the condition, and has written nothing.
+        UNSUPPORTED
+    }
+
     /// {@return a path as the user would write it}
     String address(String path);
 
@@ -31,10 +42,29 @@ public interface Store extends Closeable {
     /// directory}
     NavigableMap<String, Long> list(String folder) throws IOException;
 
+    /// {@return the entries of [#list] whose names sort after this one}
+    default NavigableMap<String, Long> listAfter(String folder, String name) throws IOException {
+        return list(folder).tailMap(name, false);
+    }
+
     /// Throws if the store is a directory that does not exist. A prefix of a bucket always exists.
     default void requireExisting() throws BackupException {}
 
     InputStream read(String path) throws IOException;
+
+    /// {@return the whole file; empty if it does not exist}
+    default Optional<byte[]> readAll(String path) throws IOException {
+        try (InputStream in = read(path)) {
+            return Optional.of(in.readAllBytes());
+        } catch (NoSuchFileException _) {
+            return Optional.empty();
+        } catch (BackupException e) {
+            if (e.kind() == BackupException.Kind.NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
 
     Upload write(String path) throws IOException;
 
@@ -43,8 +73,16 @@ public interface Store extends Closeable {
         return write(path);
     }
 
-    /// Same as [#write], but the commit fails if the file exists by then. What a killed writer has left does not count.
-    Upload writeNew(String path) throws IOException;
+    /// Writes a whole file, unless it exists. Some stores replace it all the same, which [StoreProbe] finds out.
+    ///
+    /// A write that has thrown may still take effect, at any later time.
+    Creation create(String path, byte[] content) throws IOException;
+
+    /// Writes a whole file, and replaces one that exists.
+    void put(String path, byte[] content) throws IOException;
+
+    /// Deletes one file, if it exists.
+    void deleteFile(String path) throws IOException;
 
     /// Deletes the files of a directory whose names match, finished or not, and the directory if
     /// that leaves it empty.

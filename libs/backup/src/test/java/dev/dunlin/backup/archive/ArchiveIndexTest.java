@@ -107,7 +107,7 @@ class ArchiveIndexTest {
         var stopped = new StoppedSlots(SlotSet.ALL, 5000, "!", complete);
         var cursor = new Cursor(SlotSet.ALL, new TreeMap<>(), new TreeMap<>(), List.of(stopped));
         return ArchiveIndex.EMPTY
-                .next(0, 5000, cursor.toString())
+                .next(0, 5000, cursor.encode())
                 .withBase(new ArchiveIndex.Base("first", 1000, 0, 0, Map.of()))
                 .withBase(new ArchiveIndex.Base("second", 3000, 0, 0, Map.of()));
     }
