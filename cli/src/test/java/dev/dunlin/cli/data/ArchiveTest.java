@@ -147,6 +147,29 @@ class ArchiveTest {
                 .noneMatch(info -> info.contains("archive_lag_ms"));
     }
 
+    @Test
+    void givenAPlaceThatIsEmptied_whenTheArchiverChecksIt_thenItSaysSoAndMakesANewBase()
+            throws Exception {
+        Path place = temp.resolve("archive");
+        source.run("INCR count");
+        Background archive =
+                open.add(source.start("archive", place, "--verify-hours", 1e-4))
+                        .awaitOutput(BASE_MADE);
+        assertThat(target.clusterctl(0, "backup", place, "--verify"))
+                .contains("The archive is intact");
+
+        Files.move(place, temp.resolve("lost"));
+
+        archive.awaitOutput("warning: the archive is damaged");
+        archive.await("it has a new base", () -> archive.output().split(BASE_MADE, -1).length > 2);
+        source.run("INCR count");
+        archive.stop();
+        assertThat(target.clusterctl(5, "backup", place, "--verify"))
+                .contains("missing", "still restorable");
+        target.clusterctl(0, "restore", place, "--to-time", "latest");
+        assertThat(target.run("GET count")).isEqualTo("2");
+    }
+
     private static void damageEachSegmentButTheLast(Path place) throws IOException {
         try (Stream<Path> files = Files.list(place.resolve("log/00000000"))) {
             for (Path file : files.sorted(Comparator.reverseOrder()).skip(1).toList()) {

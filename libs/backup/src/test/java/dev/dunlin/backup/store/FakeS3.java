@@ -49,6 +49,12 @@ final class FakeS3 implements FaultyFront.Server {
         if (query.containsKey("uploads") || query.containsKey("uploadId")) {
             return multipart(request, key, query);
         }
+        if (request.headers().containsKey("If-None-Match") && objects.containsKey(key)) {
+            return FaultyFront.Reply.error(412, "PreconditionFailed");
+        }
+        if (request.method().equals("GET") && !objects.containsKey(key)) {
+            return FaultyFront.Reply.error(404, "NoSuchKey");
+        }
         switch (request.method()) {
             case "PUT" -> objects.put(key, request.body());
             case "DELETE" -> objects.remove(key);
@@ -97,6 +103,9 @@ final class FakeS3 implements FaultyFront.Server {
         int skipped = Integer.parseInt(query.getOrDefault("continuation-token", "0"));
         List<String> page =
                 objects.subMap(prefix, prefix + Character.MAX_VALUE).entrySet().stream()
+                        .filter(object ->
+                                object.getKey().compareTo(query.getOrDefault("start-after", ""))
+                                        > 0)
                         .map(object -> entry(prefix, object.getKey(), object.getValue().length))
                         .distinct()
                         .skip(skipped)

@@ -9,6 +9,8 @@ import dev.dunlin.backup.run.BackupException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Collections;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -58,14 +60,68 @@ class S3CredentialsTest {
         return new FaultyFront.Reply(200, "", body.getBytes(UTF_8));
     }
 
+    private S3Store open(Map<String, String> variables) throws IOException {
+        return new S3Store(
+                "s3://safe", new S3Options(mock.endpoint(), null, null, null), variables, temp);
+    }
+
     private Map<String, Long> list() throws IOException {
-        try (var store =
-                new S3Store(
-                        "s3://safe",
-                        new S3Options(mock.endpoint(), null, null, null),
-                        Map.of(),
-                        temp)) {
+        try (var store = open(Map.of())) {
             return store.list("");
+        }
+    }
+
+    @Test
+    void givenASourceThatIsDown_whenItReturns_thenThatWasNoUsageErrorAndTheStoreWorks()
+            throws IOException {
+        Files.writeString(temp.resolve("token"), "of-the-pod");
+        settings.set("aws.roleArn", "arn:aws:iam::123456789012:role/backups");
+        mock.faults.addAll(Collections.nCopies(100, FaultyFront.Fault.INTERNAL_ERROR));
+        try (var store = open(Map.of())) {
+            assertThatThrownBy(() -> store.list(""))
+                    .isInstanceOfSatisfying(
+                            BackupException.class,
+                            error ->
+                                    assertThat(error.kind())
+                                            .isEqualTo(BackupException.Kind.FAILED));
+
+            mock.faults.clear();
+
+            assertThat(store.list("")).isEmpty();
+        }
+    }
+
+    @Test
+    void givenKeysInADirectory_whenTheyAreRenewed_thenTheNextRequestHasThem() throws IOException {
+        try (var store =
+                open(
+                        Map.of(
+                                "DUNLIN_S3_CREDENTIALS_DIR",
+                                temp.toString(),
+                                "AWS_ACCESS_KEY_ID",
+                                "old",
+                                "AWS_SECRET_ACCESS_KEY",
+                                "s"))) {
+            assertThatThrownBy(() -> store.list("")).hasMessageContaining("InvalidAccessKeyId");
+
+            Files.writeString(temp.resolve("AWS_ACCESS_KEY_ID"), S3StoreTest.KEY_ID + "\n");
+            Files.writeString(temp.resolve("AWS_SECRET_ACCESS_KEY"), "s\n");
+
+            assertThat(store.list("")).isEmpty();
+        }
+    }
+
+    @Test
+    void givenARevokedKey_whenAnOlderFileReplacesTheProfile_thenItIsRead() throws IOException {
+        String profile = "[default]\naws_secret_access_key=s\naws_access_key_id=";
+        Path file = Files.writeString(temp.resolve("credentials"), profile + "old");
+        try (var store = open(Map.of())) {
+            assertThatThrownBy(() -> store.list("")).hasMessageContaining("InvalidAccessKeyId");
+
+            Files.setLastModifiedTime(
+                    Files.writeString(file, profile + S3StoreTest.KEY_ID), FileTime.fromMillis(0));
+
+            assertThat(store.list("")).isEmpty();
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.store.FaultyFront.Fault;
+import dev.dunlin.backup.store.StoreProbe.Conditions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -79,6 +80,55 @@ class S3StoreTest {
                                 s3.listMultipartUploads(
                                         request -> request.bucket("safe").prefix(store.key(path))))
                 .uploads();
+    }
+
+    @Test
+    void givenAnObject_whenCreatedAgain_thenItStaysAndLaterOnesCanBeListedAlone()
+            throws IOException {
+        assertThat(store.create("log/1", new byte[] {1})).isEqualTo(Store.Creation.CREATED);
+        assertThat(store.create("log/1", new byte[] {2})).isEqualTo(Store.Creation.EXISTS);
+        store.put("log/2.gz", new byte[] {3});
+
+        assertThat(store.readAll("log/1").orElseThrow()).containsExactly(1);
+        assertThat(store.readAll("log/3")).isEmpty();
+        assertThat(StoreProbe.run(store, "other/"))
+                .isEqualTo(new StoreProbe(Conditions.ENFORCED, null));
+        policy =
+                request ->
+                        request.uri().toString().contains("start-after=")
+                                ? null
+                                : FaultyFront.Reply.error(403, "AccessDenied");
+        assertThat(store.listAfter("log/", "2")).containsOnlyKeys("2.gz");
+    }
+
+    @Test
+    void givenStoresThatLackFeatures_whenProbed_thenEachIsToldFromOneThatTakesNoWrites()
+            throws IOException {
+        policy =
+                request ->
+                        request.headers().containsKey("If-None-Match")
+                                ? FaultyFront.Reply.error(501, "NotImplemented")
+                                : null;
+        assertThat(StoreProbe.run(store, "log/").conditions()).isEqualTo(Conditions.REFUSED);
+
+        policy =
+                request ->
+                        request.method().equals("PUT")
+                                ? new FaultyFront.Reply(200, "tag", new byte[0])
+                                : null;
+        assertThat(StoreProbe.run(store, "log/").conditions()).isEqualTo(Conditions.IGNORED);
+
+        policy =
+                request ->
+                        request.method().equals("DELETE")
+                                ? FaultyFront.Reply.error(403, "AccessDenied")
+                                : null;
+        assertThat(StoreProbe.run(store, "log/").deleteFailure())
+                .hasMessageContaining("AccessDenied");
+
+        policy = _ -> FaultyFront.Reply.error(400, "InvalidArgument");
+        assertThatThrownBy(() -> StoreProbe.run(store, "log/"))
+                .hasMessageContaining("InvalidArgument");
     }
 
     @Test
