@@ -3,7 +3,6 @@ package dev.dunlin.node.loop;
 
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
-import io.netty.channel.IoHandlerContext;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.IoOps;
 import io.netty.channel.IoRegistration;
@@ -16,7 +15,11 @@ import io.netty.channel.epoll.EpollIoOps;
 /// gets there when its peer has closed the sending side.
 ///
 /// Thread: the event loop's; any thread may call [#wakeup].
-record EpollHandler(IoHandler netty) implements IoHandler {
+final class EpollHandler extends ForwardingHandler {
+    private EpollHandler(IoHandler netty) {
+        super(netty);
+    }
+
     static IoHandlerFactory newFactory() {
         IoHandlerFactory handlers = EpollIoHandler.newFactory();
         return executor -> new EpollHandler(handlers.newHandler(executor));
@@ -24,37 +27,7 @@ record EpollHandler(IoHandler netty) implements IoHandler {
 
     @Override
     public IoRegistration register(IoHandle handle) throws Exception {
-        return new Registration(netty.register(handle));
-    }
-
-    @Override
-    public int run(IoHandlerContext context) {
-        return netty.run(context);
-    }
-
-    @Override
-    public void initialize() {
-        netty.initialize();
-    }
-
-    @Override
-    public void prepareToDestroy() {
-        netty.prepareToDestroy();
-    }
-
-    @Override
-    public void destroy() {
-        netty.destroy();
-    }
-
-    @Override
-    public void wakeup() {
-        netty.wakeup();
-    }
-
-    @Override
-    public boolean isCompatible(Class<? extends IoHandle> type) {
-        return netty.isCompatible(type);
+        return new Registration(super.register(handle));
     }
 
     private static final class Registration implements IoRegistration {
