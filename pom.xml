@@ -58,8 +58,7 @@
     <junit.version>6.1.3</junit.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <logback.version>1.6.8</logback.version>
-    <!-- With 4.2.21, tests that close nodes corrupt the C heap ("unaligned tcache chunk"). -->
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>4.36.2</protobuf.version>

@@ -21,7 +21,6 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.uring.IoUring;
 import io.netty.channel.uring.IoUringChannelOption;
-import io.netty.channel.uring.IoUringIoHandler;
 import io.netty.channel.uring.IoUringServerDomainSocketChannel;
 import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
@@ -40,7 +39,7 @@ public enum Transport {
             "io_uring",
             IoUringSocketChannel.class,
             IoUringServerSocketChannel.class,
-            IoUringIoHandler::newFactory),
+            UringHandler::newFactory),
     EPOLL(
             "epoll",
             EpollSocketChannel.class,
