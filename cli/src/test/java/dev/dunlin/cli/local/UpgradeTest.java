@@ -141,7 +141,8 @@ class UpgradeTest {
     /// {@return what the last release's `clusterctl` prints}
     private static String runOld(TestCluster cluster, Path node, String... arguments)
             throws Exception {
-        Path clusterctl = build(FIRST_WITH_LOSSLESS).resolveSibling("clusterctl");
+        Path clusterctl =
+                Releases.build(releases, FIRST_WITH_LOSSLESS).resolveSibling("clusterctl");
         var program = Programs.builder(clusterctl, List.of(arguments));
         program.environment().remove("DUNLIN_NO_BUILD");
         program.environment().put("DUNLIN_NODE", node.toString());
@@ -184,31 +185,8 @@ class UpgradeTest {
     /// {@return a program that runs the release's node, until [DunlinNode#program] replaces it}
     private Path program(String release) throws Exception {
         return Files.writeString(
-                DunlinNode.program(temp), "#!/bin/sh\nexec '" + build(release) + "' \"$@\"\n");
-    }
-
-    /// {@return the launcher of the release's node}
-    private static Path build(String release) throws Exception {
-        Path home = releases.resolve(release);
-        if (Files.exists(home)) {
-            return home.resolve("dunlin-node");
-        }
-        Files.createDirectory(home);
-        Path log = releases.resolve("build.log");
-        var build =
-                Programs.builder(
-                                "sh",
-                                "-c",
-                                "git -C .. archive \"$1\" | tar -x -C \"$2\" && \"$2/dunlin-node\" --version",
-                                "sh",
-                                release,
-                                home.toString())
-                        .redirectErrorStream(true)
-                        .redirectOutput(log.toFile());
-        build.environment().remove("DUNLIN_NO_BUILD");
-        int status = build.start().waitFor();
-        assertThat(status).as(Files.readString(log)).isZero();
-        return home.resolve("dunlin-node");
+                DunlinNode.program(temp),
+                "#!/bin/sh\nexec '" + Releases.build(releases, release) + "' \"$@\"\n");
     }
 
     /// Restarts the replicas, and then each primary after a failover.
