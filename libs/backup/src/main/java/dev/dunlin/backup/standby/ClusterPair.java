@@ -85,6 +85,7 @@ final class ClusterPair implements Closeable {
 
     /// Makes the changes at the same time, each only if its shard still has the role that was seen.
     void apply(List<PairRules.RoleChange> changes) throws IOException {
+        requireDecided(changes);
         var _ =
                 ShardLink.each(
                         changes,
@@ -100,6 +101,25 @@ final class ClusterPair implements Closeable {
                                         : shard.report();
                             }
                         });
+    }
+
+    /// The old cluster of a switchover becomes the standby only when no failover can lose the deciding promotion.
+    private void requireDecided(List<PairRules.RoleChange> changes) throws IOException {
+        for (PairRules.RoleChange change : changes) {
+            if (PairRules.wasSwitchedOver(change.shard().pairing(), change.next())
+                    && change.next().role() == Pairing.Role.STANDBY) {
+                ClusterWatch promoted = at(change.side().opposite());
+                ClusterReport report = promoted.report();
+                if (!report.isWhole()) {
+                    throw report.notWhole();
+                }
+                try (var open = new Resources()) {
+                    ShardLink.open(promoted.servers(), report.addresses().getFirst(), open)
+                            .requirePromoted(change.next().as(Pairing.Role.ACTIVE));
+                }
+                return;
+            }
+        }
     }
 
     private static boolean isUnchanged(NodeReport now, NodeReport seen) {

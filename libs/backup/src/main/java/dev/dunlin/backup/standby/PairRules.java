@@ -317,7 +317,7 @@ public final class PairRules {
                         shard.state().owned(),
                         timeMs,
                         SlotSet.EMPTY,
-                        Cursor.ofSwitchover(next, timeMs).toString());
+                        Cursor.ofSwitchover(next, timeMs).encode());
         return new RoleChange(
                 side,
                 shard,
