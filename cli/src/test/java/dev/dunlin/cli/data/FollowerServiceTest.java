@@ -145,6 +145,11 @@ class FollowerServiceTest {
         awaitFinding(standby, "STANDBY_MISSING");
         standby.clusterctl(0, "standby", "end", "--yes");
         assertThat(check(standby)).doesNotContain("STANDBY_");
+        // Each option that names a cluster takes a list.
+        String down = "127.0.0.1:" + ports.get(1) + ",";
+        standby.clusterctl(0, "import", "--from", down + source.address(), "--merge", "--dry-run");
+        assertThat(standby.cli().run("check", "--seed", down + standby.address()).out())
+                .contains("checks found");
     }
 
     private static void assertMetricsFitTheAlerts(String page) throws Exception {
@@ -205,13 +210,13 @@ class FollowerServiceTest {
                     throws Exception {
         TestServers source = open.add(TestServers.ofOneShard(temp));
         TestServers replica = open.add(TestServers.ofReplica(temp, source));
-        var status = new AtomicInteger(507);
+        var status = new AtomicInteger(400);
         int port = Ports.free();
         Background archiver = archiveInto(status, source, port);
 
         archiver.await(
                 "/ready has the cause",
-                () -> get(port, "/ready").matches("(?s)503 .*status 507.*"));
+                () -> get(port, "/ready").matches("(?s)503 .*status 400.*"));
         assertThat(get(port, "/live")).startsWith("200");
         status.set(403);
         archiver.ending(ExitCode.DENIED.status());
@@ -258,15 +263,15 @@ class FollowerServiceTest {
     void givenAStoreThatNeverWorks_whenAMinuteHasPassed_thenTheArchiveIsFailingAndEmpty()
             throws Exception {
         TestServers source = open.add(TestServers.ofOneShard(temp));
-        Background archiver = archiveInto(new AtomicInteger(507), source, Ports.free());
+        Background archiver = archiveInto(new AtomicInteger(400), source, Ports.free());
 
         Await.until(
                 "it stalls",
                 TestServers.DEADLINE_MS,
                 () -> source.run("INFO cluster").contains("state=stalled"));
-        awaitFinding(source, "FOLLOWER_FAILING.*status 507");
+        awaitFinding(source, "FOLLOWER_FAILING.*status 400");
         archiver.close();
-        awaitFinding(source, "ARCHIVE_EMPTY.*status 507");
+        awaitFinding(source, "ARCHIVE_EMPTY.*status 400");
     }
 
     @Test
@@ -295,5 +300,32 @@ class FollowerServiceTest {
         awaitFinding(source, "FOLLOWER_FAILING.*new connections fail.*WRONGPASS");
         Files.writeString(password, "new");
         archiver.await("it is resolved", () -> !source.run("INFO cluster").contains("problem="));
+    }
+
+    @Test
+    @Tag(Repetition.TAG)
+    void givenItsOnlySeedLeavesTheCluster_whenThatGoesOnRunning_thenTheArchiverFollowsTheOthers()
+            throws Exception {
+        TestServers seed = open.add(TestServers.ofOneShard(temp));
+        TestServers other = open.add(TestServers.ofReplica(temp, seed));
+        Background archiver =
+                open.add(seed.start("archive", temp.resolve("archive")))
+                        .awaitOutput("made the base backup");
+        other.run("CLUSTER FAILOVER TAKEOVER");
+        Await.until(
+                "the seed is a replica", () -> seed.run("INFO replication").contains("role:slave"));
+        other.run("CLUSTER FORGET " + seed.run("CLUSTER MYID"));
+        seed.run("CLUSTER RESET HARD");
+        // A node that is not listed is forgotten after 30 s.
+        long laterMs = System.currentTimeMillis() + 40_000;
+
+        Await.until(
+                "the archive goes on",
+                TestServers.DEADLINE_MS,
+                () ->
+                        FeedReport.parse(other.run("CHANGEFEED STATE")).state().archivedMs()
+                                > laterMs);
+        archiver.stop();
+        assertThat(other.run("INFO cluster")).contains("state=exited");
     }
 }
