@@ -232,16 +232,27 @@ final class Trial implements AutoCloseable {
 
     /// Writes a line about what happens. It has the time of day, so that it can be compared with the nodes' logs.
     void tell(String what) {
-        story.accept(LocalTime.now(ZoneOffset.UTC).truncatedTo(ChronoUnit.MILLIS) + "  " + what);
+        story.accept(timed(what));
+    }
+
+    static String timed(String what) {
+        return LocalTime.now(ZoneOffset.UTC).truncatedTo(ChronoUnit.MILLIS) + "  " + what;
     }
 
     void setImage(String image) {
+        values.putAll(imageValues(image));
+    }
+
+    static Map<String, String> imageValues(String image) {
         int colon = image.lastIndexOf(':');
         if (colon < 0 || image.indexOf('/', colon) >= 0) {
             throw new HarnessException("an image needs a tag: " + image);
         }
-        values.put("image.repository", image.substring(0, colon));
-        values.put("image.tag", image.substring(colon + 1));
+        return Map.of(
+                "image.repository",
+                image.substring(0, colon),
+                "image.tag",
+                image.substring(colon + 1));
     }
 
     void install() {
@@ -494,26 +505,14 @@ final class Trial implements AutoCloseable {
 
     /// Saves what helps to understand a failure.
     void saveEvidence(Path folder) {
+        PodLogs.save(namespace, folder);
+        Release release = Release.in(namespace);
         try {
-            save(folder, "pods.txt", "get", "statefulsets,pods,services,pvc", "-o", "wide");
-            save(folder, "events.txt", "get", "events", "--sort-by=.lastTimestamp");
-            Release release = Release.in(namespace);
-            for (Release.Pod pod : release.pods()) {
-                save(folder, pod.name() + ".log", "logs", "--timestamps", pod.name());
-                save(folder, pod.name() + ".before.log", "logs", "--previous", pod.name());
-            }
             Files.writeString(
                     folder.resolve("nodes.txt"),
                     view.ask(release, "CLUSTER", "NODES").orElse("no node answers\n"));
         } catch (IOException e) {
             throw new HarnessException("cannot write to " + folder, e);
-        }
-    }
-
-    private void save(Path folder, String file, String... command) throws IOException {
-        Optional<String> text = namespace.tryKubectl(command);
-        if (text.isPresent()) {
-            Files.writeString(folder.resolve(file), text.get());
         }
     }
 

@@ -45,10 +45,7 @@ public final class TrialRounds {
     /// @return an entry for each step, for the JSON output
     public static ArrayNode run(
             TrialSettings settings, List<String> wanted, Consumer<String> story, Report report) {
-        if (!settings.archive().isEmpty()) {
-            Steps.runLine(
-                    settings.deadline(), Map.of("ARCHIVE", settings.archive()), settings.load());
-        }
+        loadImages(settings);
         try (var trial = new Trial(settings, story)) {
             var rounds = new TrialRounds(trial, report);
             boolean settled = true;
@@ -59,6 +56,13 @@ public final class TrialRounds {
                 }
             }
             return rounds.steps;
+        }
+    }
+
+    static void loadImages(TrialSettings settings) {
+        if (!settings.archive().isEmpty()) {
+            Steps.runLine(
+                    settings.deadline(), Map.of("ARCHIVE", settings.archive()), settings.load());
         }
     }
 
