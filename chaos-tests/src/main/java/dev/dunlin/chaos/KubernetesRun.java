@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.dunlin.chaos.report.Report;
 import dev.dunlin.chaos.run.Verdict;
+import dev.dunlin.chaos.trial.RegionRounds;
 import dev.dunlin.chaos.trial.TrialRounds;
 import dev.dunlin.chaos.trial.TrialSettings;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -52,6 +54,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "  bin/dev kubernetes --short --client-prefix 'ip netns exec machine-1'",
             "  bin/dev kubernetes --steps all --helm=--set=cluster.durability=lossless    # no step may lose a write",
+            "  bin/dev kubernetes --two-regions --image dunlin:ci",
             "  bin/dev kubernetes --steps machine --client-prefix ... --machine-stop 'docker kill $MACHINE' \\",
             "      --machine-start 'docker start $MACHINE'"
         })
@@ -90,6 +93,21 @@ final class KubernetesRun implements Callable<Integer> {
             description =
                     "Install one shard with two replicas. After each step, a client without cluster support writes through the Service. Needs --client-prefix and redis-cli.")
     private boolean oneShard;
+
+    @Option(
+            names = "--two-regions",
+            description =
+                    "Instead: two small releases with TLS, as a pair. Its steps are install, switchover, promote,"
+                            + " rebuild, rejoin, return, restore and rehearse. Needs two machines, access to their"
+                            + " NodePorts, curl, openssl and redis-cli.")
+    private boolean twoRegions;
+
+    @Option(
+            names = "--keep",
+            description =
+                    "With --two-regions: leave the namespaces. To go on, give the same --namespace and --out,"
+                            + " and the remaining --steps.")
+    private boolean keep;
 
     @Option(
             names = "--outside",
@@ -238,6 +256,13 @@ final class KubernetesRun implements Callable<Integer> {
         if (!List.of("table", "json").contains(output)) {
             throw usage("-o is table or json");
         }
+        if (keep && !twoRegions) {
+            throw usage("--keep needs --two-regions");
+        }
+        if (twoRegions && (brief || secure || oneShard || !oldChart.isEmpty())) {
+            throw usage(
+                    "--two-regions does not go with --short, --secure, --one-shard or --old-chart");
+        }
         if (secure && clientPrefix.isBlank()) {
             throw usage("--secure needs --client-prefix");
         }
@@ -256,10 +281,18 @@ final class KubernetesRun implements Callable<Integer> {
         PrintWriter print = commandLine().getOut();
         boolean table = output.equals("table");
         printLine(story, "namespace %s, seed %d".formatted(settings.namespace(), settings.seed()));
-        var report = new Report(table ? print : story, out, settings.seed(), TrialRounds.COLUMNS);
+        var report =
+                new Report(
+                        table ? print : story,
+                        out,
+                        settings.seed(),
+                        twoRegions ? List.of() : TrialRounds.COLUMNS);
+        Consumer<String> tell = line -> printLine(story, line);
         ArrayNode results =
                 untilInterrupted(() ->
-                        TrialRounds.run(settings, wanted, line -> printLine(story, line), report));
+                        twoRegions
+                                ? RegionRounds.run(settings, wanted, keep, tell, report)
+                                : TrialRounds.run(settings, wanted, tell, report));
         boolean held = report.end(Verdict.PASS) == Verdict.PASS;
         if (!table) {
             ObjectNode all = results.objectNode().put("held", held).put("seed", settings.seed());
@@ -335,13 +368,14 @@ final class KubernetesRun implements Callable<Integer> {
     }
 
     private List<String> wantedSteps() {
-        List<String> known = TrialRounds.names(false);
+        List<String> known = twoRegions ? RegionRounds.names() : TrialRounds.names(false);
         for (String step : steps) {
             if (!known.contains(step)) {
                 throw usage("no step '" + step + "': " + known);
             }
         }
-        return steps.isEmpty() ? TrialRounds.names(brief) : List.copyOf(steps);
+        List<String> usual = twoRegions ? known : TrialRounds.names(brief);
+        return steps.isEmpty() ? usual : List.copyOf(steps);
     }
 
     private ParameterException usage(String message) {

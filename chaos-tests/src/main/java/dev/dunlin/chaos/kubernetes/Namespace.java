@@ -34,6 +34,12 @@ public final class Namespace implements AutoCloseable {
         return new Namespace(name, release);
     }
 
+    /// {@return a namespace that an earlier run has created and kept}
+    public static Namespace existing(String name, String release) {
+        run("kubectl", "get", "namespace", name);
+        return new Namespace(name, release);
+    }
+
     /// Runs a command that must succeed within [#SHORT], and returns its output.
     public static String run(String... command) {
         return Shell.run(SHORT, Map.of(), List.of(command));

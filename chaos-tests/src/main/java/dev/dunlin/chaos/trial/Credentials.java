@@ -27,7 +27,10 @@ record Credentials(
     /// Makes a new authority, a certificate for the Services of `namespace`, and random secrets.
     ///
     /// @param name how the names of its files in `folder` begin
-    static Credentials create(Path folder, String name, String namespace) {
+    /// @param furtherNames of the certificate, such as `IP:10.0.0.1`
+    static Credentials create(Path folder, String name, String namespace, String... furtherNames) {
+        List<String> names = new ArrayList<>(List.of(furtherNames));
+        names.add("DNS:*." + namespace + ".svc.cluster.local");
         Path ca = folder.resolve(name + "-ca.crt");
         Path caKey = folder.resolve(name + "-ca.key");
         Path certificate = folder.resolve(name + ".crt");
@@ -44,7 +47,7 @@ record Credentials(
                 "-addext",
                 "basicConstraints=CA:FALSE",
                 "-addext",
-                "subjectAltName=DNS:*." + namespace + ".svc.cluster.local");
+                "subjectAltName=" + String.join(",", names));
         return new Credentials(ca, certificate, key, random(), random(), random(), random());
     }
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -16,6 +17,17 @@ record LoginFiles(Path folder) implements AutoCloseable {
             return new LoginFiles(Files.createTempDirectory(parent, "login"));
         } catch (IOException e) {
             throw new HarnessException("cannot write to " + parent, e);
+        }
+    }
+
+    /// {@return the files of `folder`, which is created if it does not exist}
+    static LoginFiles at(Path folder) {
+        var ownerOnly =
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+        try {
+            return new LoginFiles(Files.createDirectories(folder, ownerOnly));
+        } catch (IOException e) {
+            throw new HarnessException("cannot create " + folder, e);
         }
     }
 
