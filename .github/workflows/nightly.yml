@@ -89,7 +89,7 @@ jobs:
 
   standby:
     runs-on: ubuntu-24.04
-    timeout-minutes: 75
+    timeout-minutes: 95
     strategy:
       fail-fast: false
       matrix:
@@ -100,13 +100,48 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/toolchain
       - run: >-
-          bin/dev chaos standby ${{ matrix.setup }} --minutes 30 --restores 20 --switchovers 20
+          bin/dev chaos standby ${{ matrix.setup }} --minutes 30 --restores 20 --switchovers 20 --interrupted 20
           --seed "$GITHUB_RUN_ID" --out target/chaos
-        timeout-minutes: 60
+        timeout-minutes: 80
       - if: always()
         uses: ./.github/actions/upload-reports
         with:
           name: standby-${{ strategy.job-index }}
+
+  year:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 75
+    strategy:
+      fail-fast: false
+      matrix:
+        durability: [async, lossless]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/toolchain
+      - run: sudo bin/dev setup
+      - run: sudo bin/dev chaos year --durability ${{ matrix.durability }} --seed "$GITHUB_RUN_ID" --out target/chaos
+        timeout-minutes: 60
+      - if: always()
+        uses: ./.github/actions/upload-reports
+        with:
+          name: year-${{ matrix.durability }}
+
+  two-regions:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 55
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/toolchain
+      - run: sudo KUBE="$PWD/.github/kind" .ci/run regions
+        timeout-minutes: 45
+      - if: always()
+        uses: ./.github/actions/upload-reports
+        with:
+          name: two-regions
 
   control-group:
     runs-on: ubuntu-24.04
