@@ -119,7 +119,7 @@ spec:
           value: {{ $s3.region | default "us-east-1" | quote }}
         {{- if $storeKeys }}
         # Kubernetes renews these files, but no variables.
-        - name: DUNLIN_S3_KEYS_DIR
+        - name: DUNLIN_S3_CREDENTIALS_DIR
           value: /etc/store
         {{- end }}
         {{- with $s3.endpoint }}

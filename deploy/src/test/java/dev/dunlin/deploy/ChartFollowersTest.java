@@ -155,7 +155,7 @@ class ChartFollowersTest {
 
         Container archiver = container(follower(chart, "archive"));
         assertThat(archiver.getEnv())
-                .contains(new EnvVar("DUNLIN_S3_KEYS_DIR", "/etc/store", null));
+                .contains(new EnvVar("DUNLIN_S3_CREDENTIALS_DIR", "/etc/store", null));
         assertThat(archiver.getVolumeMounts())
                 .anyMatch(mount -> mount.getMountPath().equals("/etc/store"))
                 .allMatch(mount -> mount.getSubPath() == null);
