@@ -10,7 +10,7 @@ import java.util.List;
 ///
 /// Pure.
 ///
-/// @param syncsToDisk whether a reply waits for the disk
+/// @param syncsToDisk whether a reply waits for the disk. Only lossless shards report that
 /// @param copiesMin how many nodes must have a write in lossless mode
 record ShardDurability(
         boolean lossless,
@@ -49,13 +49,11 @@ record ShardDurability(
             warnings.add(
                     "the other cluster has append-only files, and this one does not: a restart can lose writes."
                             + " Next: clusterctl config set appendonly=yes");
-        } else if (from.syncsToDisk && !to.syncsToDisk) {
+        } else if (from.syncsToDisk && to.lossless && !to.syncsToDisk) {
             warnings.add(
                     "the other cluster syncs each write to disk, and this one does not:"
-                            + " a power failure can lose acknowledged writes. Next: clusterctl "
-                            + (from.lossless
-                                    ? "durability lossless --strength disk"
-                                    : "config set appendfsync=always"));
+                            + " a power failure can lose acknowledged writes."
+                            + " Next: clusterctl durability lossless --strength disk");
         }
         if (from.replicated && !to.replicated) {
             warnings.add(

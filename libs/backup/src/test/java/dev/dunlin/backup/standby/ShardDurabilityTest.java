@@ -32,11 +32,10 @@ class ShardDurabilityTest {
 
     @ParameterizedTest
     @CsvSource({
-        "lossless aof, aof, a failover can lose acknowledged writes",
+        "lossless aof disk, aof, a failover can lose acknowledged writes",
         "lossless two, lossless, --min-copies 2",
         "lossless aof disk, lossless aof, --strength disk",
-        "aof disk, aof, appendfsync=always",
-        "aof disk, nothing, appendonly=yes",
+        "aof, nothing, appendonly=yes",
         "replica, nothing, has none"
     })
     void givenOneWeakerShard_whenCompared_thenOnlyTheSwitchoverToItsClusterWarns(
