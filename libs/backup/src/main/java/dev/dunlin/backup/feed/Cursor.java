@@ -124,11 +124,6 @@ public record Cursor(
         return cursors.stream().map(Cursor::encode).collect(Collectors.joining("&"));
     }
 
-    @Override
-    public String toString() {
-        return encode();
-    }
-
     /// {@return the form that archives and standbys store} Earlier releases skip a field that they do not know.
     public String encode() {
         var fields = new Fields().add("slots", slots);
