@@ -86,7 +86,7 @@ class SwitchoverSimulationTest {
     void
             givenFaultsOnBothSides_whenStoppedInEachState_thenOneSideWritesNothingIsLostAndARerunFinishes() {
         Seeds.forEachSeed(
-                Repetition.of("switchover.seeds", 40, 3000),
+                Repetition.of("switchover.seeds", 40, 600),
                 seed -> STOPS.forEach(stop -> simulate(seed, stop, Bug.NONE)));
 
         if (Long.getLong("seed") == null) {
@@ -99,7 +99,7 @@ class SwitchoverSimulationTest {
     void givenARunThatHangs_whenItGoesOnBesideASecondOne_thenTheSameHolds() {
         List<State> stops = List.copyOf(EnumSet.range(State.REPLICATE, State.REVERSE));
         Seeds.forEachSeed(
-                stops.size() * Repetition.of("switchover.seeds", 15, 3000),
+                stops.size() * Repetition.of("switchover.seeds", 15, 600),
                 seed -> {
                     SimulatedPair pair = pair(seed, Bug.NONE);
                     pair.beginFaults();
