@@ -111,6 +111,6 @@ final class Chore<T> implements Closeable {
         if (task != null) {
             task.close();
         }
-        notices.clear(name);
+        notices.withdraw(name);
     }
 }

@@ -161,7 +161,7 @@ final class SelfCheck implements Closeable {
     public void close() {
         listing.close();
         reading.close();
-        notices.clear(DAMAGE);
-        notices.clear(OVERDUE);
+        notices.withdraw(DAMAGE);
+        notices.withdraw(OVERDUE);
     }
 }
