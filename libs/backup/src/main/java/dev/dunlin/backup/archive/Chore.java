@@ -13,7 +13,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/// Recurring work of an archiver in the background. A failure is retried with growing pauses. A lasting one is a finding.
+/// Recurring work in the background. A failure is retried with growing pauses. A lasting one is a finding.
 ///
 /// Thread: the follower's.
 final class Chore<T> implements Closeable {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Deletes what a stored index no longer needs. No later index needs it either, so a displaced archiver may finish this.
+/// Deletes what a stored index no longer needs. No later index needs it, so a displaced archiver may finish this.
 ///
 /// Thread: any.
 ///

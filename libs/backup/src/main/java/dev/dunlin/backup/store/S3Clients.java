@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
+import javax.xml.stream.XMLStreamException;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -58,6 +59,8 @@ final class S3Clients {
                         .maxAttempts(ATTEMPTS)
                         .backoffStrategy(pauses)
                         .throttlingBackoffStrategy(pauses)
+                        // The XML parser hides the IOException of a reply that ends early.
+                        .retryOnExceptionOrCauseInstanceOf(XMLStreamException.class)
                         .circuitBreakerEnabled(false)
                         .build();
         var builder =

@@ -41,13 +41,23 @@ public record StoreProbe(Conditions conditions, @Nullable BackupException delete
                     case CREATED -> Conditions.IGNORED;
                     case UNSUPPORTED -> Conditions.REFUSED;
                 };
+        if (tryDelete(store, folder) == null) {
+            return new StoreProbe(conditions, null);
+        }
+        // An outage that has just begun fails this write too, and says nothing about deletes.
+        store.put(folder + DELETED, CONTENT);
+        return new StoreProbe(conditions, tryDelete(store, folder));
+    }
+
+    private static @Nullable BackupException tryDelete(Store store, String folder)
+            throws InterruptedIOException {
         try {
             store.delete(folder, DELETED::equals);
-            return new StoreProbe(conditions, null);
+            return null;
         } catch (InterruptedIOException e) {
             throw e;
         } catch (IOException e) {
-            return new StoreProbe(conditions, BackupException.of(e));
+            return BackupException.of(e);
         }
     }
 }

@@ -83,6 +83,21 @@ class S3StoreTest {
     }
 
     @Test
+    void givenAListingThatIsCutOff_whenRetried_thenItIsWhole() throws IOException {
+        store.put("log/1", new byte[1]);
+        front.faults.add(Fault.CUT_OFF);
+
+        assertThat(store.list("log/")).containsOnlyKeys("1");
+    }
+
+    @Test
+    void givenOneFailedRequest_whenProbed_thenTheStoreStillCountsAsDeleting() throws IOException {
+        front.faults.addAll(List.of(Fault.NONE, Fault.NONE, Fault.NONE, Fault.FULL));
+
+        assertThat(StoreProbe.run(store, "log/").deleteFailure()).isNull();
+    }
+
+    @Test
     void givenAnObject_whenCreatedAgain_thenItStaysAndLaterOnesCanBeListedAlone()
             throws IOException {
         assertThat(store.create("log/1", new byte[] {1})).isEqualTo(Store.Creation.CREATED);
