@@ -30,7 +30,7 @@ public final class Cluster implements AutoCloseable {
     private final Target target;
     private final ServerUnderTest server;
     private final ClusterSettings settings;
-    private final @Nullable ClusterSecurity security;
+    private final @Nullable ClusterAccess security;
     private final List<ChaosNode> nodes = new CopyOnWriteArrayList<>();
 
     /// The shard of every node, also of removed ones.
@@ -41,19 +41,37 @@ public final class Cluster implements AutoCloseable {
 
     private final AtomicInteger created = new AtomicInteger();
 
-    private Cluster(Target target, ServerUnderTest server, ClusterSettings settings) {
+    private Cluster(
+            Target target,
+            ServerUnderTest server,
+            ClusterSettings settings,
+            @Nullable ClusterAccess security) {
         this.target = target;
         this.server = server;
-        this.security =
-                settings.options().tls()
-                        ? new ClusterSecurity(target.scratchDir().resolve("security"))
-                        : null;
+        this.security = security;
         this.settings = security == null ? settings : settings.withDefaults(security.directives());
     }
 
     /// Starts and forms a cluster in `target`, which still belongs to the caller.
     public static Cluster form(Target target, ServerUnderTest server, ClusterSettings settings) {
-        var cluster = new Cluster(target, server, settings);
+        return form(
+                target,
+                server,
+                settings,
+                settings.options().tls()
+                        ? new ClusterSecurity(target.scratchDir().resolve("security"))
+                        : null);
+    }
+
+    /// The same with the caller's certificates and users.
+    ///
+    /// @param access null if the settings have no TLS
+    public static Cluster form(
+            Target target,
+            ServerUnderTest server,
+            ClusterSettings settings,
+            @Nullable ClusterAccess access) {
+        var cluster = new Cluster(target, server, settings, access);
         for (int index = 0; index < settings.nodes(); index++) {
             cluster.addNode(index % settings.primaries());
         }

@@ -18,7 +18,7 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
 /// The certificate and the ACL users of a cluster with TLS. The user `default` is off. Thread: any.
-public final class ClusterSecurity {
+public final class ClusterSecurity implements ClusterAccess {
     /// The user of probes and tools.
     private static final String ADMIN = "admin";
 
@@ -51,7 +51,7 @@ public final class ClusterSecurity {
         }
     }
 
-    /// {@return the options with which clusterctl and the control plane reach the nodes}
+    @Override
     public List<String> toolOptions() {
         return List.of(
                 "--user",
@@ -62,8 +62,8 @@ public final class ClusterSecurity {
                 file("tls.crt"));
     }
 
-    /// {@return what each node needs, except for its ports}
-    Map<String, String> directives() {
+    @Override
+    public Map<String, String> directives() {
         return Map.of(
                 "tls-cert-file", file("tls.crt"),
                 "tls-key-file", file("tls.key"),
@@ -76,11 +76,13 @@ public final class ClusterSecurity {
                 "masterauth-file", file("password"));
     }
 
-    Login admin() {
+    @Override
+    public Login admin() {
         return new Login(sockets, ADMIN, password);
     }
 
-    Login client() {
+    @Override
+    public Login client() {
         return new Login(sockets, CLIENT, password);
     }
 
