@@ -52,6 +52,7 @@ import picocli.CommandLine.Option;
             UntidyRun.class,
             StandbyRun.class,
             StandbyLagRun.class,
+            YearRun.class,
             KubernetesRun.class
         },
         sortOptions = false,

@@ -2,7 +2,6 @@
 package dev.dunlin.chaos;
 
 import dev.dunlin.chaos.cluster.ClusterSettings;
-import dev.dunlin.chaos.standby.Findings;
 import dev.dunlin.chaos.standby.Regions;
 import dev.dunlin.chaos.standby.StandbyBenchmark;
 import java.io.IOException;
@@ -85,7 +84,7 @@ final class StandbyLagRun implements Callable<Integer> {
                             regions,
                             new StandbyBenchmark.Plan(
                                     rate, Duration.ofSeconds(seconds), rounds, megabytes),
-                            new Findings(options.out()))
+                            line -> options.out().printf("%s%n", line).flush())
                     .run();
         }
         return ExitCode.OK;

@@ -2,16 +2,14 @@
 package dev.dunlin.chaos;
 
 import dev.dunlin.chaos.cluster.ClusterSettings;
-import dev.dunlin.chaos.cluster.Durability;
-import dev.dunlin.chaos.standby.Findings;
-import dev.dunlin.chaos.standby.Regions;
-import dev.dunlin.chaos.standby.StandbyTrial;
+import dev.dunlin.chaos.run.Measure;
+import dev.dunlin.chaos.standby.StandbySchedule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
-import java.util.SplittableRandom;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,7 +22,8 @@ import picocli.CommandLine.Option;
         usageHelpAutoWidth = true,
         description = {
             "Runs an active cluster, a standby and an archive. Both clusters fail over and migrate slots, the followers are killed, and the link is cut."
-                    + " Each complete slot of the standby must be a prefix of its source's history. Then it restores random times, and switches over under load. Needs no root.",
+                    + " Each complete slot of the standby must be a prefix of its source's history.",
+            "Then it restores random times, and switches over under load, also with faults. Needs no root.",
             ""
         },
         footerHeading = "%nExamples:%n",
@@ -55,26 +54,22 @@ final class StandbyRun implements Callable<Integer> {
     private int switchovers = 2;
 
     @Option(
+            names = "--interrupted",
+            paramLabel = "N",
+            description =
+                    "Further switchovers, in which the command or a primary is killed, or the link is cut."
+                            + " Default: 4, or 0 with --switchovers 0.")
+    private @Nullable Integer interrupted;
+
+    @Option(
             names = "--shards",
             paramLabel = "1|3",
             description =
                     "Shards of the active cluster. The standby has 4 instead of 3. Default: 3.")
     private int shards = 3;
 
-    @Option(
-            names = "--durability",
-            paramLabel = "async|lossless",
-            description = "The mode of both clusters. Default: async.")
-    private Durability durability = Durability.ASYNC;
-
     @Option(names = "--tls", description = "TLS and ACL users, with another CA in each region.")
     private boolean tls;
-
-    @Option(
-            names = "--round-trip",
-            paramLabel = "MS",
-            description = "Of the link between the regions. Default: 80.")
-    private long roundTripMs = 80;
 
     @Option(
             names = "--rate",
@@ -88,16 +83,12 @@ final class StandbyRun implements Callable<Integer> {
             description = "cluster-node-timeout. Default: 3000.")
     private long nodeTimeoutMs = 3000;
 
-    @Option(
-            names = "--seed",
-            paramLabel = "N",
-            description = "Seed of the faults and the times. Default: a new one.")
-    private long seed = new SplittableRandom().nextInt(Integer.MAX_VALUE);
+    @Mixin private final RegionOptions regionOptions = new RegionOptions();
 
     @Option(
             names = "--out",
             paramLabel = "DIR",
-            description = "Directory for the logs. Default: target/standby.")
+            description = "Directory for the report and the logs. Default: target/standby.")
     private Path out = Path.of("target/standby");
 
     @Override
@@ -105,50 +96,34 @@ final class StandbyRun implements Callable<Integer> {
         options.requireBetween("--minutes", (long) Math.floor(minutes), 0, 600);
         options.requireBetween("--restores", restores, 0, 1000);
         options.requireBetween("--switchovers", switchovers, 0, 1000);
-        options.requireBetween("--round-trip", roundTripMs, 0, 1000);
+        int withFaults = Objects.requireNonNullElse(interrupted, switchovers == 0 ? 0 : 4);
+        options.requireBetween("--interrupted", withFaults, 0, 1000);
         options.requireBetween("--rate", rate, 1, 20_000);
         options.requireBetween("--node-timeout", nodeTimeoutMs, 1000, 60_000);
-        if ((shards != 1 && shards != 3)
-                || (durability != Durability.ASYNC && durability != Durability.LOSSLESS)) {
-            throw options.usage("--shards is 1 or 3, and --durability is async or lossless");
+        if (shards != 1 && shards != 3) {
+            throw options.usage("--shards is 1 or 3");
         }
-        options.out()
-                .printf(
-                        "standby: %d shards, %s%s, seed %d; logs in %s%n",
-                        shards, durability.word(), tls ? ", TLS" : "", seed, out)
-                .flush();
-        var findings = new Findings(options.out());
         var plan =
-                new StandbyTrial.Plan(
+                new StandbySchedule.Plan(
                         Duration.ofMillis((long) (minutes * 60_000)),
                         restores,
                         switchovers,
-                        rate,
-                        seed);
-        try (var regions =
-                        new Regions(
-                                options.servers("dunlin").getFirst(),
-                                settings(shards),
-                                settings(shards == 1 ? 1 : 4),
-                                Duration.ofMillis(roundTripMs),
-                                out);
-                var trial = new StandbyTrial(regions, plan, findings)) {
-            trial.run();
-        }
-        options.out().println(findings.verdict());
-        options.out().flush();
-        return ExitCode.of(findings.verdict());
+                        withFaults,
+                        rate);
+        String replay =
+                "standby --minutes %s --restores %d --switchovers %d --interrupted %d"
+                                .formatted(minutes, restores, switchovers, withFaults)
+                        + " --shards %d%s --rate %d".formatted(shards, tls ? " --tls" : "", rate);
+        return regionOptions.run(
+                options,
+                new RegionOptions.Layout(settings(shards), settings(shards == 1 ? 1 : 4), false),
+                out,
+                replay,
+                Measure.SWITCHOVERS,
+                (regions, findings) -> StandbySchedule.experiment(regions, plan, findings));
     }
 
     private ClusterSettings settings(int primaries) {
-        var directives =
-                Map.of(
-                        "appendonly",
-                        "yes",
-                        "appendfsync",
-                        durability == Durability.LOSSLESS ? "always" : "everysec");
-        return new ClusterSettings(primaries, primaries == 1 ? 2 : 1, nodeTimeoutMs, directives)
-                .withDurability(durability)
-                .withTls(tls);
+        return regionOptions.settings(primaries, nodeTimeoutMs).withTls(tls);
     }
 }

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs the real clusterctl, and the control plane that it talks to. That starts with the first command that needs it.
 ///
 /// Thread: one fault at a time, which holds [Operator#TURN]; or the schedule of a drill.
+/// Commands that need no control plane may run on any thread.
 public final class Clusterctl implements AutoCloseable {
     private static final String CONTROL_PLANE = "dunlin-controlplane";
     private static final Pattern READY =
@@ -36,12 +38,13 @@ public final class Clusterctl implements AutoCloseable {
 
     private final Cluster cluster;
     private final Path reportDir;
+    private final AtomicInteger commands = new AtomicInteger();
     private @Nullable Path dir;
     private @Nullable Tool controlPlane;
     private String server = "";
     private int starts;
     private int disks;
-    private int commands;
+    private boolean hasLog;
 
     /// How a command has ended.
     public record Result(int exitCode, String output) {
@@ -71,6 +74,49 @@ public final class Clusterctl implements AutoCloseable {
         }
     }
 
+    /// A command that has been started. Closing it kills it, and adds it to `clusterctl.log`.
+    public final class Running implements AutoCloseable {
+        private final Instant began = Instant.now();
+        private final Path log = file(commands.incrementAndGet() + ".log");
+        private final List<String> words;
+        private final Tool tool;
+
+        private Running(List<String> variables, List<String> words) {
+            this.words = words;
+            tool = start(log, variables, "clusterctl", words);
+        }
+
+        public boolean isAlive() {
+            return tool.isAlive();
+        }
+
+        public void kill() {
+            tool.close();
+        }
+
+        /// {@return how it has ended} Throws [NotHealedException] if it still runs after `limit`.
+        public Result await(Duration limit) {
+            if (!Deadline.in(limit.toMillis()).retry(() -> !tool.isAlive())) {
+                throw new NotHealedException(
+                        "clusterctl "
+                                + String.join(" ", words)
+                                + " does not end: "
+                                + lastLines(read(log)));
+            }
+            return new Result(tool.await(Duration.ZERO), read(log));
+        }
+
+        @Override
+        public void close() {
+            Result result =
+                    tool.isAlive()
+                            ? new Result(Result.CANCELLED, read(log) + "(interrupted)\n")
+                            : await(Duration.ZERO);
+            kill();
+            record(began, words, result);
+        }
+    }
+
     /// @param reportDir gets the logs
     public Clusterctl(Cluster cluster, Path reportDir) {
         this.cluster = cluster;
@@ -91,7 +137,7 @@ public final class Clusterctl implements AutoCloseable {
     }
 
     /// {@return the place for a file that commands read or write; it is removed with the cluster}
-    public Path file(String name) {
+    public synchronized Path file(String name) {
         try {
             if (dir == null) {
                 dir = Files.createTempDirectory(cluster.target().scratchDir(), "clusterctl-");
@@ -143,7 +189,19 @@ public final class Clusterctl implements AutoCloseable {
 
     /// Starts such a command, which runs until the caller ends it. Its output is in this file of the report.
     public Tool startAt(List<ChaosNode> seeds, List<String> arguments, String logName) {
-        return start(reportDir.resolve(logName), "clusterctl", withSeeds(seeds, arguments));
+        return startService(List.of(), withSeeds(seeds, arguments), logName);
+    }
+
+    /// The same with all its words given.
+    ///
+    /// @param variables arguments for `env`
+    public Tool startService(List<String> variables, List<String> words, String logName) {
+        return start(reportDir.resolve(logName), variables, "clusterctl", words);
+    }
+
+    /// Starts a command that ends by itself; see [#startService].
+    public Running begin(List<String> variables, List<String> words) {
+        return new Running(variables, words);
     }
 
     private List<String> withSeeds(List<ChaosNode> seeds, List<String> arguments) {
@@ -163,13 +221,10 @@ public final class Clusterctl implements AutoCloseable {
         startControlPlane();
         List<String> words = new ArrayList<>(arguments);
         words.addAll(List.of("--server", server));
-        Path log = file(++commands + ".log");
-        Instant began = Instant.now();
-        try (Tool tool = start(log, "clusterctl", words)) {
-            Cluster.await(after, () -> !tool.isAlive());
+        try (Running command = begin(List.of(), words)) {
+            Cluster.await(after, () -> !command.isAlive());
         }
         close();
-        record(began, words, new Result(Result.CANCELLED, read(log) + "(interrupted)\n"));
     }
 
     /// Kills the control plane. The next command starts one with an empty data directory.
@@ -179,26 +234,13 @@ public final class Clusterctl implements AutoCloseable {
     }
 
     private Result execute(List<String> words, Runnable meanwhile) {
-        commands++;
-        Path log = file(commands + ".log");
-        Instant began = Instant.now();
-        try (Tool tool = start(log, "clusterctl", words)) {
-            boolean ended =
-                    Deadline.in(COMMAND_MS)
-                            .retry(() -> {
-                                meanwhile.run();
-                                return !tool.isAlive();
-                            });
-            if (!ended) {
-                throw new NotHealedException(
-                        "clusterctl "
-                                + String.join(" ", words)
-                                + " does not end: "
-                                + lastLines(read(log)));
-            }
-            var result = new Result(tool.await(Duration.ZERO), read(log));
-            record(began, words, result);
-            return result;
+        try (Running command = begin(List.of(), words)) {
+            Deadline.in(COMMAND_MS)
+                    .retry(() -> {
+                        meanwhile.run();
+                        return !command.isAlive();
+                    });
+            return command.await(Duration.ZERO);
         }
     }
 
@@ -227,7 +269,7 @@ public final class Clusterctl implements AutoCloseable {
                         .collect(Collectors.joining(",")));
         // An earlier run with the same --out may have left this log.
         writeLog(log, "", StandardOpenOption.TRUNCATE_EXISTING);
-        Tool started = start(log, CONTROL_PLANE, options);
+        Tool started = start(log, List.of(), CONTROL_PLANE, options);
         controlPlane = started;
         Deadline.in(START_MS).retry(() -> !started.isAlive() || READY.matcher(read(log)).find());
         Matcher ready = READY.matcher(read(log));
@@ -252,17 +294,21 @@ public final class Clusterctl implements AutoCloseable {
         return reportDir.resolve("control-plane-" + starts + ".log");
     }
 
-    private Tool start(Path log, String program, List<String> arguments) {
+    private Tool start(Path log, List<String> variables, String program, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.addAll(List.of("env", "DUNLIN_JAVA_OPTS=-XX:TieredStopAtLevel=1"));
         // clusterctl must not find a local cluster of the user, whose nodes it might stop.
         command.add("DUNLIN_DIR=" + file("no-local-cluster"));
+        if (!variables.isEmpty()) {
+            command.add("env");
+            command.addAll(variables);
+        }
         command.add(home().resolve(program).toString());
         command.addAll(arguments);
         return cluster.target().startTool(log, command);
     }
 
-    private void record(Instant began, List<String> words, Result result) {
+    private synchronized void record(Instant began, List<String> words, Result result) {
         writeLog(
                 reportDir.resolve("clusterctl.log"),
                 "%s clusterctl %s%n%sexit status %d after %d ms%n%n"
@@ -272,7 +318,8 @@ public final class Clusterctl implements AutoCloseable {
                                 result.output(),
                                 result.exitCode(),
                                 Duration.between(began, Instant.now()).toMillis()),
-                commands == 1 ? StandardOpenOption.TRUNCATE_EXISTING : StandardOpenOption.APPEND);
+                hasLog ? StandardOpenOption.APPEND : StandardOpenOption.TRUNCATE_EXISTING);
+        hasLog = true;
     }
 
     private static void writeLog(Path log, String text, StandardOpenOption mode) {

@@ -21,6 +21,11 @@ public record Fault(
         return new Fault(name, subject, detail, inject, () -> true).afterHeal(heal);
     }
 
+    /// {@return a planned change, which needs no heal}
+    public static Fault operation(String name, String subject, String detail, Runnable change) {
+        return new Fault(name, subject, detail, change, () -> true);
+    }
+
     /// {@return the same fault under another name}
     public Fault named(String other) {
         return new Fault(other, subject, detail, inject, heal);

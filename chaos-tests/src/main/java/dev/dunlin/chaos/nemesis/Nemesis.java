@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.nemesis;
 
+import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.history.Event;
 import dev.dunlin.chaos.history.Recorder;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,6 +72,13 @@ public final class Nemesis {
                         fault.subject(),
                         number,
                         effective ? null : "no effect was observed"));
+    }
+
+    /// Injects a fault, and heals it after this time.
+    public void play(Fault fault, Duration time) {
+        inject(fault);
+        Cluster.pass(time);
+        heal(fault);
     }
 
     /// Leaves a fault unhealed. It counts as effective.

@@ -17,8 +17,11 @@ final class OperationFaults {
 
     static Fault migrateSlots(FaultContext context) {
         context.reserveOperation();
+        return migrate(context, SlotMigration.ofBusySlot(context, context.random.nextInt(4)));
+    }
+
+    static Fault migrate(FaultContext context, SlotMigration migration) {
         Admin admin = context.admin;
-        var migration = SlotMigration.ofBusySlot(context, context.random.nextInt(4));
         String targetId = admin.require(migration.target()).id();
         context.holdFor(0);
         return new Fault(

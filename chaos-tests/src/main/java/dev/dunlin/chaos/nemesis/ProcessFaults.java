@@ -47,7 +47,7 @@ public final class ProcessFaults {
     }
 
     /// Starts those of the nodes that are down, and waits until all answer.
-    static void start(Cluster cluster, List<ChaosNode> nodes) {
+    public static void start(Cluster cluster, List<ChaosNode> nodes) {
         nodes.stream().filter(node -> !node.isRunning()).forEach(ChaosNode::start);
         try {
             nodes.forEach(cluster::awaitServing);

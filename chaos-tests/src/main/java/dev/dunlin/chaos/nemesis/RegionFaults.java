@@ -1,157 +1,139 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.chaos.standby;
+package dev.dunlin.chaos.nemesis;
 
-import dev.dunlin.chaos.client.Outcome;
-import dev.dunlin.chaos.client.Reply;
+import dev.dunlin.chaos.checker.Expectations;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.NodeLine;
-import dev.dunlin.chaos.cluster.NodeProbe;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.SplittableRandom;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 
-/// Injects one fault after another into one cluster, and waits until it has recovered from each.
+/// The faults of a cluster that has a standby, or is one. They do not overlap, but may lose writes in async mode.
 ///
 /// Thread: one owner.
-final class RegionFaults {
-    private static final Duration RECOVERY_TIME_MAX = Duration.ofMinutes(3);
+public final class RegionFaults {
+    /// Kills all nodes of a shard, which may then lack writes that its standby has.
+    public static final String RESTART_SHARD = "restart-shard";
+
+    private static final Duration HEAL_TIME_MAX = Duration.ofMinutes(3);
 
     /// A primary that gave away all its slots would become a replica.
     private static final int SLOTS_KEPT = 500;
 
+    private final String region;
     private final Cluster cluster;
-    private final SplittableRandom random;
+    private final Nemesis nemesis;
+    private final Path reportDir;
 
-    RegionFaults(Cluster cluster, SplittableRandom random) {
+    /// @param region begins the names of the faults in the history
+    public RegionFaults(String region, Cluster cluster, Nemesis nemesis, Path reportDir) {
+        this.region = region;
         this.cluster = cluster;
-        this.random = random;
+        this.nemesis = nemesis;
+        this.reportDir = reportDir;
     }
 
-    /// {@return the name of the fault; empty if it has had no effect}
-    Optional<String> inject() {
-        int shard = random.nextInt(cluster.settings().primaries());
-        Optional<ChaosNode> found = cluster.primaryOf(shard);
-        if (found.isEmpty()) {
-            return Optional.empty();
+    /// Draws a fault, injects it and heals it.
+    ///
+    /// @param before is told the fault's name before the injection
+    public void playOne(long seed, Consumer<String> before) {
+        Deadline end = Deadline.in(HEAL_TIME_MAX.toMillis());
+        var scheduled = new ScheduledFault(region, 0, 2 * cluster.settings().nodeTimeoutMs(), seed);
+        try (var operator = new Operator(cluster, new Expectations(), HEAL_TIME_MAX, reportDir)) {
+            var context =
+                    new FaultContext(
+                            new Admin(cluster, operator, end),
+                            nemesis,
+                            new Reservations(),
+                            scheduled,
+                            List.of(),
+                            end);
+            Fault drawn = draw(context);
+            before.accept(drawn.name());
+            Fault fault = drawn.named(region + "-" + drawn.name());
+            nemesis.inject(fault);
+            context.hold();
+            nemesis.heal(fault);
+        } catch (NotInjectedException e) {
+            nemesis.observe("not-injected", region, String.valueOf(e.getMessage()));
         }
-        ChaosNode primary = found.get();
-        List<ChaosNode> replicas =
-                cluster.members(shard).stream().filter(node -> !node.equals(primary)).toList();
-        long timeoutMs = cluster.settings().nodeTimeoutMs();
-        return switch (random.nextInt(cluster.settings().isOneShard() ? 6 : 12)) {
-            case 0, 1 -> restart("kill-primary", List.of(primary), 2 * timeoutMs);
-            case 2 -> restart("restart-shard", cluster.members(shard), 0);
-            case 3 -> pause(primary, 2 * timeoutMs);
-            case 4 ->
-                    Optional.of("failover")
-                            .filter(_ -> invoke(replicas.getFirst(), "CLUSTER", "FAILOVER").isOk());
-            case 5 -> killAhead(primary, replicas);
-            case 6 ->
-                    migrate(primary)
-                            .flatMap(target ->
-                                    killDuringMigration(random.nextBoolean() ? primary : target));
-            default ->
-                    migrate(primary)
-                            .filter(target -> hasSucceeded(primary))
-                            .map(_ -> "migrate-slots");
+    }
+
+    private Fault draw(FaultContext context) {
+        return switch (context.random.nextInt(cluster.settings().isOneShard() ? 6 : 12)) {
+            case 0, 1 -> ProcessFaults.kill(cluster, context.primary()).named("kill-primary");
+            case 2 -> {
+                context.holdFor(0);
+                yield ProcessFaults.kill(cluster, context.reserveShard()).named(RESTART_SHARD);
+            }
+            case 3 -> ProcessFaults.pause(context.primary()).named("pause-primary");
+            case 4 -> OperationFaults.failover(context);
+            case 5 -> killAhead(context);
+            case 6 -> killInMigration(context);
+            default -> OperationFaults.migrate(context, largeMigration(context));
         };
     }
 
-    /// {@return what is still wrong after a long time}
-    Optional<String> awaitRecovery() {
-        return cluster.awaitConverged(RECOVERY_TIME_MAX);
-    }
-
-    private Optional<String> restart(String name, List<ChaosNode> nodes, long downMs) {
-        nodes.forEach(ChaosNode::kill);
-        Cluster.pass(Duration.ofMillis(downMs));
-        nodes.forEach(ChaosNode::start);
-        nodes.forEach(cluster::awaitServing);
-        return Optional.of(name);
-    }
-
-    private static Optional<String> pause(ChaosNode node, long pauseMs) {
-        node.pause();
-        Cluster.pass(Duration.ofMillis(pauseMs));
-        node.resume();
-        return Optional.of("pause-primary");
-    }
-
     /// The primary dies with writes that its replicas lack, and that a follower may have.
-    private Optional<String> killAhead(ChaosNode primary, List<ChaosNode> replicas) {
-        replicas.forEach(ChaosNode::pause);
-        invoke(primary, "CLIENT", "KILL", "TYPE", "replica");
-        Cluster.pass(Duration.ofMillis(cluster.settings().nodeTimeoutMs() / 2));
-        primary.kill();
-        replicas.forEach(ChaosNode::resume);
-        return restart(
-                "kill-primary-ahead", List.of(primary), 2 * cluster.settings().nodeTimeoutMs());
+    private Fault killAhead(FaultContext context) {
+        ChaosNode primary = context.primary();
+        List<ChaosNode> replicas = FaultContext.others(primary, context.reserveShard());
+        Runnable inject =
+                () -> {
+                    replicas.forEach(ChaosNode::pause);
+                    context.admin.invoke(primary, "CLIENT", "KILL", "TYPE", "replica");
+                    Deadline.sleep(context.nodeTimeoutMs() / 2);
+                    primary.kill();
+                    replicas.forEach(ChaosNode::resume);
+                };
+        return new Fault(
+                "kill-primary-ahead",
+                primary.name(),
+                "SIGKILL while the replicas are paused",
+                inject,
+                ProcessFaults.kill(cluster, primary).heal());
     }
 
-    private Optional<String> killDuringMigration(ChaosNode node) {
-        Cluster.pass(Duration.ofMillis(random.nextInt(150)));
-        return restart("kill-in-migration", List.of(node), 2 * cluster.settings().nodeTimeoutMs());
+    private Fault killInMigration(FaultContext context) {
+        SlotMigration migration = largeMigration(context);
+        ChaosNode victim = context.pick(List.of(migration.source(), migration.target()));
+        Runnable inject =
+                () -> {
+                    Optional<String> refusal = migration.start(context.admin);
+                    NotInjectedException.require(refusal.isEmpty(), refusal.orElse(""));
+                    Deadline.sleep(context.random.nextInt(150));
+                    victim.kill();
+                };
+        return new Fault(
+                "kill-in-migration",
+                victim.name(),
+                migration.detail(),
+                inject,
+                ProcessFaults.kill(cluster, victim).heal());
     }
 
-    /// Begins to migrate a part of a range. {@return the target}
-    private Optional<ChaosNode> migrate(ChaosNode source) {
+    /// {@return a migration of up to half of a shard's slots}
+    private SlotMigration largeMigration(FaultContext context) {
         int shards = cluster.settings().primaries();
-        Optional<ChaosNode> target =
-                cluster.primaryOf(
-                        (cluster.shardOf(source) + 1 + random.nextInt(shards - 1)) % shards);
-        Optional<NodeLine> from = myself(source).filter(line -> line.slots() > 2 * SLOTS_KEPT);
-        Optional<NodeLine> to = target.flatMap(this::myself);
-        if (from.isEmpty() || to.isEmpty()) {
-            return Optional.empty();
-        }
+        ChaosNode source = context.primary();
+        ChaosNode target =
+                context.admin
+                        .primaryOf(
+                                (context.shard + 1 + context.random.nextInt(shards - 1)) % shards)
+                        .orElseThrow(() -> new NotInjectedException("the target does not answer"));
+        NodeLine owner = context.admin.require(source);
+        NotInjectedException.require(owner.slots() > 2 * SLOTS_KEPT, source + " has too few slots");
         NodeLine.Range range =
-                from.get().ranges().stream()
-                        .max(Comparator.comparingInt(each -> each.last() - each.first()))
-                        .orElseThrow();
-        int count =
-                Math.min(range.last() - range.first() + 1, (from.get().slots() - SLOTS_KEPT) / 2);
-        int first = random.nextBoolean() ? range.first() : range.last() - count + 1;
-        return target.filter(_ ->
-                invoke(
-                                source,
-                                "CLUSTER",
-                                "MIGRATESLOTS",
-                                "SLOTSRANGE",
-                                "" + first,
-                                "" + (first + count - 1),
-                                "NODE",
-                                to.get().id())
-                        .isOk());
-    }
-
-    private boolean hasSucceeded(ChaosNode source) {
-        Supplier<String> state =
-                () ->
-                        invoke(source, "CLUSTER", "GETSLOTMIGRATIONS")
-                                                instanceof Outcome.Ok(Reply.Array(List<Reply> all))
-                                        && !all.isEmpty()
-                                ? all.getFirst().asText()
-                                : "";
-        return Cluster.await(
-                        RECOVERY_TIME_MAX,
-                        Duration.ofMillis(100),
-                        () -> state.get().matches(".*text=(success|failed|cancelled)].*"))
-                && state.get().contains("text=success]");
-    }
-
-    private Optional<NodeLine> myself(ChaosNode node) {
-        try (NodeProbe probe = cluster.probe(node)) {
-            return probe.myself();
-        }
-    }
-
-    private Outcome invoke(ChaosNode node, String... command) {
-        try (NodeProbe probe = cluster.probe(node)) {
-            return probe.invoke(command);
-        }
+                Collections.max(
+                        owner.ranges(),
+                        Comparator.comparingInt(each -> each.last() - each.first()));
+        int count = Math.min(range.last() - range.first() + 1, (owner.slots() - SLOTS_KEPT) / 2);
+        int first = context.random.nextBoolean() ? range.first() : range.last() - count + 1;
+        return new SlotMigration(source, target, first, first + count - 1);
     }
 }

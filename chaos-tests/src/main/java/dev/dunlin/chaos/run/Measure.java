@@ -58,6 +58,12 @@ public enum Measure {
     ADVISED_COMMANDS("advised commands", "commands", ""),
     /// A disaster to the moment from which all slots were served.
     SERVED_MS("all slots served after the disaster", "served", "ms"),
+    /// Times of an archive that were restored and compared.
+    RESTORES("restores to a time", "restores", ""),
+    /// Switchovers between two clusters that were finished.
+    SWITCHOVERS("switchovers", "switchovers", ""),
+    /// Longest time in which a follower made no progress.
+    FOLLOWER_STOP_MS("longest stop of a follower", "stop", "ms"),
     /// Latest wake-up of a thread of the harness.
     STALL_MS("worst stall of the machine", "stall", "ms"),
     /// Runnable threads for each processor, on average over the last minute.

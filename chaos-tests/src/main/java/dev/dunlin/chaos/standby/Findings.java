@@ -1,65 +1,85 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.standby;
 
-import dev.dunlin.chaos.cluster.HarnessException;
+import dev.dunlin.chaos.report.ConsoleReport;
+import dev.dunlin.chaos.run.Claim;
 import dev.dunlin.chaos.run.Verdict;
-import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
 
-/// Prints what a run finds, and keeps its verdict.
+/// Collects the claims of a long run, and prints each at once.
 ///
 /// Thread: any.
 public final class Findings {
-    private static final int SHOWN_MAX = 10;
+    private static final int VIOLATIONS_MAX = 10;
 
-    private final PrintWriter out;
-    private Verdict verdict = Verdict.PASS;
-    private int count;
+    private final Consumer<String> out;
+    private final List<Claim> claims = new ArrayList<>();
 
-    public Findings(PrintWriter out) {
+    public Findings(Consumer<String> out) {
         this.out = out;
     }
 
     public synchronized Verdict verdict() {
-        return verdict;
+        return claims.stream().map(Claim::verdict).reduce(Verdict.PASS, Verdict::worse);
     }
 
-    synchronized void note(String line) {
-        out.println(line);
-        out.flush();
+    boolean isSound() {
+        return verdict() == Verdict.PASS;
     }
 
-    void broken(String what) {
-        add(Verdict.SAFETY, "BROKEN", what);
+    synchronized List<Claim> claims() {
+        return List.copyOf(claims);
     }
 
-    void late(String what) {
-        add(Verdict.LIVENESS, "LATE", what);
+    /// Prints progress.
+    void note(String line) {
+        out.accept(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line);
     }
 
-    void unproven(String what) {
-        add(Verdict.HARNESS, "UNPROVEN", what);
-    }
-
-    private synchronized void add(Verdict kind, String word, String what) {
-        verdict = verdict.worse(kind);
-        if (++count <= SHOWN_MAX) {
-            note("  " + word + " " + Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + what);
+    /// Says that a promise was checked. It has held unless a violation is known.
+    synchronized void checked(Promise promise, String figures) {
+        if (violations(promise) == 0) {
+            add(promise, Claim.Status.HELD, figures);
         }
     }
 
-    /// Waits for a thread of the harness, and throws what it has thrown.
-    static void resultOf(Future<?> task) {
-        try {
-            task.get();
-        } catch (ExecutionException e) {
-            throw new HarnessException(String.valueOf(e.getCause()), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new HarnessException("interrupted", e);
+    synchronized void violated(Promise promise, String what) {
+        if (violations(promise) < VIOLATIONS_MAX) {
+            add(
+                    promise,
+                    promise.violated,
+                    what + " (" + Instant.now().truncatedTo(ChronoUnit.MILLIS) + ")");
         }
+    }
+
+    void judge(Promise promise, boolean held, String figures) {
+        if (held) {
+            checked(promise, figures);
+        } else {
+            violated(promise, figures);
+        }
+    }
+
+    private long violations(Promise promise) {
+        return claims.stream()
+                .filter(claim ->
+                        claim.promise().equals(promise.text) && claim.status() == promise.violated)
+                .count();
+    }
+
+    private void add(Promise promise, Claim.Status status, String finding) {
+        claims.add(
+                new Claim(
+                        promise.name().toLowerCase(Locale.ROOT),
+                        promise.text,
+                        status,
+                        finding,
+                        List.of()));
+        ConsoleReport.lines(claims.getLast()).forEach(out);
     }
 }

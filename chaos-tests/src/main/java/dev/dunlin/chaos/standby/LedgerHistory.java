@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.standby;
 
-import static java.util.Objects.requireNonNull;
-
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 
 /// What the writer of one [SlotLedger] has sent and was told, and the rules that compare a state with that.
@@ -24,8 +24,8 @@ final class LedgerHistory {
 
     private final boolean lossless;
 
-    /// By amount, which no two steps share.
-    private final Map<Long, Step> sent = new HashMap<>();
+    /// By amount, which no two steps share; in the order of sending.
+    private final SequencedMap<Long, Step> sent = new LinkedHashMap<>();
 
     private final Map<Long, Step> acknowledged = new HashMap<>();
 
@@ -76,21 +76,31 @@ final class LedgerHistory {
         return Optional.empty();
     }
 
-    /// {@return why a state is not that of a time} Only in lossless mode must it have all that was acknowledged before.
+    /// {@return the newest step that was acknowledged by a time, and that no failover in async mode can have lost}
+    private Optional<Step> dueAt(long timeMs) {
+        // The later steps build on so many of the earlier ones, even if all without a reply ran.
+        long kept = Long.MAX_VALUE;
+        long keptByNext = Long.MAX_VALUE;
+        for (Step step : sent.sequencedValues().reversed()) {
+            if (step.step() > 0
+                    && step.answeredMs() <= timeMs
+                    && (lossless || step.step() <= kept)) {
+                return Optional.of(step);
+            }
+            keptByNext = (step.step() > 0 ? step.step() : keptByNext) - 1;
+            kept = Math.min(kept, keptByNext);
+        }
+        return Optional.empty();
+    }
+
+    /// {@return why a state is not that of a time}
     synchronized Optional<String> flawAt(long timeMs, SlotLedger.State state) {
-        long due =
-                acknowledged.values().stream()
-                        .filter(step -> step.answeredMs() <= timeMs - TOLERANCE_MS)
-                        .mapToLong(Step::step)
-                        .max()
-                        .orElse(0);
-        if (lossless && state.steps() < due) {
-            return Optional.of(
-                    "it lacks step "
-                            + due
-                            + ", which was acknowledged "
-                            + (timeMs - requireNonNull(acknowledged.get(due)).answeredMs())
-                            + " ms before");
+        Optional<Step> lacking =
+                dueAt(timeMs - TOLERANCE_MS).filter(due -> state.steps() < due.step());
+        if (lacking.isPresent()) {
+            return lacking.map(due ->
+                    "it lacks step %d, which was acknowledged %d ms before"
+                            .formatted(due.step(), timeMs - due.answeredMs()));
         }
         return state.entries().stream()
                 .map(entry -> sent.get(entry.amount()))

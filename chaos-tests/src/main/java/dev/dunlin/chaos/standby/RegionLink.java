@@ -4,6 +4,7 @@ package dev.dunlin.chaos.standby;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.HarnessException;
+import dev.dunlin.chaos.nemesis.Fault;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -65,13 +66,15 @@ final class RegionLink implements AutoCloseable {
         }
     }
 
-    /// Lets nothing pass, and tells neither end.
-    void cut() {
-        cut = true;
+    /// {@return a fault that lets nothing pass, and tells neither end}
+    ///
+    /// @param reset whether the connections have ended at the heal, instead of going on
+    Fault cut(boolean reset) {
+        return Fault.alwaysEffective(
+                "cut-link", "-", "between the regions", () -> cut = true, () -> heal(reset));
     }
 
-    /// @param reset whether the connections have ended meanwhile, instead of going on
-    void heal(boolean reset) {
+    private void heal(boolean reset) {
         if (reset) {
             remoteBySocket.forEach((socket, remote) -> {
                 if (remote) {

@@ -13,6 +13,9 @@ import dev.dunlin.chaos.cluster.Target;
 import dev.dunlin.chaos.cluster.Targets;
 import dev.dunlin.chaos.cluster.Tool;
 import dev.dunlin.chaos.nemesis.Clusterctl;
+import dev.dunlin.chaos.nemesis.Fault;
+import dev.dunlin.chaos.nemesis.NotHealedException;
+import dev.dunlin.chaos.nemesis.ProcessFaults;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +23,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,13 +33,54 @@ import java.util.stream.Stream;
 ///
 /// Thread: any.
 public final class Regions implements AutoCloseable {
-    private static final Duration COMMAND_TIME_MAX = Duration.ofMinutes(5);
+    static final Duration COMMAND_TIME_MAX = Duration.ofMinutes(10);
+
+    /// How long a cluster or a follower may take to recover.
+    static final Duration RECOVERY_TIME_MAX = Duration.ofMinutes(3);
+
+    private static final String QUICK_START = " -XX:TieredStopAtLevel=1";
 
     /// @param javaOptions make clusterctl reach the other region through the link
-    record Region(String name, Cluster cluster, String javaOptions) {}
+    /// @param secrets empty if they are never renewed
+    record Region(
+            String name, Cluster cluster, String javaOptions, Optional<RegionSecrets> secrets) {
+        /// {@return the options that log in as a user; as the admin if the region has no users for followers}
+        List<String> login(RegionSecrets.User user) {
+            return secrets.map(own -> own.optionsOf(user)).orElseGet(cluster::toolOptions);
+        }
 
-    /// How a command has ended.
-    record Result(int status, String output) {}
+        /// {@return the primary of a slot, once it has one}
+        ChaosNode ownerOf(int slot) {
+            List<ChaosNode> found = new ArrayList<>();
+            if (!Cluster.await(
+                    RECOVERY_TIME_MAX,
+                    Duration.ofMillis(500),
+                    () -> cluster.ownerOf(slot).map(found::add).isPresent())) {
+                throw new NotHealedException("slot " + slot + " has no primary in the " + name);
+            }
+            return found.getFirst();
+        }
+
+        /// {@return a SIGKILL, whose heal starts the node only when it has been replaced}
+        Fault killPrimary(ChaosNode primary) {
+            return Fault.alwaysEffective(
+                    name + "-kill-primary",
+                    primary.name(),
+                    "SIGKILL",
+                    primary::kill,
+                    () -> {
+                        awaitRecovery();
+                        ProcessFaults.start(cluster, List.of(primary));
+                    });
+        }
+
+        void awaitRecovery() {
+            cluster.awaitConverged(RECOVERY_TIME_MAX)
+                    .ifPresent(problem -> {
+                        throw new NotHealedException(name + " does not recover: " + problem);
+                    });
+        }
+    }
 
     final Region east;
     final Region west;
@@ -44,7 +89,7 @@ public final class Regions implements AutoCloseable {
     private final ServerUnderTest server;
     private final Path out;
     private final List<Target> targets = new ArrayList<>();
-    private final AtomicInteger commands = new AtomicInteger();
+    private final Clusterctl clusterctl;
 
     /// @param out gets the logs
     public Regions(
@@ -54,6 +99,18 @@ public final class Regions implements AutoCloseable {
             Duration roundTrip,
             Path out)
             throws IOException {
+        this(server, ofEast, ofWest, roundTrip, out, false);
+    }
+
+    /// @param renewable whether the clusters have [RegionSecrets]
+    public Regions(
+            ServerUnderTest server,
+            ClusterSettings ofEast,
+            ClusterSettings ofWest,
+            Duration roundTrip,
+            Path out,
+            boolean renewable)
+            throws IOException {
         this.server = server;
         this.out = Files.createDirectories(out);
         for (String log : List.of("follow-east.log", "follow-west.log", "archive.log")) {
@@ -61,27 +118,40 @@ public final class Regions implements AutoCloseable {
         }
         link = new RegionLink(roundTrip);
         try {
-            Cluster first = form(ofEast);
-            Cluster second = form(ofWest);
-            east = new Region("east", first, link.javaOptions(first, second));
-            west = new Region("west", second, link.javaOptions(second, first));
+            Target eastern = openTarget();
+            Target western = openTarget();
+            var eastSecrets = Optional.of(eastern).filter(_ -> renewable).map(RegionSecrets::new);
+            var westSecrets = Optional.of(western).filter(_ -> renewable).map(RegionSecrets::new);
+            Cluster first = form(eastern, ofEast, eastSecrets);
+            Cluster second = form(western, ofWest, westSecrets);
+            east = new Region("east", first, link.javaOptions(first, second), eastSecrets);
+            west = new Region("west", second, link.javaOptions(second, first), westSecrets);
+            clusterctl = new Clusterctl(first, out);
         } catch (RuntimeException e) {
             targets.forEach(Target::close);
             throw e;
         }
     }
 
-    private Cluster form(ClusterSettings settings) {
+    private Target openTarget() {
         targets.add(Targets.open("process"));
-        return Cluster.form(
-                targets.getLast(),
-                server,
-                settings.withDefaults(Map.of("enable-debug-command", "yes")));
+        return targets.getLast();
     }
 
-    /// {@return a standalone node, which ends with the regions}
-    Cluster standalone() {
-        return form(ClusterSettings.standalone(Map.of()));
+    private Cluster form(Target target, ClusterSettings settings, Optional<RegionSecrets> secrets) {
+        ClusterSettings all = settings.withDefaults(Map.of("enable-debug-command", "yes"));
+        return secrets.isPresent()
+                ? Cluster.form(target, server, all, secrets.get())
+                : Cluster.form(target, server, all);
+    }
+
+    /// {@return a further node, which ends with the regions}
+    Cluster singleNode(Map<String, String> directives) {
+        return form(openTarget(), ClusterSettings.standalone(directives), Optional.empty());
+    }
+
+    List<Region> both() {
+        return List.of(east, west);
     }
 
     Region otherThan(Region region) {
@@ -96,46 +166,55 @@ public final class Regions implements AutoCloseable {
     /// Starts the follower of a region. Only that of the west makes its cluster a standby.
     Tool follow(Region region, String... options) {
         List<String> words =
-                standby(
-                        region,
-                        region.equals(east) ? List.of("follow", "--active") : List.of("follow"));
+                standby(region, "follow", RegionSecrets.User.FOLLOWER, RegionSecrets.User.LINK);
+        if (region.equals(east)) {
+            words.add("--active");
+        }
         words.addAll(List.of(options));
-        return start(region.javaOptions(), "follow-" + region.name() + ".log", words);
+        return clusterctl.startService(
+                variables(List.of(), region.javaOptions()),
+                words,
+                "follow-" + region.name() + ".log");
     }
 
-    Tool archive(Path place, double baseHours) {
-        return start(
-                "",
-                "archive.log",
-                words(
-                        east.cluster(),
-                        "archive",
-                        place.toString(),
-                        "--base-hours",
-                        Double.toString(baseHours)));
+    /// @param store the arguments for `env` that name the store
+    Tool archive(List<String> store, String... arguments) {
+        List<String> words =
+                words(east.cluster(), east.login(RegionSecrets.User.ARCHIVER), arguments);
+        words.addFirst("archive");
+        return clusterctl.startService(variables(store, ""), words, "archive.log");
     }
 
-    Result switchover(Region to) {
-        return run(to.javaOptions(), standby(to, List.of("switchover", "--yes")));
+    Clusterctl.Running beginSwitchover(Region to) {
+        List<String> words =
+                standby(to, "switchover", RegionSecrets.User.ADMIN, RegionSecrets.User.ADMIN);
+        words.add("--yes");
+        return clusterctl.begin(variables(List.of(), to.javaOptions() + QUICK_START), words);
     }
 
-    Result run(Cluster cluster, String... arguments) {
-        return run("", words(cluster, arguments));
+    /// Runs a command to its end.
+    Clusterctl.Result run(List<String> store, Cluster cluster, String... arguments) {
+        try (var command =
+                clusterctl.begin(
+                        variables(store, QUICK_START),
+                        words(cluster, cluster.toolOptions(), arguments))) {
+            return command.await(COMMAND_TIME_MAX);
+        }
     }
 
-    private List<String> standby(Region region, List<String> arguments) {
-        Cluster other = otherThan(region).cluster();
-        List<String> words = words(region.cluster(), "standby");
-        words.addAll(arguments);
-        words.addAll(List.of("--from", addresses(other)));
-        other.toolOptions().forEach(word -> words.add(word.replaceFirst("^--(node-)?", "--from-")));
+    private List<String> standby(
+            Region region, String verb, RegionSecrets.User here, RegionSecrets.User there) {
+        Region other = otherThan(region);
+        List<String> words = words(region.cluster(), region.login(here), "standby", verb);
+        words.addAll(List.of("--from", addresses(other.cluster())));
+        other.login(there).forEach(word -> words.add(word.replaceFirst("^--(node-)?", "--from-")));
         return words;
     }
 
-    private static List<String> words(Cluster cluster, String... arguments) {
+    private static List<String> words(Cluster cluster, List<String> login, String... arguments) {
         List<String> words = new ArrayList<>(List.of(arguments));
         words.addAll(List.of("--seed", addresses(cluster)));
-        words.addAll(cluster.toolOptions());
+        words.addAll(login);
         return words;
     }
 
@@ -143,34 +222,16 @@ public final class Regions implements AutoCloseable {
         return cluster.nodes().stream().map(Clusterctl::addressOf).collect(Collectors.joining(","));
     }
 
-    private Result run(String javaOptions, List<String> words) {
-        String name = words.getFirst() + "-" + commands.incrementAndGet() + ".log";
-        try {
-            Files.deleteIfExists(out.resolve(name));
-            try (Tool tool = start(javaOptions + " -XX:TieredStopAtLevel=1", name, words)) {
-                return new Result(
-                        tool.await(COMMAND_TIME_MAX), Files.readString(out.resolve(name)));
-            }
-        } catch (IOException e) {
-            throw new HarnessException("cannot read " + name, e);
-        }
-    }
-
-    private Tool start(String javaOptions, String log, List<String> words) {
-        List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                "env",
-                                "DUNLIN_JAVA_OPTS="
-                                        + System.getenv().getOrDefault("DUNLIN_JAVA_OPTS", "")
-                                        + " "
-                                        + javaOptions,
-                                "DUNLIN_DIR=" + scratch("no-local-cluster"),
-                                Path.of(System.getProperty("dunlin.home", "."), "clusterctl")
-                                        .toAbsolutePath()
-                                        .toString()));
-        command.addAll(words);
-        return east.cluster().target().startTool(out.resolve(log), command);
+    /// Each command has a state of its own, as if it ran on another machine.
+    private List<String> variables(List<String> store, String javaOptions) {
+        List<String> all = new ArrayList<>(store);
+        all.add(
+                "DUNLIN_JAVA_OPTS="
+                        + String.join(" ", east.cluster().settings().allJavaOptions())
+                        + " "
+                        + javaOptions);
+        all.add("XDG_STATE_HOME=" + scratch("state-" + UUID.randomUUID()));
+        return all;
     }
 
     /// {@return how many lines of a log of clusterctl contain a text}
@@ -199,11 +260,28 @@ public final class Regions implements AutoCloseable {
         return slots == HashSlot.COUNT;
     }
 
+    /// Waits until a standby is in sync.
+    ///
+    /// @param meanwhile is called before each look
+    static void awaitSync(Region standby, Runnable meanwhile) {
+        if (!Cluster.await(
+                RECOVERY_TIME_MAX,
+                Duration.ofMillis(250),
+                () -> {
+                    meanwhile.run();
+                    return isInSync(standby);
+                })) {
+            throw new NotHealedException(
+                    "%s does not get in sync; see follow-%s.log"
+                            .formatted(standby.name(), standby.name()));
+        }
+    }
+
     @Override
     public void close() throws IOException {
         try {
-            for (Region region : List.of(east, west)) {
-                for (ChaosNode node : region.cluster().nodes()) {
+            for (Region region : both()) {
+                for (ChaosNode node : region.cluster().target().nodes()) {
                     Files.writeString(
                             out.resolve(region.name() + "-" + node.name() + ".log"), node.log());
                 }

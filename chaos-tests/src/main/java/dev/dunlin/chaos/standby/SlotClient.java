@@ -10,25 +10,33 @@ import dev.dunlin.chaos.cluster.HarnessException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /// A client of one slot. It learns from failures where to send its next request, and never sends one twice.
 ///
 /// Thread: one owner.
 final class SlotClient implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final long TIMEOUT_MS_MIN = 2000;
+    private static final long TIMEOUT_MS_MAX = 5000;
 
     private final Cluster cluster;
-    private int node;
+    private ChaosNode node;
     private RawRespClient client;
 
     SlotClient(Cluster cluster) {
         this.cluster = cluster;
+        node = cluster.nodes().getFirst();
         client = connect();
     }
 
     private RawRespClient connect() {
-        return cluster.client(cluster.nodes().get(node).address(), "client", TIMEOUT);
+        long timeoutMs =
+                Math.clamp(cluster.settings().nodeTimeoutMs() / 2, TIMEOUT_MS_MIN, TIMEOUT_MS_MAX);
+        return cluster.client(node.address(), "client", Duration.ofMillis(timeoutMs));
+    }
+
+    /// {@return the node that gets the next request}
+    ChaosNode node() {
+        return node;
     }
 
     Outcome invoke(List<String> command) {
@@ -39,16 +47,17 @@ final class SlotClient implements AutoCloseable {
                     case Outcome.Fail(String reason) -> reason;
                     case Outcome.Info(String reason) -> reason;
                 };
-        if (!problem.isEmpty() && !problem.contains("standby cluster")) {
+        // A demotion closes the connection. The same node then says where writes belong.
+        boolean closed = problem.matches("(send|receive): .*") && !problem.contains("Timeout");
+        if (!problem.isEmpty() && !closed && !problem.contains("standby cluster")) {
             List<ChaosNode> nodes = cluster.nodes();
             node =
-                    IntStream.range(0, nodes.size())
-                            .filter(i ->
+                    nodes.stream()
+                            .filter(each ->
                                     problem.startsWith("MOVED")
-                                            && problem.endsWith(
-                                                    ":" + nodes.get(i).address().getPort()))
+                                            && problem.endsWith(":" + each.address().getPort()))
                             .findAny()
-                            .orElse((node + 1) % nodes.size());
+                            .orElse(nodes.get((nodes.indexOf(node) + 1) % nodes.size()));
             client.close();
             client = connect();
         }

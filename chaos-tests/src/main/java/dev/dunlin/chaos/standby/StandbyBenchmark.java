@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.standby;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import dev.dunlin.chaos.client.Reply;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
@@ -25,9 +23,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.regex.Pattern;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
-import java.util.zip.GZIPInputStream;
 
 /// One run of `chaos standby-lag`. It reports figures, and judges nothing.
 ///
@@ -37,7 +34,6 @@ public final class StandbyBenchmark {
     private static final Duration WARM_UP = Duration.ofSeconds(15);
     private static final Duration PROBE_PERIOD = Duration.ofMillis(20);
     private static final int VALUE_BYTES = 1000;
-    private static final Pattern UNTIL = Pattern.compile("\"untilMs\":(\\d+)");
 
     /// @param window the length of one measurement
     /// @param megabytes the smaller of the two data sets
@@ -46,15 +42,15 @@ public final class StandbyBenchmark {
     private final Regions regions;
     private final Cluster source;
     private final Plan plan;
-    private final Findings findings;
+    private final Consumer<String> out;
     private final List<ChaosNode> primaries;
     private final List<ChaosNode> replicas;
 
-    public StandbyBenchmark(Regions regions, Plan plan, Findings findings) {
+    public StandbyBenchmark(Regions regions, Plan plan, Consumer<String> out) {
         this.regions = regions;
         this.source = regions.east.cluster();
         this.plan = plan;
-        this.findings = findings;
+        this.out = out;
         primaries = source.nodes().subList(0, source.settings().primaries());
         replicas = source.nodes().subList(primaries.size(), source.nodes().size());
     }
@@ -87,7 +83,7 @@ public final class StandbyBenchmark {
 
     private void measureLag(SteadyWrites writes) {
         Path archive = regions.scratch("archive");
-        try (Tool _ = regions.archive(archive, 1);
+        try (Tool _ = regions.archive(List.of(), archive.toString(), "--base-hours", "1");
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Cluster.pass(WARM_UP.multipliedBy(2));
             long before = writes.written();
@@ -96,10 +92,10 @@ public final class StandbyBenchmark {
             List<Long> archiveMs = new CopyOnWriteArrayList<>();
             Future<?> sampler = threads.submit(() -> sampleArchive(archive, endNs, archiveMs));
             List<Long> standbyMs = sampleStandby(endNs);
-            Findings.resultOf(sampler);
-            findings.note("writes a second: " + (writes.written() - before) / time.toSeconds());
-            findings.note("lag of the standby, ms: " + quantiles(standbyMs));
-            findings.note("lag of the archive, ms: " + quantiles(archiveMs));
+            Tasks.resultOf(sampler);
+            out.accept("writes a second: " + (writes.written() - before) / time.toSeconds());
+            out.accept("lag of the standby, ms: " + quantiles(standbyMs));
+            out.accept("lag of the archive, ms: " + quantiles(archiveMs));
         }
     }
 
@@ -144,25 +140,16 @@ public final class StandbyBenchmark {
                         files.filter(file -> file.toString().endsWith(".gz"))
                                 .max(Comparator.naturalOrder())
                                 .orElseThrow();
-                untilMs = newest.equals(read) ? untilMs : untilMs(newest);
+                untilMs =
+                        newest.equals(read)
+                                ? untilMs
+                                : LogObjects.untilMs(Files.readAllBytes(newest));
                 read = newest;
             } catch (IOException e) {
                 throw new HarnessException("cannot read the archive", e);
             }
             agesMs.add(System.currentTimeMillis() - untilMs);
             Cluster.pass(Duration.ofMillis(50));
-        }
-    }
-
-    private static long untilMs(Path segment) throws IOException {
-        try (var in = new GZIPInputStream(Files.newInputStream(segment))) {
-            String text = new String(in.readAllBytes(), ISO_8859_1);
-            return Long.parseLong(
-                    UNTIL.matcher(text.substring(text.lastIndexOf("{\"format\"")))
-                            .results()
-                            .findFirst()
-                            .orElseThrow()
-                            .group(1));
         }
     }
 
@@ -196,7 +183,7 @@ public final class StandbyBenchmark {
         }
         micros.forEach((name, samples) -> {
             Collections.sort(samples);
-            findings.note(
+            out.accept(
                     String.format(
                             Locale.ROOT,
                             "CPU time of the primaries with %s, microseconds a write: %.1f (%.1f to %.1f)",
@@ -265,7 +252,7 @@ public final class StandbyBenchmark {
                                     regions.count("follow-west.log", "keys of the slots")
                                             >= copies + primaries.size()),
                     "the follower does not copy");
-            findings.note(
+            out.accept(
                     "a follower that copies %d MB: %d s, peak resident memory %d MB"
                             .formatted(
                                     megabytes,

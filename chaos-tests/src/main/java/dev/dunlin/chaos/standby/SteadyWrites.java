@@ -82,6 +82,6 @@ final class SteadyWrites implements AutoCloseable {
     public void close() {
         stopping = true;
         threads.close();
-        running.forEach(Findings::resultOf);
+        running.forEach(Tasks::resultOf);
     }
 }

@@ -1,34 +1,44 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.standby;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
-/// Judges what the writers have seen during switchovers without faults. Pure.
+/// Judges what the writers have seen during switchovers. Pure.
 final class SwitchoverRules {
     private SwitchoverRules() {}
 
-    /// {@return a step that was acknowledged twice or out of order, which shows that an earlier one was lost}
+    /// {@return an acknowledged step that was lost, which shows when its number is acknowledged again}
     ///
     /// @param all in the order of each writer
-    static Optional<String> loss(List<LedgerClients.Acknowledgement> all) {
-        Map<Integer, Long> last = new HashMap<>();
+    /// @param mayBeLost whether a failover in async mode explains the loss of a step
+    static Optional<String> loss(
+            List<LedgerClients.Acknowledgement> all,
+            Predicate<LedgerClients.Acknowledgement> mayBeLost) {
+        Map<Integer, List<LedgerClients.Acknowledgement>> byLedger = new HashMap<>();
         for (LedgerClients.Acknowledgement each : all) {
-            Long before = last.put(each.ledger(), each.step());
-            if (before != null && each.step() <= before) {
-                return Optional.of(
-                        each.region()
-                                + " has acknowledged step "
-                                + each.step()
-                                + " of ledger "
-                                + each.ledger()
-                                + " after step "
-                                + before);
+            var kept = byLedger.computeIfAbsent(each.ledger(), _ -> new ArrayList<>());
+            while (!kept.isEmpty() && each.step() <= kept.getLast().step()) {
+                LedgerClients.Acknowledgement lost = kept.removeLast();
+                if (!mayBeLost.test(lost)) {
+                    return Optional.of(
+                            "%s has acknowledged step %d of ledger %d after step %d of %s %s"
+                                    .formatted(
+                                            each.region(),
+                                            each.step(),
+                                            each.ledger(),
+                                            lost.step(),
+                                            lost.region(),
+                                            lost.node()));
+                }
             }
+            kept.add(each);
         }
         return Optional.empty();
     }

@@ -3,8 +3,12 @@ package dev.dunlin.chaos.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.chaos.run.Claim;
+import dev.dunlin.chaos.run.Verdict;
 import dev.dunlin.chaos.standby.LedgerClients.Acknowledgement;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,14 +71,80 @@ class StandbyCheckersTest {
     }
 
     @Test
+    void givenAsyncMode_whenARestoreLacksAStep_thenOnlyALossInTheSourceExcusesIt() {
+        var second = new LedgerHistory.Step(20, 2, 200, 210);
+        var third = new LedgerHistory.Step(30, 3, 300, 310);
+        var thirdAgain = new LedgerHistory.Step(31, 3, 500, 510);
+        var unanswered = new LedgerHistory.Step(32, 0, 500, 510);
+        var fourth = new LedgerHistory.Step(40, 4, 600, 610);
+        var onlyFirst = new SlotLedger.State("1 1 10 1 0 1 0 0 -10 10 1:10:10:1");
+
+        assertThat(history(false, second, third, fourth).flawAt(400, SOUND)).isPresent();
+        assertThat(history(false, second, third, thirdAgain).flawAt(400, SOUND)).isEmpty();
+        assertThat(history(false, second, third, thirdAgain).flawAt(400, onlyFirst)).isPresent();
+        assertThat(history(false, second, third, unanswered, fourth).flawAt(400, SOUND)).isEmpty();
+        assertThat(history(true, second, third, unanswered, fourth).flawAt(400, SOUND)).isPresent();
+    }
+
+    @Test
+    void givenAKilledPrimary_whenAnotherNodesStepIsLostToo_thenThatIsFound() {
+        var ofOld = new Acknowledgement(0, "east", "n1", 1, 0, 1);
+        var ofKilled = new Acknowledgement(0, "west", "n1", 2, 2, 3);
+        var secondAgain = new Acknowledgement(0, "west", "n2", 2, 4, 5);
+        var firstAgain = new Acknowledgement(0, "west", "n2", 1, 4, 5);
+
+        assertThat(SwitchoverRules.loss(List.of(ofOld, ofKilled, secondAgain), ofKilled::equals))
+                .isEmpty();
+        assertThat(SwitchoverRules.loss(List.of(ofOld, ofKilled, firstAgain), ofKilled::equals))
+                .get()
+                .asString()
+                .contains("step 1 of east n1");
+    }
+
+    @Test
+    void givenOneRestartedShard_whenTheFollowerAsksTwice_thenItGetsOneAnswer() {
+        var rules = new AnswerRules();
+        assertThat(rules.takeAnswer()).isFalse();
+
+        rules.shardRestarted();
+
+        assertThat(rules.takeAnswer()).isTrue();
+        assertThat(rules.takeAnswer()).isFalse();
+    }
+
+    @Test
+    void givenAKeyThatIsMissingChangedOrSurplus_whenCompared_thenItIsNamed() {
+        var source = new Contents(Map.of("a", "1"));
+
+        assertThat(source.difference(new Contents(Map.of("a", "1")))).isEmpty();
+        assertThat(source.difference(new Contents(Map.of()))).isPresent();
+        assertThat(source.difference(new Contents(Map.of("a", "2")))).isPresent();
+        assertThat(source.difference(new Contents(Map.of("a", "1", "b", "1"))))
+                .contains("1 keys differ, such as b");
+    }
+
+    @Test
+    void givenManyViolationsOfOnePromise_whenAWorseOneFollows_thenThatDecides() {
+        var findings = new Findings(_ -> {});
+        IntStream.range(0, 100).forEach(_ -> findings.violated(Promise.PAUSE, "late"));
+        assertThat(findings.verdict()).isEqualTo(Verdict.LIVENESS);
+
+        findings.violated(Promise.RESTORE, "a step is missing");
+        findings.checked(Promise.RESTORE, "20 times");
+
+        assertThat(findings.verdict()).isEqualTo(Verdict.SAFETY);
+        assertThat(findings.claims()).extracting(Claim::status).doesNotContain(Claim.Status.HELD);
+    }
+
+    @Test
     void givenASwitchover_whenAStepRepeatsOrTheOldClusterWritesOn_thenThatIsFound() {
-        var before = new Acknowledgement(0, "east", 1, 0, 1_000_000);
-        var after = new Acknowledgement(0, "west", 2, 300_000_000, 301_000_000);
-        var late = new Acknowledgement(1, "east", 1, 302_000_000, 303_000_000);
+        var before = new Acknowledgement(0, "east", "n1", 1, 0, 1_000_000);
+        var after = new Acknowledgement(0, "west", "n1", 2, 300_000_000, 301_000_000);
+        var late = new Acknowledgement(1, "east", "n1", 1, 302_000_000, 303_000_000);
 
         assertThat(SwitchoverRules.pauseMs(List.of(before, after))).isEqualTo(300);
-        assertThat(SwitchoverRules.loss(List.of(before, after, late))).isEmpty();
-        assertThat(SwitchoverRules.loss(List.of(before, after, after))).isPresent();
+        assertThat(SwitchoverRules.loss(List.of(before, after, late), _ -> false)).isEmpty();
+        assertThat(SwitchoverRules.loss(List.of(before, after, after), _ -> false)).isPresent();
         assertThat(SwitchoverRules.overlap(List.of(before, after), "west")).isEmpty();
         assertThat(SwitchoverRules.overlap(List.of(before, after, late), "west")).isPresent();
     }
