@@ -50,6 +50,10 @@ class PairUpgradeTest {
             throws Exception {
         Path node = Releases.build(temp, RELEASE);
         Path old = node.resolveSibling("clusterctl");
+        // Its first start may build it, which must not happen under running nodes.
+        ProcessBuilder version = Programs.builder(old, "--version");
+        version.environment().remove("DUNLIN_NO_BUILD");
+        Programs.succeed(version, "");
         Path archive = temp.resolve("archive");
         try (var east = cluster("east", node);
                 var west = cluster("west", node);
