@@ -243,7 +243,8 @@ public final class Directives {
             "how far a replica or a follower may lag, also during a full sync. Its part of the replication stream waits in temporary files in `dir`; 0 keeps it in memory only");
     public static final Setting<Long> CHANGE_FEED_BACKLOG_BYTES = REPLICATION.mutable("change-feed-backlog-size", memory(0), 64L << 20,
             "the least backlog while an archive or a standby follows the cluster, but at most a sixteenth of maxmemory. A follower that misses more copies the shard again");
-    public static final Setting<Boolean> STANDBY_ASK_PARTNER = REPLICATION.mutable("standby-ask-partner", yesNo(), false,
+    public static final Setting<Boolean> STANDBY_ASK_PARTNER = REPLICATION.mutable("standby-ask-partner",
+            yesNo(), false,
             "whether a cluster without a role fails `/active` until `clusterctl standby follow` has asked the other "
                     + "region, for at most 5 minutes. Not in Redis");
     public static final Setting<Integer> REPL_TIMEOUT = REPLICATION.mutable("repl-timeout", integer(1, MAX), 60,

@@ -42,19 +42,19 @@ final class MemberRules {
     }
 
     /// {@return whether a cluster knows the other as its partner}
-    static boolean names(ClusterReport cluster, ClusterReport other) {
-        Partner partner = partnerOf(cluster);
+    static boolean names(ClusterReport member, ClusterReport candidate) {
+        Partner partner = partnerOf(member);
         return partner.isKnown()
-                && other.owners().stream()
+                && candidate.owners().stream()
                         .anyMatch(shard ->
                                 shard.feed().member().clusterId().equals(partner.clusterId()));
     }
 
     /// {@return whether the other may be the partner of a cluster} Nodes of an earlier release cannot say who they are.
-    static boolean admits(ClusterReport cluster, ClusterReport other) {
-        return !partnerOf(cluster).isKnown()
-                || names(cluster, other)
-                || other.owners().stream().noneMatch(shard -> shard.feed().member().aware());
+    static boolean admits(ClusterReport member, ClusterReport candidate) {
+        return !partnerOf(member).isKnown()
+                || names(member, candidate)
+                || candidate.owners().stream().noneMatch(shard -> shard.feed().member().aware());
     }
 
     static boolean arePair(ClusterReport own, ClusterReport other) {
@@ -169,7 +169,7 @@ final class MemberRules {
                         || losesTie(cluster, other));
     }
 
-    /// Both were promoted into one generation. Every follower must choose the same: a forced promotion, else by the ids.
+    /// Both were promoted into one generation. All followers choose the same: a forced promotion, else by the ids.
     private static boolean losesTie(ClusterReport cluster, ClusterReport other) {
         Pairing mine = PairRules.roleOf(cluster);
         Pairing theirs = PairRules.roleOf(other);

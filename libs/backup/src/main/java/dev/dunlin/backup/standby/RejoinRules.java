@@ -31,7 +31,8 @@ final class RejoinRules {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "the cluster of --from has not replaced this one",
-                    "run rejoin on the old cluster, and name the promoted one with --from; clusterctl standby status shows both");
+                    "run rejoin on the old cluster, and name the promoted one with --from;"
+                            + " clusterctl standby status shows both");
         }
         PairRules.requireFit(own, active);
         return wasActive ? theirs.as(Pairing.Role.DEMOTED) : Pairing.FENCED;

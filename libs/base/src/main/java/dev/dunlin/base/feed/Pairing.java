@@ -87,7 +87,7 @@ public record Pairing(String id, Role role, long generation, boolean forced) {
         if (!id.equals(next.id)) {
             return next.role == Role.STANDBY || (next.role == Role.ACTIVE && next.forced);
         }
-        return role == Role.STANDBY && next.role == Role.ACTIVE
+        return (role == Role.STANDBY && next.role == Role.ACTIVE)
                 ? next.generation > generation
                 : next.generation >= generation;
     }
