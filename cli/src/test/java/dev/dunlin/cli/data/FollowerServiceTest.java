@@ -22,6 +22,7 @@ import dev.dunlin.testkit.Words;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
@@ -169,7 +170,8 @@ class FollowerServiceTest {
     /// Starts an archiver whose store answers every request with this status.
     private Background archiveInto(AtomicInteger status, TestServers source, int port)
             throws IOException {
-        HttpServer store = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer store =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         store.createContext(
                 "/",
                 exchange -> {
