@@ -114,6 +114,7 @@ final class FaultyFront implements AutoCloseable {
         exchange.sendResponseHeaders(reply.status(), bytes == 0 ? -1 : bytes);
         if (fault == Fault.CUT_OFF) {
             exchange.getResponseBody().write(reply.body(), 0, bytes / 2);
+            exchange.getResponseBody().flush();
             throw new IOException("this closes the connection");
         }
         try (exchange) {
