@@ -66,6 +66,7 @@ nav:
       - docs/upgrading.md
       - docs/backup.md
       - Archive and standby: docs/disaster-recovery.md
+      - Followers: docs/followers.md
       - docs/recovery.md
       - docs/set-aside.md
       - docs/health.md
