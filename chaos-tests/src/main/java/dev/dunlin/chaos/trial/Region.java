@@ -33,7 +33,7 @@ record Region(
             tls: {enabled: true, existingSecret: own, clientCertificates: required}
             external: {enabled: true, host: "%1$s", nodePortBase: %2$d}
             activeCheck: {enabled: true}
-            backup: {existingClaim: store, resources: {requests: {cpu: 100m}}}
+            backup: {existingClaim: store, resources: {requests: {cpu: 300m}}}
             archive: {enabled: %4$b, scratch: {size: 1Gi}}
             standby:
               from: "%1$s:%3$d"
