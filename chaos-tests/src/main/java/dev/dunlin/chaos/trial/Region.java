@@ -22,31 +22,6 @@ record Region(
         boolean first) {
     static final String RELEASE = "cache";
 
-    /// The smallest release with TLS, an archive and a partner. `--helm` overrides these values.
-    private static final String VALUES =
-            """
-            cluster: {shards: 1, replicas: 0, acceptNoReplica: true, keepRemovedShards: false}
-            resources: {requests: {cpu: 100m, memory: 256Mi}}
-            jvmOptions: ["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
-            extraEnv: [{name: DUNLIN_WARM_UP_MS, value: "0"}]
-            auth: {existingSecret: own}
-            tls: {enabled: true, existingSecret: own, clientCertificates: required}
-            external: {enabled: true, host: "%1$s", nodePortBase: %2$d}
-            activeCheck: {enabled: true}
-            backup: {existingClaim: store, resources: {requests: {cpu: 300m}}}
-            archive: {enabled: %4$b, scratch: {size: 1Gi}}
-            standby:
-              from: "%1$s:%3$d"
-              active: %4$b
-              pods: %5$d
-              existingSecret: link
-              linkArgs:
-                - --from-password-file=/etc/link/password
-                - --from-tls-ca=/etc/link/ca.crt
-                - --from-tls-cert=/etc/link/tls.crt
-                - --from-tls-key=/etc/link/tls.key
-            """;
-
     /// It survives the loss of the release, as a bucket would.
     private static final String STORE =
             """
@@ -103,21 +78,46 @@ record Region(
 
     /// Installs the release, always with the same values.
     void install(String... options) {
-        String values =
-                VALUES.formatted(
-                        address,
-                        portBase(first),
-                        portBase(!first) + SEED_PORT_OFFSET,
-                        first,
-                        first ? 1 : 2);
         List<String> words = new ArrayList<>(List.of(options));
-        words.add("--values=" + login.write("values.yaml", values));
+        words.add("--values=" + login.write("values.yaml", values()));
         if (!settings.image().isEmpty()) {
             Trial.imageValues(settings.image())
                     .forEach((name, value) -> words.add("--set-string=" + name + "=" + value));
         }
         words.addAll(settings.helmOptions());
         helm("install", words);
+    }
+
+    /// {@return the smallest release with TLS and a partner} `--helm` overrides these values.
+    private String values() {
+        return """
+        cluster: {shards: 1, replicas: 0, acceptNoReplica: true, keepRemovedShards: false}
+        resources: {requests: {cpu: 100m, memory: 256Mi}}
+        jvmOptions: ["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
+        extraEnv: [{name: DUNLIN_WARM_UP_MS, value: "0"}]
+        auth: {existingSecret: own}
+        tls: {enabled: true, existingSecret: own, clientCertificates: required}
+        external: {enabled: true, host: "%1$s", nodePortBase: %2$d}
+        activeCheck: {enabled: true}
+        backup: {existingClaim: store, resources: {requests: {cpu: 300m}}}
+        archive: {enabled: %4$b, scratch: {size: 1Gi}}
+        standby:
+          from: "%1$s:%3$d"
+          active: %4$b
+          pods: %5$d
+          existingSecret: link
+          linkArgs:
+            - --from-password-file=/etc/link/password
+            - --from-tls-ca=/etc/link/ca.crt
+            - --from-tls-cert=/etc/link/tls.crt
+            - --from-tls-key=/etc/link/tls.key
+        """
+                .formatted(
+                        address,
+                        portBase(first),
+                        portBase(!first) + SEED_PORT_OFFSET,
+                        first,
+                        first ? 1 : 2);
     }
 
     /// Changes values, and waits for all pods and Jobs.
