@@ -353,6 +353,31 @@ class LosslessSequencesTest {
     }
 
     @Test
+    void givenAReplicaWithAHigherEpochOfItsOwn_whenItIsReset_thenItsPrimaryGoesOnServing() {
+        forEachCluster(cluster -> {
+            SimNode primary = cluster.node(0);
+            SimNode added = cluster.addUnknownNode();
+            added.host.files = SimHost.Files.AOF;
+            added.command(new ClusterCommand.SetConfigEpoch(100));
+            cluster.meet(added, primary);
+            cluster.runFor(3_000);
+            added.command(new ClusterCommand.Replicate(primary.id().value(), true));
+            cluster.runFor(3_000);
+            cluster.nodes()
+                    .forEach(node ->
+                            node.command(new ClusterCommand.ReleaseNode(added.id().value())));
+            cluster.runFor(3_000);
+
+            assertThat(added.command(new ClusterCommand.Reset(false, false)))
+                    .isEqualTo(CommandResult.OK);
+            cluster.runFor(3_000);
+
+            assertThat(cluster.serving(0)).isSameAs(primary);
+            write(cluster);
+        });
+    }
+
+    @Test
     void givenANewNode_whenItIsToldToTakeALosslessSlot_thenItRefuses() {
         var cluster = start(1);
         SimNode owner = cluster.node(0);

@@ -212,9 +212,13 @@ public final class SlotOwnership {
         if (core.records.isLossless()) {
             // A lossless shard has one primary, and never follows another shard. RecordSlots
             // deletes the keys of slots that have left.
+            // A replica that was reset is a primary without slots, and may have a higher epoch from
+            // before it joined. If such a node was really elected, the record says so.
+            boolean newer =
+                    head.configEpoch < epoch && (claimant.slotCount() > 0 || head.slotCount() == 0);
             if (claimant.shardId().equals(myself.shardId())
                     && claimant != head
-                    && (!lost.isEmpty() || head.configEpoch < epoch)) {
+                    && (!lost.isEmpty() || newer)) {
                 roles.replicate(claimant, false);
             }
             return;
