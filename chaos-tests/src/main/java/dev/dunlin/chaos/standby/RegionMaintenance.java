@@ -1,23 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.standby;
 
+import dev.dunlin.chaos.client.Outcome;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.cluster.HashSlot;
 import dev.dunlin.chaos.cluster.NodeLine;
 import dev.dunlin.chaos.cluster.NodeProbe;
 import dev.dunlin.chaos.nemesis.Clusterctl;
 import dev.dunlin.chaos.nemesis.Fault;
 import dev.dunlin.chaos.nemesis.NotHealedException;
 import dev.dunlin.chaos.nemesis.ProcessFaults;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.function.BooleanSupplier;
 
 /// Scales and restarts a region that has begun with one shard of three nodes.
 ///
+/// `clusterctl` migrates slots in groups that shrink on a busy machine, where half of them would take half an hour.
+/// So it changes the members, and CLUSTER MIGRATESLOTS moves most of the slots.
+///
 /// Thread: one owner.
 final class RegionMaintenance {
+    private static final int HALF = HashSlot.COUNT / 2;
+    private static final int GROUP_SLOTS = 2048;
+
+    /// What a shard that leaves still has when `clusterctl scale` begins.
+    private static final int LAST_SLOTS = 16;
+
     private final Regions regions;
     private final Regions.Region region;
     private final Cluster cluster;
@@ -29,12 +42,42 @@ final class RegionMaintenance {
     }
 
     Fault scaleOut() {
-        return operation("scale-out", "to two shards of two nodes", () -> scale(2, 1, 2));
+        return operation(
+                "scale-out",
+                "to two shards of two nodes",
+                () -> {
+                    ChaosNode primary = startNode();
+                    run("add-node", Clusterctl.addressOf(primary));
+
+                    region.awaitRecovery();
+                    migrate(HALF, HALF, primary);
+                    scale(2, 1);
+                });
     }
 
     /// The shard that stays may have none of the nodes that the followers were started with.
     Fault scaleIn() {
-        return operation("scale-in", "to one shard of three nodes", () -> scale(1, 2, 1));
+        return operation(
+                "scale-in",
+                "to one shard of three nodes",
+                () -> {
+                    // The command keeps the shard of the lowest address.
+                    List<NodeLine> view = view(cluster.nodes().getFirst());
+                    NodeLine lowest =
+                            Collections.min(view, Comparator.comparingInt(NodeLine::port));
+                    boolean firstStays =
+                            view.stream()
+                                    .anyMatch(line ->
+                                            line.owns(0)
+                                                    && (line.equals(lowest)
+                                                            || line.id()
+                                                                    .equals(lowest.primaryId())));
+                    migrate(
+                            firstStays ? HALF : 0,
+                            HALF - LAST_SLOTS,
+                            region.ownerOf(firstStays ? 0 : HALF));
+                    scale(1, 2);
+                });
     }
 
     Fault restartEach() {
@@ -71,18 +114,71 @@ final class RegionMaintenance {
         return Fault.operation(region.name() + "-" + name, "-", detail, change);
     }
 
-    private void scale(int shards, int replicas, int newNodes) {
-        // The command decides on their shards, so the harness's own numbers mean nothing here.
-        List<ChaosNode> fresh = Stream.generate(() -> cluster.addNode(0)).limit(newNodes).toList();
-        ProcessFaults.start(cluster, fresh);
-        List<String> words = new ArrayList<>(List.of("scale", "--yes", "--settle", "0"));
-        words.addAll(List.of("--shards", "" + shards, "--replicas", "" + replicas));
-        fresh.forEach(node -> words.add(Clusterctl.addressOf(node)));
-        Clusterctl.Result result = regions.run(List.of(), cluster, words.toArray(String[]::new));
+    /// The commands decide on its shard, so the harness's own number means nothing here.
+    private ChaosNode startNode() {
+        ChaosNode node = cluster.addNode(0);
+        ProcessFaults.start(cluster, List.of(node));
+        return node;
+    }
+
+    private void run(String... arguments) {
+        Clusterctl.Result result = regions.run(List.of(), cluster, arguments);
         if (!result.isDone()) {
             throw new NotHealedException(region.name() + " does not scale: " + result.summary());
         }
-        List<Integer> ports = view(fresh.getFirst()).stream().map(NodeLine::port).toList();
+    }
+
+    private void migrate(int firstSlot, int count, ChaosNode target) {
+        String id =
+                view(target).stream()
+                        .filter(NodeLine::isMyself)
+                        .findAny()
+                        .orElseThrow(() -> new NotHealedException(target + " does not answer"))
+                        .id();
+        for (int first = firstSlot; first < firstSlot + count; first += GROUP_SLOTS) {
+            int last = Math.min(first + GROUP_SLOTS, firstSlot + count) - 1;
+            repeat(
+                    region.ownerOf(first),
+                    () ->
+                            view(target).stream()
+                                    .anyMatch(line -> line.isMyself() && line.owns(last)),
+                    "CLUSTER",
+                    "MIGRATESLOTS",
+                    "SLOTSRANGE",
+                    "" + first,
+                    "" + last,
+                    "NODE",
+                    id);
+        }
+        region.awaitRecovery();
+    }
+
+    /// Sends a command until it has had its effect. The node refuses it while an earlier one is under way.
+    private void repeat(ChaosNode node, BooleanSupplier done, String... command) {
+        List<Outcome> replies = new ArrayList<>();
+        try (NodeProbe probe = cluster.probe(node, Regions.RECOVERY_TIME_MAX)) {
+            if (!Cluster.await(
+                    Regions.RECOVERY_TIME_MAX,
+                    Duration.ofSeconds(1),
+                    () -> replies.add(probe.invoke(command)) && done.getAsBoolean())) {
+                throw new NotHealedException(
+                        String.join(" ", command) + " has no effect: " + replies.getLast());
+            }
+        }
+    }
+
+    /// Both sizes need one new node.
+    private void scale(int shards, int replicas) {
+        ChaosNode fresh = startNode();
+        run(
+                "scale",
+                "--yes",
+                "--settle=0",
+                "--max-latency-rise=0",
+                "--shards=" + shards,
+                "--replicas=" + replicas,
+                Clusterctl.addressOf(fresh));
+        List<Integer> ports = view(fresh).stream().map(NodeLine::port).toList();
         if (ports.size() != shards * (1 + replicas)) {
             throw new NotHealedException(region.name() + " has scaled to the nodes " + ports);
         }
