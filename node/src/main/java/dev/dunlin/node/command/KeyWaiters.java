@@ -162,6 +162,7 @@ public final class KeyWaiters {
     private final EqualAnswers answers = new EqualAnswers();
     private @Nullable Waiter trying;
     private long arrivals;
+    private boolean admissionChanged;
 
     /// @param args used only by this class
     KeyWaiters(Args args) {
@@ -186,9 +187,15 @@ public final class KeyWaiters {
                         .count();
     }
 
-    /// {@return whether a key has changed for which a client is waiting}
+    /// {@return whether [#serve] has work}
     boolean hasReady() {
-        return !ready.isEmpty();
+        return !ready.isEmpty() || admissionChanged;
+    }
+
+    /// Checks after the running command whether each client may still wait. At the next tick, the reason for a
+    /// refusal could be gone.
+    public void admissionChanged() {
+        admissionChanged = true;
     }
 
     /// Blocks the client of `ctx`, whose command has found nothing.
@@ -259,6 +266,10 @@ public final class KeyWaiters {
             }
         } finally {
             answers.clear();
+        }
+        if (admissionChanged) {
+            admissionChanged = false;
+            runner.checkBlocked(unixMs);
         }
     }
 

@@ -93,6 +93,22 @@ class BackupStateTest {
     }
 
     @Test
+    void givenAWaitingClient_whenAHoldEndsBeforeTheNextTick_thenItsWaitHasEndedToo()
+            throws Exception {
+        try (Node node = start();
+                var worker = new RawConnection(node.port());
+                var loader = new RawConnection(node.port())) {
+            worker.send("BRPOP {b}jobs 0\r\n");
+            TestNodes.awaitInfo(node, "blocked_clients", "1");
+
+            String hold = "CLUSTER DURABILITY HOLD-SLOTS 1 ";
+            loader.send(hold + HELD + "\r\n" + hold + "''\r\nLPUSH {b}jobs later\r\n");
+
+            assertThat(worker.reply()).startsWith("-LOADING");
+        }
+    }
+
+    @Test
     void givenHeldSlots_whenALogExtendsATtlThatHasPassed_thenTheKeyIsStillThere() throws Exception {
         try (Node node = start();
                 var loader = new RawConnection(node.port())) {

@@ -47,6 +47,7 @@ final class BackupCommands {
         store(ctx, ctx.services().heldSlots().state().next(next, byRestore, importing(ctx)));
         // An archive or a standby must not get the first writes of the load.
         ctx.services().changeFeed().refresh();
+        ctx.listeners().blockedKeys().admissionChanged();
         reply.ok();
     }
 
