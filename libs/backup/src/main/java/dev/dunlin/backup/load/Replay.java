@@ -7,6 +7,7 @@ import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.rdb.JsonRecord;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbReader;
 import dev.dunlin.formats.rdb.RdbRecord;
@@ -18,6 +19,7 @@ import java.io.InputStream;
 import java.io.PushbackInputStream;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Turns one input into commands for the target: first its snapshot, then its log of writes
 /// ([LogReplay]).
@@ -111,8 +113,8 @@ public final class Replay {
             pass.tally().skipped().increment();
             return;
         }
-        if (entry.value() instanceof RdbValue.Opaque(String module)
-                && pass.options().skipModules()) {
+        String module = missingModule(entry.value());
+        if (module != null && pass.options().skipModules()) {
             pass.tally().skipped().increment();
             pass.tally()
                     .omissions()
@@ -137,7 +139,7 @@ public final class Replay {
                     }
                 };
         // A module's value is refused, and the error must have its real name.
-        if (pass.keepsExisting(slot) && !(entry.value() instanceof RdbValue.Opaque)) {
+        if (pass.keepsExisting(slot) && module == null) {
             if (!expires && entry.value() instanceof RdbValue.StringBytes(byte[] bytes)) {
                 commands.command("SETNX", key, bytes);
             } else {
@@ -149,6 +151,14 @@ public final class Replay {
             value.write(key);
         }
         pass.tally().keys().increment();
+    }
+
+    /// {@return the name of the value's type, if it belongs to a module that the target lacks}
+    private @Nullable String missingModule(RdbValue value) throws IOException {
+        if (value instanceof RdbValue.Json && !pass.target().hasCommand("JSON.SET")) {
+            return JsonRecord.TYPE_NAME;
+        }
+        return value instanceof RdbValue.Opaque(String module) ? module : null;
     }
 
     private void send(List<Blob> command) throws IOException {

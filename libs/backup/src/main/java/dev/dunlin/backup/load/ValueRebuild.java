@@ -4,6 +4,7 @@ package dev.dunlin.backup.load;
 import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.rdb.DumpPayload;
 import dev.dunlin.formats.rdb.LongString;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbReader;
@@ -64,6 +65,7 @@ public final class ValueRebuild {
                 }
             }
             case RdbValue.Sketch _, VectorElements _ -> restore(key, reader);
+            case RdbValue.Json document -> json(key, document);
             case RdbValue.Collection collection -> commands.collection(key, collection);
             case RdbValue.StreamParts parts -> stream(key, parts, reader);
             case RdbValue.Opaque(String module) ->
@@ -78,6 +80,21 @@ public final class ValueRebuild {
                                     + ")",
                             "--skip-modules leaves such keys out");
         }
+    }
+
+    /// RESTORE also takes a document that is deeper than JSON.SET allows.
+    private void json(byte[] key, RdbValue.Json document) throws IOException {
+        if (!target.hasCommand("JSON.SET")) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "the key "
+                            + CommandText.shown(key)
+                            + " of "
+                            + source
+                            + " is a JSON document, which the target cannot store",
+                    "upgrade the target; --skip-modules leaves such keys out");
+        }
+        commands.restore(key, DumpPayload.of(document));
     }
 
     private void stream(byte[] key, RdbValue.StreamParts parts, RdbReader reader)

@@ -4,6 +4,7 @@ package dev.dunlin.formats.rdb;
 import dev.dunlin.formats.codec.Crc64;
 import dev.dunlin.formats.memory.MappedBuffer;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -73,6 +74,14 @@ public final class DumpPayload {
         } finally {
             memory.release();
         }
+    }
+
+    /// Same for a JSON document, in the encoding that all servers read.
+    public static ByteBuf of(RdbValue.Json value) {
+        ByteBuf out = value.text().isNative() ? MappedBuffer.longest() : Unpooled.buffer();
+        JsonRecord.write(new RdbEncoder(false), out.writeByte(RdbType.MODULE.code()), value.text());
+        seal(out, 0);
+        return out;
     }
 
     /// {@return the payload of a value that is in a file, without being decoded; the caller must release it}

@@ -179,6 +179,8 @@ public final class LoadBatches {
                     add(
                             new LoadStep.PutPacked(key, RdbType.MODULE, value),
                             (long) key.name().length + value.bytes());
+            case RdbValue.Json(Blob text) ->
+                    add(new LoadStep.PutJson(key, text), (long) key.name().length + text.bytes());
             case RdbValue.Collection elements -> {
                 Blob blob = elements.blob();
                 if (blob != null && !blob.isNative() && blob.bytes() <= bytesMax) {

@@ -21,6 +21,7 @@ public sealed interface LoadStep {
     default @Nullable Key keyOrNull() {
         return switch (this) {
             case PutString(Key key, byte[] _) -> key;
+            case PutJson(Key key, Blob _) -> key;
             case PutPiece piece -> piece.key();
             case PutPacked(Key key, RdbType _, Blob _) -> key;
             case PutElements(Key key, RdbType _, List<Blob> _, boolean _) -> key;
@@ -36,7 +37,7 @@ public sealed interface LoadStep {
             case PutElements(Key _, RdbType _, List<Blob> _, boolean first) -> first;
             case PutStream(Key _, StreamPart _, boolean first) -> first;
             case PutPiece piece -> piece.position() == 0;
-            case PutString _, PutPacked _, ModuleValue _ -> true;
+            case PutString _, PutPacked _, PutJson _, ModuleValue _ -> true;
             case Fact _, Function _, ModuleDataSkipped _, SizeHint _, PutStrings _ -> false;
         };
     }
@@ -70,6 +71,9 @@ public sealed interface LoadStep {
     ///
     /// @param type format of the blob
     record PutPacked(Key key, RdbType type, Blob blob) implements LoadStep {}
+
+    /// A key with a JSON document, whose text was not checked.
+    record PutJson(Key key, Blob text) implements LoadStep {}
 
     /// Elements of a collection; a long one comes in several consecutive steps.
     ///

@@ -61,6 +61,13 @@ public final class ModuleData {
         return hasData;
     }
 
+    static void expect(RdbDecoder decoder, int opcode) throws IOException {
+        long found = decoder.readNumber();
+        if (found != opcode) {
+            throw decoder.corrupt("module data: opcode " + found + " in place of " + opcode);
+        }
+    }
+
     private static int opcode(RdbDecoder decoder) throws IOException {
         return decoder.readSmallNumber("module data: unknown opcode");
     }

@@ -24,6 +24,7 @@ public sealed interface RdbValue
                 RdbValue.StringBytes,
                 RdbValue.StreamParts,
                 RdbValue.Sketch,
+                RdbValue.Json,
                 RdbValue.Opaque {
     /// {@return what the value is, and how it is laid out in the file}
     RdbType type();
@@ -472,6 +473,17 @@ public sealed interface RdbValue
 
     /// A value of a [dev.dunlin.formats.sketch.SketchType], as an entry keeps it; it was checked.
     record Sketch(Blob bytes) implements RdbValue {
+        @Override
+        public RdbType type() {
+            return RdbType.MODULE;
+        }
+
+        @Override
+        public void drain() {}
+    }
+
+    /// A JSON document. Its text was not checked, because the code that stores it parses it anyway.
+    record Json(Blob text) implements RdbValue {
         @Override
         public RdbType type() {
             return RdbType.MODULE;

@@ -91,7 +91,7 @@ public final class SketchRecord {
             value = withRoom(decoder, value, unused * 8);
             value.writeZero((int) unused * 8);
         }
-        expect(decoder, ModuleData.END);
+        ModuleData.expect(decoder, ModuleData.END);
         Blob bytes = Blob.of(value);
         if (type == SketchType.T_DIGEST) {
             TDigestLayout.addSingle(bytes.view());
@@ -122,7 +122,7 @@ public final class SketchRecord {
         ByteBuf value = before;
         for (int i = 0; i < fields.length(); i++) {
             int opcode = opcode(fields.charAt(i));
-            expect(decoder, opcode);
+            ModuleData.expect(decoder, opcode);
             value = withRoom(decoder, value, Long.BYTES);
             switch (opcode) {
                 case ModuleData.DOUBLE -> value.writeLongLE(decoder.input().readLong());
@@ -150,13 +150,6 @@ public final class SketchRecord {
             throw decoder.unsupported(Unsupported.LONG_SKETCH);
         }
         return decoder.memory().growString(value, more);
-    }
-
-    private static void expect(RdbDecoder decoder, int opcode) throws IOException {
-        long found = decoder.readNumber();
-        if (found != opcode) {
-            throw decoder.corrupt("module data: opcode " + found + " in place of " + opcode);
-        }
     }
 
     private static int opcode(char field) {

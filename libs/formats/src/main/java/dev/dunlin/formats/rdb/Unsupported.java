@@ -22,7 +22,9 @@ public record Unsupported(String what, String nextStep) {
 
     public static Unsupported module(String typeName) {
         return new Unsupported(
-                "has the module type " + typeName,
+                "has the module type "
+                        + typeName
+                        + (typeName.equals("bloomfltr") ? " (a Bloom filter of Valkey)" : ""),
                 "delete the key on the source, or use clusterctl import --skip-modules");
     }
 

@@ -4,6 +4,7 @@ package dev.dunlin.formats.rdb;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.formats.memory.Blob;
+import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,6 +107,15 @@ public final class ValueCommands {
             if (timeMs != 0) {
                 command("HPEXPIREAT", key, timeMs, "FIELDS", 1, items.get(i));
             }
+        }
+    }
+
+    /// Sends RESTORE, and releases the payload.
+    public void restore(byte[] key, ByteBuf payload) throws IOException {
+        try {
+            command("RESTORE", key, 0, Blob.of(payload));
+        } finally {
+            payload.release();
         }
     }
 

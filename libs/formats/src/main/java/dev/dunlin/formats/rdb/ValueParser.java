@@ -85,6 +85,7 @@ final class ValueParser {
             case RdbValue.StringBytes _,
                     LongString _,
                     RdbValue.Sketch _,
+                    RdbValue.Json _,
                     VectorElements _,
                     RdbValue.StreamParts _,
                     RdbValue.Opaque _ ->
@@ -119,6 +120,9 @@ final class ValueParser {
         long id = decoder.readNumber();
         if (id == VectorSetFormat.MODULE_ID) {
             return new VectorElements(decoder, offset);
+        }
+        if (JsonRecord.hasId(id)) {
+            return JsonRecord.read(decoder, id);
         }
         SketchType sketch = SketchType.ofModuleId(id);
         if (sketch != null) {

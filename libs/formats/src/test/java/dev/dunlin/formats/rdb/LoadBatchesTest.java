@@ -49,6 +49,7 @@ class LoadBatchesTest {
                     case LoadStep.PutStrings(StringRun run) -> entries.addAll(strings(run));
                     case LoadStep.PutString(var key, byte[] value) ->
                             entries.add(head(key) + "string " + hex(value));
+                    case LoadStep.PutJson _ -> throw new AssertionError("these files have no JSON");
                     case LoadStep.PutPacked(var key, RdbType type, Blob _)
                             when type == RdbType.SET_INTSET ->
                             entries.add(head(key) + type);

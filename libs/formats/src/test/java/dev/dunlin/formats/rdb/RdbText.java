@@ -137,6 +137,9 @@ public final class RdbText {
             case RdbValue.Sketch sketch -> {
                 return "sketch " + hex(sketch.bytes());
             }
+            case RdbValue.Json json -> {
+                return "json " + hex(json.text());
+            }
             case VectorElements vectors -> {
                 List<Blob> parts = new ArrayList<>();
                 while (vectors.next()) {

@@ -109,6 +109,8 @@ final class RestoredValue {
             // Not counted, and so in one slice: the builder knows one set at a time.
             case VectorElements elements ->
                     fill(ctx.values().vectorSets(), elements, made -> addVector(made, elements));
+            case RdbValue.Json _ ->
+                    throw Restoration.unsupported(Unsupported.module("ReJSON-RL").message(null));
             case RdbValue.Opaque(String module) ->
                     throw Restoration.unsupported(Unsupported.module(module).message(null));
         };

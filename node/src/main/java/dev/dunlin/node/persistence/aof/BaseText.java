@@ -17,7 +17,6 @@ import dev.dunlin.formats.rdb.ValueCommands;
 import dev.dunlin.formats.rdb.VectorElements;
 import dev.dunlin.store.keyspace.MigratingSlots;
 import dev.dunlin.store.keyspace.OpenSlots;
-import io.netty.buffer.ByteBuf;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -100,8 +99,9 @@ public final class BaseText {
                     commands.command(string.position() == 0 ? "SET" : "APPEND", key, string.next());
                 }
             }
-            case RdbValue.Sketch sketch -> restore(key, DumpPayload.of(sketch));
-            case VectorElements elements -> restore(key, elements.payload(rdb));
+            case RdbValue.Sketch sketch -> commands.restore(key, DumpPayload.of(sketch));
+            case RdbValue.Json json -> commands.restore(key, DumpPayload.of(json));
+            case VectorElements elements -> commands.restore(key, elements.payload(rdb));
             case RdbValue.Collection collection -> commands.collection(key, collection);
             case RdbValue.StreamParts parts -> commands.stream(key, List.of(), parts);
             case RdbValue.Opaque value ->
@@ -109,14 +109,6 @@ public final class BaseText {
         }
         if (entry.expireAtMs() != RdbRecord.Entry.NEVER) {
             commands.command("PEXPIREAT", key, entry.expireAtMs());
-        }
-    }
-
-    private void restore(byte[] key, ByteBuf payload) throws IOException {
-        try {
-            commands.command("RESTORE", key, 0, Blob.of(payload));
-        } finally {
-            payload.release();
         }
     }
 

@@ -199,6 +199,9 @@ public final class KeyspaceLoader {
             case LoadStep.PutElements elements -> put(elements);
             case LoadStep.PutStream(LoadStep.Key key, StreamPart part, boolean first) ->
                     put(key, first, values.streams(), stream -> addPart(stream, part));
+            case LoadStep.PutJson(LoadStep.Key key, Blob _) -> {
+                return Unsupported.module("ReJSON-RL").message(key.name());
+            }
             case LoadStep.ModuleValue(LoadStep.Key key, String module) -> {
                 return Unsupported.module(module).message(key.name());
             }
