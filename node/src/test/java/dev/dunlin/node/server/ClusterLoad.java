@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 /// tell whether a write was lost.
 ///
 /// Thread: its own; `acknowledged` and `written` may be read from any thread.
-final class ClusterLoad implements AutoCloseable {
+public final class ClusterLoad implements AutoCloseable {
     private static final int KEYS = 600;
     private static final int REDIRECTS_MAX = 5;
     private static final long PAUSE_NS = Repetition.of(1_000_000, 300_000);
@@ -35,13 +35,13 @@ final class ClusterLoad implements AutoCloseable {
     private final AtomicLong written = new AtomicLong();
     private volatile String lastTrouble = "";
 
-    ClusterLoad(List<ServerProcess> nodes) {
+    public ClusterLoad(List<ServerProcess> nodes) {
         ports = nodes.stream().map(ServerProcess::port).toList();
         thread = Thread.ofPlatform().name("cluster-load").start(this::run);
     }
 
     /// {@return the last acknowledged number of each key; complete once the load has ended}
-    Map<String, Long> acknowledged() {
+    public Map<String, Long> acknowledged() {
         return acknowledged;
     }
 
@@ -51,7 +51,7 @@ final class ClusterLoad implements AutoCloseable {
     }
 
     /// Waits until this many more writes are acknowledged.
-    void awaitWrites(int count) {
+    public void awaitWrites(int count) {
         long goal = written.get() + count;
         Await.until("writes go on, trouble: " + lastTrouble, () -> written.get() >= goal);
     }
@@ -129,7 +129,7 @@ final class ClusterLoad implements AutoCloseable {
     }
 
     /// Stops writing; after that [#acknowledged] is complete.
-    void end() {
+    public void end() {
         ended = true;
         Await.until("the load has ended", () -> !thread.isAlive());
     }

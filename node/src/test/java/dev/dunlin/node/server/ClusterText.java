@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /// Parses the output of CLUSTER NODES.
-final class ClusterText {
+public final class ClusterText {
     private static final int ID = 0;
     private static final int ADDRESS = 1;
     private static final int FLAGS = 2;
@@ -18,7 +18,7 @@ final class ClusterText {
 
     /// {@return what all nodes must agree on, one line per node: id, address, flags, primary, epoch
     /// and slots, but not open slots}
-    static String layout(String nodes) {
+    public static String layout(String nodes) {
         return lines(nodes).stream()
                 .map(fields -> {
                     String slots =
@@ -39,7 +39,7 @@ final class ClusterText {
     }
 
     /// {@return whether all links to other nodes are up}
-    static boolean allLinked(String nodes) {
+    public static boolean allLinked(String nodes) {
         return lines(nodes).stream().allMatch(fields -> fields.get(LINK).equals("connected"));
     }
 

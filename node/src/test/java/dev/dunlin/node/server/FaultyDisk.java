@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
 /// The real disk, until the test makes it fail.
-final class FaultyDisk implements Disk {
+public final class FaultyDisk implements Disk {
     private final Disk disk = new SystemDisk();
-    volatile String writeError = "";
-    volatile String syncError = "";
-    volatile CountDownLatch syncMayEnd = new CountDownLatch(0);
+    public volatile String writeError = "";
+    public volatile String syncError = "";
+    public volatile CountDownLatch syncMayEnd = new CountDownLatch(0);
 
     @Override
     public OpenFile open(Path file, boolean empty) throws IOException {

@@ -12,14 +12,14 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /// What a disk or a person can do to a file.
-enum FileDamage {
+public enum FileDamage {
     FLIPPED_BIT,
     TRUNCATED,
     ZEROED_BLOCK,
     MISSING;
 
     /// Damages a file that is not empty. {@return the offset of the damage}
-    long applyTo(Path file, RandomGenerator random) throws IOException {
+    public long applyTo(Path file, RandomGenerator random) throws IOException {
         if (this == MISSING) {
             Files.delete(file);
             return 0;
@@ -49,7 +49,7 @@ enum FileDamage {
     }
 
     /// {@return the files below `directory` that are not empty, in order}
-    static List<Path> filesIn(Path directory) throws IOException {
+    public static List<Path> filesIn(Path directory) throws IOException {
         try (Stream<Path> all = Files.walk(directory)) {
             return all.filter(file -> Files.isRegularFile(file) && file.toFile().length() > 0)
                     .sorted()
@@ -58,7 +58,7 @@ enum FileDamage {
     }
 
     /// {@return the content of those files}
-    static Map<Path, byte[]> contents(Path directory) throws IOException {
+    public static Map<Path, byte[]> contents(Path directory) throws IOException {
         Map<Path, byte[]> contents = new TreeMap<>();
         for (Path file : filesIn(directory)) {
             contents.put(file, Files.readAllBytes(file));

@@ -22,14 +22,14 @@ import java.util.TreeMap;
 
 /// A cluster of Dunlin nodes in the test's process and of real servers, each known by its port. A standalone node gets the same writes,
 /// so that every key can be compared.
-final class JudgedCluster implements AutoCloseable {
+public final class JudgedCluster implements AutoCloseable {
 
     private final Path dir;
     private final Node single;
     private final Map<Integer, Runnable> stops = new LinkedHashMap<>();
     private final Map<Integer, Path> homes = new HashMap<>();
 
-    JudgedCluster(Path dir) throws Exception {
+    public JudgedCluster(Path dir) throws Exception {
         this.dir = dir;
         single = TestNodes.start(dir.resolve("single"), "enable-debug-command", "yes");
     }
@@ -39,11 +39,11 @@ final class JudgedCluster implements AutoCloseable {
     }
 
     /// Starts a Dunlin node, and returns its port.
-    int dunlin(String... directives) throws Exception {
+    public int dunlin(String... directives) throws Exception {
         return dunlinIn(newHome(), directives);
     }
 
-    int dunlinIn(Path home, String... directives) throws Exception {
+    public int dunlinIn(Path home, String... directives) throws Exception {
         Node node =
                 TestNodes.clustered(
                         home,
@@ -57,7 +57,7 @@ final class JudgedCluster implements AutoCloseable {
     }
 
     /// Starts a real server, and returns its port.
-    int server(Judge judge, String... options) throws IOException {
+    public int server(Judge judge, String... options) throws IOException {
         String[] all =
                 Programs.words(
                         "--cluster-enabled yes",
@@ -72,16 +72,16 @@ final class JudgedCluster implements AutoCloseable {
         return server.port();
     }
 
-    Path home(int port) {
+    public Path home(int port) {
         return Objects.requireNonNull(homes.get(port));
     }
 
-    void stop(int port) {
+    public void stop(int port) {
         Objects.requireNonNull(stops.remove(port)).run();
     }
 
     /// Gives half of the slots to each of two nodes, and introduces all nodes to each other.
-    void form(int first, int second) {
+    public void form(int first, int second) {
         ok(first, "CLUSTER ADDSLOTSRANGE 0 8191");
         ok(second, "CLUSTER ADDSLOTSRANGE 8192 16383");
         List<Integer> ports = List.copyOf(stops.keySet());
@@ -98,7 +98,7 @@ final class JudgedCluster implements AutoCloseable {
     }
 
     /// A new primary waits for a node timeout before it serves, so the timeout is short until then.
-    void awaitUp() {
+    public void awaitUp() {
         Map<Integer, String> timeouts = new HashMap<>();
         for (int port : stops.keySet()) {
             timeouts.put(
@@ -110,7 +110,7 @@ final class JudgedCluster implements AutoCloseable {
         timeouts.forEach((port, ms) -> ok(port, "CONFIG SET cluster-node-timeout " + ms));
     }
 
-    void awaitAgreement() {
+    public void awaitAgreement() {
         Await.until(
                 "all nodes agree",
                 () -> {
@@ -129,11 +129,11 @@ final class JudgedCluster implements AutoCloseable {
                 });
     }
 
-    static boolean isOk(int port) {
+    public static boolean isOk(int port) {
         return ask(port, "CLUSTER INFO").contains("cluster_state:ok");
     }
 
-    static void replicate(int replica, int primary) {
+    public static void replicate(int replica, int primary) {
         ok(replica, "CLUSTER REPLICATE " + id(primary));
         Await.until(
                 "the replica is in sync",
@@ -144,7 +144,7 @@ final class JudgedCluster implements AutoCloseable {
                                         .contains(id(replica)));
     }
 
-    static void awaitReplicated(int primary, int replica) {
+    public static void awaitReplicated(int primary, int replica) {
         long offset = Long.parseLong(info(primary, "master_repl_offset"));
         Await.until(
                 "the replica has all writes",
@@ -152,18 +152,18 @@ final class JudgedCluster implements AutoCloseable {
     }
 
     /// Ends a primary, and makes its replica take over.
-    void replace(int primary, int replica) {
+    public void replace(int primary, int replica) {
         stop(primary);
         ok(replica, "CLUSTER FAILOVER TAKEOVER");
         Await.until("the replica is a primary", () -> info(replica, "role").equals("master"));
     }
 
-    SlotLoad load(int port) {
+    public SlotLoad load(int port) {
         return new SlotLoad(port, single, 1, Seeds.LONG_RUN);
     }
 
     /// Writes some hundred keys of all types.
-    void fill(int port) {
+    public void fill(int port) {
         try (SlotLoad load = load(port)) {
             load.awaitWrites(1200);
             assertThat(load.end()).isEmpty();
@@ -171,7 +171,7 @@ final class JudgedCluster implements AutoCloseable {
     }
 
     /// Checks that these nodes together serve exactly the keys that were written, and have no others.
-    void assertAllKeysAt(int... ports) {
+    public void assertAllKeysAt(int... ports) {
         Map<String, String> expected = facts(single.port());
         Await.until(
                 "all copies are deleted",
@@ -191,36 +191,36 @@ final class JudgedCluster implements AutoCloseable {
         }
     }
 
-    static int size(int port) {
+    public static int size(int port) {
         return Integer.parseInt(ask(port, "DBSIZE").substring(1));
     }
 
-    static String id(int port) {
+    public static String id(int port) {
         return ask(port, "CLUSTER MYID").substring(1);
     }
 
-    static String info(int port, String field) {
+    public static String info(int port, String field) {
         return InfoField.value(ask(port, "INFO " + InfoField.section(field)), field);
     }
 
     /// Sends a command whose words are separated by spaces.
-    static String ask(int port, String command) {
+    public static String ask(int port, String command) {
         return RawConnection.once(port, command.split(" ", -1));
     }
 
-    static void ok(int port, String command) {
+    public static void ok(int port, String command) {
         assertThat(ask(port, command)).as(command).isEqualTo("+OK");
     }
 
     /// Begins CLUSTER MIGRATION IMPORT, and returns the id of the task.
-    static String beginImport(int target, String ranges) {
+    public static String beginImport(int target, String ranges) {
         String id = ask(target, "CLUSTER MIGRATION IMPORT " + ranges);
         assertThat(id).matches("\\$[0-9a-f]{40}");
         return id.substring(1);
     }
 
     /// {@return the status of a task when it has reached this state}
-    static String awaitTask(int port, String id, String state) {
+    public static String awaitTask(int port, String id, String state) {
         String command = "CLUSTER MIGRATION STATUS ID " + id;
         try {
             Await.until(

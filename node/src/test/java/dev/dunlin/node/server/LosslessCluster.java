@@ -14,9 +14,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Three lossless shards in this process. Nodes 0 to 2 begin as primaries, and nodes 3 to 5 as their replicas.
-final class LosslessCluster implements AutoCloseable {
+public final class LosslessCluster implements AutoCloseable {
     /// A hash tag in slot 5061, which node 0 has at first.
-    static final String TAG = "{bar}";
+    public static final String TAG = "{bar}";
 
     private final Path dir;
     private final String appendfsync;
@@ -25,12 +25,12 @@ final class LosslessCluster implements AutoCloseable {
     private final List<Integer> ports = new ArrayList<>();
     private final List<String> ids = new ArrayList<>();
 
-    LosslessCluster(Path dir, String appendfsync) {
+    public LosslessCluster(Path dir, String appendfsync) {
         this.dir = dir;
         this.appendfsync = appendfsync;
     }
 
-    void form() throws Exception {
+    public void form() throws Exception {
         for (int i = 0; i < 6; i++) {
             disks.add(new FaultyDisk());
             ports.add(Ports.free());
@@ -65,16 +65,16 @@ final class LosslessCluster implements AutoCloseable {
         return TestNodes.ready(Node.start(settings, () -> {}, disks.get(index)));
     }
 
-    void stop(int index) {
+    public void stop(int index) {
         nodes.get(index).close();
     }
 
-    void start(int index) throws Exception {
+    public void start(int index) throws Exception {
         nodes.set(index, open(index));
     }
 
     /// Deletes the data files of a stopped node, but not nodes.conf.
-    void deleteData(int index) throws IOException {
+    public void deleteData(int index) throws IOException {
         Path home = home(index);
         Files.deleteIfExists(home.resolve("dump.rdb"));
         try (Stream<Path> files = Files.list(home.resolve("appendonlydir"))) {
@@ -84,52 +84,52 @@ final class LosslessCluster implements AutoCloseable {
         }
     }
 
-    Path home(int index) {
+    public Path home(int index) {
         return dir.resolve("node" + index);
     }
 
-    FaultyDisk disk(int index) {
+    public FaultyDisk disk(int index) {
         return disks.get(index);
     }
 
     /// {@return the file that a node writes during BGREWRITEAOF}
-    Path temporaryBase(int index) {
+    public Path temporaryBase(int index) {
         return home(index).resolve("temp-rewriteaof-bg-" + ports.get(index) + ".aof");
     }
 
-    String id(int index) {
+    public String id(int index) {
         return ids.get(index);
     }
 
-    int port(int index) {
+    public int port(int index) {
         return ports.get(index);
     }
 
-    RawConnection connect(int index) {
+    public RawConnection connect(int index) {
         return new RawConnection(ports.get(index));
     }
 
-    String ask(int index, String... words) {
+    public String ask(int index, String... words) {
         return TestNodes.ask(nodes.get(index), words);
     }
 
     /// {@return the field `durability_<name>` of a node's INFO}
-    String status(int index, String name) {
+    public String status(int index, String name) {
         return TestNodes.info(nodes.get(index), "durability_" + name);
     }
 
-    void awaitStatus(int index, String name, String value) {
+    public void awaitStatus(int index, String name, String value) {
         TestNodes.awaitInfo(nodes.get(index), "durability_" + name, value);
     }
 
     /// Makes the first shard commit only what both of its nodes have.
-    void requireTwoCopies() {
+    public void requireTwoCopies() {
         run(List.of(0), "CLUSTER", "DURABILITY", "LOSSLESS", "MIN-COPIES", "2");
         awaitStatus(0, "min_copies", "2");
     }
 
     /// Sets a node timeout so long that no replica is dropped while a test runs.
-    void keepSlowReplicas() {
+    public void keepSlowReplicas() {
         for (Node node : nodes) {
             TestNodes.line(node, "CONFIG SET cluster-node-timeout 300000");
         }
@@ -137,7 +137,7 @@ final class LosslessCluster implements AutoCloseable {
     }
 
     /// Waits until every node is a member of its shard's in-sync set, and the cluster is up.
-    void awaitComplete() {
+    public void awaitComplete() {
         Await.until(
                 "all sets are complete",
                 () ->
@@ -152,7 +152,7 @@ final class LosslessCluster implements AutoCloseable {
     }
 
     /// Starts to migrate the slot of [#TAG] from node 0 to node 1, and waits until the migration has halted in `state`.
-    void migrateUntil(String state) {
+    public void migrateUntil(String state) {
         ask(0, "DEBUG", "HALT-SLOT-MIGRATIONS", state);
         run(List.of(0), "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "5061", "5061", "NODE", id(1));
         Await.until(
@@ -161,7 +161,7 @@ final class LosslessCluster implements AutoCloseable {
     }
 
     /// Sends a command to each of `candidates` in turn, until one runs it. {@return the reply}
-    String run(List<Integer> candidates, String... words) {
+    public String run(List<Integer> candidates, String... words) {
         var reply = new AtomicReference<>("");
         Await.until(
                 "a node runs " + words[0],

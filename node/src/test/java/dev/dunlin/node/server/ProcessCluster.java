@@ -14,23 +14,24 @@ import java.util.List;
 import java.util.Optional;
 
 /// Three shards of two processes each, formed by an unmodified redis-cli.
-final class ProcessCluster implements AutoCloseable {
+public final class ProcessCluster implements AutoCloseable {
     private static final long FORM_MS = 90_000;
 
     /// A shard with its current primary and its replica.
-    record Shard(ServerProcess primary, ServerProcess replica) {}
+    public record Shard(ServerProcess primary, ServerProcess replica) {}
 
     private final List<ServerProcess> nodes = new ArrayList<>();
 
     /// Starts six Dunlins, and forms them with one `--cluster create`.
-    void formOfDunlins(Path directory, int nodeTimeoutMs, Object... options) throws Exception {
+    public void formOfDunlins(Path directory, int nodeTimeoutMs, Object... options)
+            throws Exception {
         start(Collections.nCopies(6, Kind.DUNLIN), directory, nodeTimeoutMs, options);
         redisCli("--cluster", "create", addresses(6), "--cluster-replicas", 1, "--cluster-yes");
         finish();
     }
 
     /// Two shards get a Dunlin as primary and a redis-server as replica, the third the other way round.
-    void formMixed(Path directory, int nodeTimeoutMs) throws Exception {
+    public void formMixed(Path directory, int nodeTimeoutMs) throws Exception {
         start(
                 List.of(Kind.DUNLIN, Kind.DUNLIN, Kind.REDIS, Kind.REDIS, Kind.REDIS, Kind.DUNLIN),
                 directory,
@@ -78,15 +79,15 @@ final class ProcessCluster implements AutoCloseable {
         nodes.forEach(ServerProcess::restoreNodeTimeout);
     }
 
-    List<ServerProcess> nodes() {
+    public List<ServerProcess> nodes() {
         return nodes;
     }
 
-    List<ServerProcess> primaries() {
+    public List<ServerProcess> primaries() {
         return nodes.stream().filter(ServerProcess::isPrimary).toList();
     }
 
-    ServerProcess replicaOf(ServerProcess primary) {
+    public ServerProcess replicaOf(ServerProcess primary) {
         String port = Integer.toString(primary.port());
         return nodes.stream()
                 .filter(node -> node.info("master_port").equals(port))
@@ -95,12 +96,12 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /// {@return the three shards with their current roles}
-    List<Shard> shards() {
+    public List<Shard> shards() {
         return primaries().stream().map(primary -> new Shard(primary, replicaOf(primary))).toList();
     }
 
     /// {@return a shard whose primary runs the given server; if there is none, a shard changes its roles first}
-    Shard shardUnder(Kind kind) {
+    public Shard shardUnder(Kind kind) {
         ServerProcess primary =
                 primaries().stream()
                         .filter(node -> node.kind() == kind)
@@ -110,7 +111,7 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /// A planned change of roles: the old primary stays up and redirects clients with MOVED. {@return the new primary}
-    ServerProcess handOver(ServerProcess primary) {
+    public ServerProcess handOver(ServerProcess primary) {
         ServerProcess replica = replicaOf(primary);
         Await.until("failover is accepted", () -> replica.ask("CLUSTER", "FAILOVER").equals("+OK"));
         Await.until("roles changed", () -> replica.isPrimary() && !primary.isPrimary());
@@ -119,7 +120,7 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /// kill -9, and waits until all others agree that the replica has the slots.
-    void killAndAwaitTakeover(ServerProcess primary) {
+    public void killAndAwaitTakeover(ServerProcess primary) {
         ServerProcess replica = replicaOf(primary);
         primary.kill();
         Await.until("takeover", replica::isPrimary);
@@ -128,7 +129,7 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /// Waits until every shard has a primary and a replica that follows it, and all nodes agree.
-    void awaitWhole() {
+    public void awaitWhole() {
         Await.until("the cluster is whole", FORM_MS, this::isWhole);
     }
 
@@ -164,7 +165,7 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /// Runs `redis-cli --cluster check` through a node of each kind. It must not find any problem.
-    void check() throws IOException {
+    public void check() throws IOException {
         for (ServerProcess node : List.of(nodes.get(0), nodes.get(3))) {
             assertThat(redisCli("--cluster", "check", node.address()))
                     .contains(
@@ -174,7 +175,7 @@ final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    static String redisCli(Object... words) throws IOException {
+    public static String redisCli(Object... words) throws IOException {
         return Programs.run("redis-cli", words);
     }
 

@@ -72,14 +72,14 @@ public final class RawConnection implements AutoCloseable {
     }
 
     /// Reads this many replies, and ignores them.
-    void skipReplies(int count) {
+    public void skipReplies(int count) {
         for (int i = 0; i < count; i++) {
             reply();
         }
     }
 
     /// {@return whether anything arrives within this time}
-    boolean hasReplyWithin(int millis) {
+    public boolean hasReplyWithin(int millis) {
         try {
             socket.setSoTimeout(millis);
             in.mark(1);
@@ -108,12 +108,12 @@ public final class RawConnection implements AutoCloseable {
     }
 
     /// {@return all bytes that arrive until the other side closes the connection}
-    String untilClosed() throws IOException {
+    public String untilClosed() throws IOException {
         return new String(in.readAllBytes(), ISO_8859_1);
     }
 
     /// Ends its own side of the connection, and returns all bytes that the other side still sends.
-    String rest() {
+    public String rest() {
         Io.run(socket::shutdownOutput);
         return Io.get(this::untilClosed);
     }

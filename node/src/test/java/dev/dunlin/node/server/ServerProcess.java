@@ -27,7 +27,7 @@ public final class ServerProcess implements AutoCloseable {
         DUNLIN,
         REDIS;
 
-        Kind other() {
+        public Kind other() {
             return this == DUNLIN ? REDIS : DUNLIN;
         }
     }
@@ -48,22 +48,22 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /// {@return a server without cluster mode that answers}
-    static ServerProcess standalone(Kind kind, Path directory, Object... options)
+    public static ServerProcess standalone(Kind kind, Path directory, Object... options)
             throws IOException {
         return new ServerProcess(kind, directory, 15_000, "--cluster-enabled no", options)
                 .answering();
     }
 
     /// {@return a Dunlin without cluster mode that answers}
-    static ServerProcess standalone(List<String> jvmOptions, Path directory, Object... options)
-            throws IOException {
+    public static ServerProcess standalone(
+            List<String> jvmOptions, Path directory, Object... options) throws IOException {
         return new ServerProcess(
                         Kind.DUNLIN, jvmOptions, directory, 15_000, "--cluster-enabled no", options)
                 .answering();
     }
 
     /// {@return options that limit the JVM's memory, and end it when that is exhausted}
-    static List<String> memory(String heap, String direct) {
+    public static List<String> memory(String heap, String direct) {
         return List.of(
                 "-Xmx" + heap, "-XX:MaxDirectMemorySize=" + direct, "-XX:+ExitOnOutOfMemoryError");
     }
@@ -116,7 +116,7 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /// Starts it after it has ended, and waits until it answers.
-    void startAgain() {
+    public void startAgain() {
         start();
         Await.until(this + " answers", this::answers);
     }
@@ -126,7 +126,7 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /// {@return the command that starts a Dunlin from the compiled classes}
-    static List<String> dunlin(List<String> jvmOptions) {
+    public static List<String> dunlin(List<String> jvmOptions) {
         return Io.get(() -> NodeProgram.command(jvmOptions));
     }
 
@@ -135,7 +135,7 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /// {@return resident memory in bytes, as the kernel counts it}
-    long residentBytes() {
+    public long residentBytes() {
         Path status = Path.of("/proc", pid(), "status");
         try (var lines = Files.lines(status)) {
             return 1024
@@ -148,13 +148,13 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-    int openFileDescriptors() {
+    public int openFileDescriptors() {
         Path open = Path.of("/proc", pid(), "fd");
         return Objects.requireNonNull(open.toFile().list()).length;
     }
 
     /// Changes the process's `ulimit -n`.
-    void limitFileDescriptors(int most) throws IOException, InterruptedException {
+    public void limitFileDescriptors(int most) throws IOException, InterruptedException {
         Programs.run("prlimit", "--pid", pid(), "--nofile=" + most);
     }
 
@@ -176,11 +176,11 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-    Kind kind() {
+    public Kind kind() {
         return kind;
     }
 
-    int port() {
+    public int port() {
         return port;
     }
 
@@ -189,7 +189,7 @@ public final class ServerProcess implements AutoCloseable {
         return home;
     }
 
-    String address() {
+    public String address() {
         return "127.0.0.1:" + port;
     }
 
@@ -199,7 +199,7 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /// Sends a write, and then WAIT for one replica.
-    void writeAndWait(String... words) {
+    public void writeAndWait(String... words) {
         try (var c = new RawConnection(port)) {
             assertThat(c.call(words)).doesNotStartWith("-");
             assertThat(c.call("WAIT", "1", "20000")).isEqualTo(":1");
@@ -207,7 +207,7 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /// Waits until `replica` has applied all that this primary has written so far.
-    void awaitReplicated(ServerProcess replica) {
+    public void awaitReplicated(ServerProcess replica) {
         long written = Long.parseLong(info("master_repl_offset"));
         Await.until(
                 replica + " has reached offset " + written,
@@ -222,35 +222,35 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-    String id() {
+    public String id() {
         return ask("CLUSTER", "MYID").substring(1);
     }
 
     /// {@return a field of INFO, empty when there is none}
-    String info(String field) {
+    public String info(String field) {
         return InfoField.value(ask("INFO", InfoField.section(field)), field);
     }
 
     /// Waits until the link of this replica to its primary is up.
-    void awaitLink() {
+    public void awaitLink() {
         Await.until(this + " follows its primary", () -> info("master_link_status").equals("up"));
     }
 
-    boolean isPrimary() {
+    public boolean isPrimary() {
         return info("role").equals("master");
     }
 
     /// Shortens the node timeout while a cluster forms, because news takes up to half of it to spread.
-    void speedUpGossip() {
+    public void speedUpGossip() {
         setNodeTimeout(Math.min(nodeTimeoutMs, FORMING_NODE_TIMEOUT_MS));
     }
 
     /// Returns to the node timeout that it was started with.
-    void restoreNodeTimeout() {
+    public void restoreNodeTimeout() {
         setNodeTimeout(nodeTimeoutMs);
     }
 
-    void setNodeTimeout(int ms) {
+    public void setNodeTimeout(int ms) {
         String reply = ask("CONFIG", "SET", "cluster-node-timeout", Integer.toString(ms));
         if (!reply.equals("+OK")) {
             throw new AssertionError(this + " refuses the node timeout: " + reply);
@@ -258,21 +258,21 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /// Suspends the process, or resumes it.
-    void freeze(boolean stopped) throws IOException, InterruptedException {
+    public void freeze(boolean stopped) throws IOException, InterruptedException {
         Programs.run("kill", stopped ? "-STOP" : "-CONT", pid());
     }
 
     /// Kills the process with SIGKILL.
-    void kill() {
+    public void kill() {
         Objects.requireNonNull(process).destroyForcibly().onExit().join();
     }
 
     /// Sends SIGTERM, as when a container is stopped, and does not wait.
-    void terminate() {
+    public void terminate() {
         Objects.requireNonNull(process).destroy();
     }
 
-    boolean hasEnded() {
+    public boolean hasEnded() {
         return !Objects.requireNonNull(process).isAlive();
     }
 
@@ -288,7 +288,7 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /// {@return its log, to be shown when a test fails}
-    String log() {
+    public String log() {
         return Io.get(() -> Files.readString(home.resolve("log")));
     }
 

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// It follows MOVED. Every other error is a fault, and so is an answer that the single node does not give.
 ///
 /// Thread: its own.
-final class SlotLoad implements AutoCloseable {
+public final class SlotLoad implements AutoCloseable {
     private static final int TAGS = 40;
 
     private final int firstPort;
@@ -31,7 +31,7 @@ final class SlotLoad implements AutoCloseable {
     private volatile boolean ended;
     private volatile String fault = "";
 
-    SlotLoad(int firstPort, Node single, int databases, long seed) {
+    public SlotLoad(int firstPort, Node single, int databases, long seed) {
         this.firstPort = firstPort;
         this.singlePort = single.port();
         this.databases = databases;
@@ -51,7 +51,7 @@ final class SlotLoad implements AutoCloseable {
     }
 
     /// {@return the expiry time, digest and pending entries of each of the keys that this connection is served}
-    static Map<String, String> facts(RawConnection c) {
+    public static Map<String, String> facts(RawConnection c) {
         Map<String, String> facts = new TreeMap<>();
         for (String key : keys()) {
             String expiry = c.call("PEXPIRETIME", key);
@@ -64,13 +64,13 @@ final class SlotLoad implements AutoCloseable {
         return facts;
     }
 
-    void awaitWrites(int count) {
+    public void awaitWrites(int count) {
         long goal = written.get() + count;
         Await.until("writes go on", () -> written.get() >= goal || !fault.isEmpty() || ended);
     }
 
     /// Stops, and returns what went wrong, or an empty text.
-    String end() {
+    public String end() {
         ended = true;
         Await.until("the load has ended", () -> !thread.isAlive());
         return fault;

@@ -34,7 +34,8 @@ public final class TestNodes {
     }
 
     /// Starts a node on a machine whose clock the test can set.
-    static Node start(Path dir, LongSupplier wallClock, Object... directives) throws Exception {
+    public static Node start(Path dir, LongSupplier wallClock, Object... directives)
+            throws Exception {
         return Node.start(
                 settings(dir, directives),
                 () -> {},
@@ -42,7 +43,7 @@ public final class TestNodes {
                 () -> Instant.ofEpochMilli(wallClock.getAsLong()));
     }
 
-    static Settings settings(Path dir, Object... directives) throws Exception {
+    public static Settings settings(Path dir, Object... directives) throws Exception {
         var settings = new Settings();
         settings.parse("port", List.of(Integer.toString(Ports.free())));
         settings.parse("bind", List.of("127.0.0.1"));
@@ -65,7 +66,7 @@ public final class TestNodes {
     }
 
     /// Three primaries with all slots, and a replica for each.
-    static List<Node> cluster(Path dir, int nodeTimeoutMs) throws Exception {
+    public static List<Node> cluster(Path dir, int nodeTimeoutMs) throws Exception {
         List<Node> nodes = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
             nodes.add(
@@ -78,7 +79,7 @@ public final class TestNodes {
     }
 
     /// Makes the first three of six nodes primaries with all slots, and the others their replicas.
-    static List<Node> formCluster(List<Node> nodes) {
+    public static List<Node> formCluster(List<Node> nodes) {
         String[][] ranges = {{"0", "5460"}, {"5461", "10922"}, {"10923", "16383"}};
         for (int i = 0; i < 6; i++) {
             try (var c = new RawConnection(nodes.get(i).port())) {
@@ -105,7 +106,7 @@ public final class TestNodes {
     }
 
     /// Starts a node of a cluster, and waits until it has loaded its data.
-    static Node clustered(Path dir, Object... directives) throws Exception {
+    public static Node clustered(Path dir, Object... directives) throws Exception {
         return ready(dir, "cluster-enabled", "yes", directives);
     }
 
@@ -132,7 +133,7 @@ public final class TestNodes {
     }
 
     /// Makes a node of a cluster a replica, and waits until its link is up.
-    static void replicate(Node replica, Node primary) {
+    public static void replicate(Node replica, Node primary) {
         Await.until(
                 "the replica accepts",
                 () -> ask(replica, "CLUSTER", "REPLICATE", id(primary)).equals("+OK"));
@@ -140,24 +141,25 @@ public final class TestNodes {
     }
 
     /// Begins to migrate a range of slots, and does not wait.
-    static void migrateSlots(Node from, Node to, String first, String last) {
+    public static void migrateSlots(Node from, Node to, String first, String last) {
         assertThat(ask(from, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", first, last, "NODE", id(to)))
                 .isEqualTo("+OK");
     }
 
-    static String id(Node node) {
+    public static String id(Node node) {
         return ask(node, "CLUSTER", "MYID").substring(1);
     }
 
     /// Sends a command whose words are separated by spaces.
-    static String line(Node node, String command) {
+    public static String line(Node node, String command) {
         return ask(node, command.split(" ", -1));
     }
 
     /// Primaries without replicas, in a cluster.
     ///
     /// @param ranges for each the first and the last slot
-    static List<Node> primaries(Path dir, String[] directives, String... ranges) throws Exception {
+    public static List<Node> primaries(Path dir, String[] directives, String... ranges)
+            throws Exception {
         List<Node> nodes = new ArrayList<>();
         for (int i = 0; i < ranges.length; i++) {
             Node node = clustered(dir.resolve("node" + i), (Object[]) directives);
@@ -173,7 +175,7 @@ public final class TestNodes {
 
     /// Introduces each node to each other one, because gossip would take up to half a node timeout. Sends MEET again if one was lost
     /// on a busy machine.
-    static void meet(List<Node> nodes) {
+    public static void meet(List<Node> nodes) {
         long[] lastNs = {0};
         Await.until(
                 "all nodes know each other",
@@ -211,7 +213,7 @@ public final class TestNodes {
         return ask(node, "CLUSTER", "INFO").contains("cluster_state:ok");
     }
 
-    static boolean isSynced(Node node) {
+    public static boolean isSynced(Node node) {
         return ask(node, "ROLE").contains("$connected");
     }
 
@@ -220,12 +222,12 @@ public final class TestNodes {
         return InfoField.value(ask(node, "INFO", InfoField.section(field)), field);
     }
 
-    static void awaitInfo(Node node, String field, String value) {
+    public static void awaitInfo(Node node, String field, String value) {
         Await.until(field + " is " + value, () -> info(node, field).equals(value));
     }
 
     /// Waits until the link of a replica to its primary is up.
-    static void awaitLink(Node replica) {
+    public static void awaitLink(Node replica) {
         awaitInfo(replica, "master_link_status", "up");
     }
 

@@ -12,14 +12,15 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /// Three nodes of one shard with all further ports, inside the test's process. The first begins as the primary.
-final class TestShard {
-    final Opened<Node> nodes = new Opened<>();
-    final List<Integer> primaryPorts = new ArrayList<>();
-    final List<Integer> replicaPorts = new ArrayList<>();
-    final List<Integer> sentinelPorts = new ArrayList<>();
+public final class TestShard {
+    public final Opened<Node> nodes = new Opened<>();
+    public final List<Integer> primaryPorts = new ArrayList<>();
+    public final List<Integer> replicaPorts = new ArrayList<>();
+    public final List<Integer> sentinelPorts = new ArrayList<>();
 
     /// @param directives further ones for the node with this index
-    void form(Path dir, long nodeTimeoutMs, IntFunction<List<String>> directives) throws Exception {
+    public void form(Path dir, long nodeTimeoutMs, IntFunction<List<String>> directives)
+            throws Exception {
         for (int i = 0; i < 3; i++) {
             primaryPorts.add(Ports.free());
             replicaPorts.add(Ports.free());
@@ -59,11 +60,11 @@ final class TestShard {
     }
 
     /// {@return the reply of a node's Sentinel port to a subcommand about the shard}
-    String sentinel(int node, String subcommand) {
+    public String sentinel(int node, String subcommand) {
         return RawConnection.once(sentinelPorts.get(node), "SENTINEL", subcommand, "mymaster");
     }
 
-    boolean isPrimary(int node) {
+    public boolean isPrimary(int node) {
         return ask(nodes.get(node), "ROLE").startsWith("[$master");
     }
 

@@ -20,32 +20,32 @@ import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
 
 /// Nodes and redis-servers that have a plain port and a TLS port, with certificates of one authority.
-final class TlsServers implements AutoCloseable {
-    final Authority authority;
-    final Authority.Issued server;
-    final Authority.Issued client;
-    final SSLContext context;
+public final class TlsServers implements AutoCloseable {
+    public final Authority authority;
+    public final Authority.Issued server;
+    public final Authority.Issued client;
+    public final SSLContext context;
 
     private final Path directory;
     private final ArrayDeque<Runnable> ends = new ArrayDeque<>();
 
     /// A server of either kind.
-    record Server(int port, int tlsPort, SSLContext context, Path home, Runnable end) {
-        RawConnection connect() {
+    public record Server(int port, int tlsPort, SSLContext context, Path home, Runnable end) {
+        public RawConnection connect() {
             return new RawConnection(tlsPort, context.getSocketFactory());
         }
 
-        String ask(Object... words) {
+        public String ask(Object... words) {
             try (var connection = connect()) {
                 return connection.call(Programs.words(words));
             }
         }
 
-        String askPlain(Object... words) {
+        public String askPlain(Object... words) {
             return RawConnection.once(port, Programs.words(words));
         }
 
-        void await(String part, Object... words) {
+        public void await(String part, Object... words) {
             try (var connection = connect()) {
                 Await.until(
                         part + " in " + List.of(words),
@@ -54,7 +54,7 @@ final class TlsServers implements AutoCloseable {
         }
     }
 
-    TlsServers(Path directory) throws IOException {
+    public TlsServers(Path directory) throws IOException {
         this.directory = directory;
         authority = new Authority(directory.resolve("ours"));
         server = authority.issue("server");
@@ -62,22 +62,22 @@ final class TlsServers implements AutoCloseable {
         context = files(client).load().context();
     }
 
-    static TlsFiles files(Authority.Issued issued) {
+    public static TlsFiles files(Authority.Issued issued) {
         return new TlsFiles(issued.certificate(), issued.key(), "", issued.ca(), null);
     }
 
     /// {@return what makes the sockets of a client that has this certificate}
-    static SocketFactory sockets(Authority.Issued issued) throws IOException {
+    public static SocketFactory sockets(Authority.Issued issued) throws IOException {
         return files(issued).load().context().getSocketFactory();
     }
 
     /// {@return a client that trusts our authority, and has a certificate from another one of the same name}
-    Authority.Issued stranger() throws IOException {
+    public Authority.Issued stranger() throws IOException {
         var issued = new Authority(directory.resolve("forged/ours")).issue("stranger");
         return new Authority.Issued(issued.certificate(), issued.key(), authority.certificate());
     }
 
-    Server node(Object... options) throws Exception {
+    public Server node(Object... options) throws Exception {
         int tlsPort = Ports.free();
         Path home = directory.resolve("node-" + tlsPort);
         String[] words =
@@ -104,7 +104,7 @@ final class TlsServers implements AutoCloseable {
                 node::close);
     }
 
-    Server redis(Object... options) throws IOException {
+    public Server redis(Object... options) throws IOException {
         int tlsPort = Ports.free();
         var process =
                 ServerProcess.standalone(

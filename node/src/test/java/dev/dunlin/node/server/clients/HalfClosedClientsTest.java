@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.node.server.RawConnection;
+import dev.dunlin.node.server.TestShard;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Clients that close their sending side right after their requests.
+class HalfClosedClientsTest {
+    @AutoClose private final TestShard shard = new TestShard();
+    @TempDir private Path dir;
+
+    @Test
+    void givenEpoll_whenTheInputEndsBeforeItIsRelayed_thenTheClientIsAnswered() throws Exception {
+        shard.form(dir, 10_000, _ -> List.of("io-transport epoll"));
+
+        for (int i = 0; i < 20; i++) {
+            try (var client = new RawConnection(shard.primaryPorts.get(2))) {
+                assertThat(client.send("PING\r\n").rest()).isEqualTo("+PONG\r\n");
+            }
+        }
+    }
+}

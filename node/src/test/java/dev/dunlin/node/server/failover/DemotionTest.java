@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server.failover;
+
+import static dev.dunlin.node.server.TestNodes.line;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.node.server.Node;
+import dev.dunlin.node.server.RawConnection;
+import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.node.server.TestShard;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Opened;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What the clients of a shard see when its cluster stops being the active one, and what the shard keeps of a pair.
+class DemotionTest {
+    @AutoClose final TestShard shard = new TestShard();
+    @AutoClose final Opened<RawConnection> connections = new Opened<>();
+
+    private RawConnection after(int port, String... command) {
+        var connection = new RawConnection(port);
+        connections.add(connection);
+        assertThat(connection.call(command)).doesNotStartWith("-");
+        return connection;
+    }
+
+    @Test
+    void givenClientsOfAllKinds_whenDemoted_thenOnlyReadersStayAndSentinelNamesNoPrimary(
+            @TempDir Path dir) throws Exception {
+        shard.form(dir, 60_000, _ -> List.of());
+        Node primary = shard.nodes.getFirst();
+        RawConnection operator = after(primary.port(), "STANDBY", "PAIR", "p,active,1,false");
+        RawConnection reader =
+                after(primary.port(), "EVAL", "return redis.call('GET', 'a')", "1", "a");
+        RawConnection worker = after(primary.port(), "PING").send("BRPOP jobs 0\r\n");
+        List<RawConnection> moving =
+                List.of(
+                        worker,
+                        after(primary.port(), "SET", "a", "1"),
+                        after(primary.port(), "EVAL", "return redis.call('INCR', 'a')", "1", "a"),
+                        after(primary.port(), "PUBLISH", "other", "1"),
+                        after(primary.port(), "SUBSCRIBE", "paid"),
+                        after(shard.nodes.get(1).port(), "SUBSCRIBE", "paid"),
+                        after(shard.primaryPorts.get(2), "GET", "a"));
+        TestNodes.awaitInfo(primary, "blocked_clients", "1");
+
+        assertThat(operator.call("STANDBY", "DEMOTE", "p,demoted,1,false")).isEqualTo("+OK");
+
+        assertThat(worker.reply()).startsWith("-READONLY");
+        assertThat(moving).allMatch(RawConnection::isClosedByPeer);
+        assertThat(reader.call("GET", "a")).isEqualTo("$2");
+        assertThat(operator.call("WAIT", "2", "0")).isEqualTo(":2");
+        for (int node = 0; node < 3; node++) {
+            assertThat(shard.sentinel(node, "GET-MASTER-ADDR-BY-NAME")).doesNotContain("127.0.0.1");
+            assertThat(shard.sentinel(node, "MASTER")).contains("No such master");
+        }
+        assertThat(operator.call("STANDBY", "ROLE", "p,demoted,1,false", ",none,0,false"))
+                .startsWith("-CONFLICT");
+
+        RawConnection listener = after(shard.sentinelPorts.get(1), "SUBSCRIBE", "+switch-master");
+        assertThat(operator.call("STANDBY", "ROLE", "p,demoted,1,false", "p,active,2,false"))
+                .isEqualTo("+OK");
+        assertThat(listener.reply()).contains(" " + shard.primaryPorts.getFirst());
+        assertThat(shard.sentinel(1, "GET-MASTER-ADDR-BY-NAME")).contains("127.0.0.1");
+    }
+
+    @Test
+    void givenAnAnswerWithoutAFeed_whenReplicatedAndReloaded_thenItStaysUntilAReset(
+            @TempDir Path dir) throws Exception {
+        shard.form(
+                dir, 60_000, _ -> List.of("standby-ask-partner yes", "enable-debug-command yes"));
+        Node primary = shard.nodes.getFirst();
+        Node replica = shard.nodes.get(1);
+        assertThat(line(primary, "STANDBY PAIR ,none,0,false ANSWER maybe")).contains("syntax");
+
+        assertThat(line(primary, "STANDBY PAIR ,none,0,false ANSWER unreached")).isEqualTo("+OK");
+        Await.until(
+                "the replica has it",
+                () -> line(replica, "INFO cluster").contains("answer:unreached"));
+        for (String command :
+                List.of(
+                        "STANDBY PAIR ,none,0,false ANSWER ended",
+                        "CHANGEFEED ON",
+                        "CHANGEFEED OFF",
+                        "DEBUG RELOAD")) {
+            assertThat(line(primary, command)).isEqualTo("+OK");
+        }
+
+        assertThat(line(primary, "INFO cluster")).contains("answer:ended");
+        Await.until("it is reset", () -> line(replica, "CLUSTER RESET HARD").equals("+OK"));
+        assertThat(line(replica, "INFO cluster")).contains("answer:not-asked");
+    }
+}

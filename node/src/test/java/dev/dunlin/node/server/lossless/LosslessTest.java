@@ -1,0 +1,310 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server.lossless;
+
+import static dev.dunlin.node.server.LosslessCluster.TAG;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.node.server.LosslessCluster;
+import dev.dunlin.node.server.RawConnection;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Opened;
+import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.Words;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Lossless mode on real sockets and files. The simulation in `clusterbus` has the overlapping faults.
+class LosslessTest {
+    private static final List<Integer> SHARD = List.of(0, 3);
+    private static final String KEY = TAG + "key";
+    private static final long HAND_OVER_NS = TimeUnit.SECONDS.toNanos(10);
+
+    @TempDir private Path dir;
+    @AutoClose private final Opened<LosslessCluster> clusters = new Opened<>();
+
+    private LosslessCluster start(String appendfsync) throws Exception {
+        var cluster = clusters.keep(new LosslessCluster(dir, appendfsync));
+        cluster.form();
+        return cluster;
+    }
+
+    @Test
+    void
+            givenAnUncommittedWrite_whenClientsReadPopAndSubscribeAndTheShardFailsOver_thenNobodyHasSeenIt()
+                    throws Exception {
+        LosslessCluster cluster = start("always");
+        cluster.keepSlowReplicas();
+        cluster.ask(0, "CONFIG", "SET", "notify-keyspace-events", "KA");
+        try (var writer = cluster.connect(0);
+                var reader = cluster.connect(0);
+                var popper = cluster.connect(0);
+                var listener = cluster.connect(0);
+                var remote = cluster.connect(1);
+                var cache = cluster.connect(0);
+                var operator = cluster.connect(3)) {
+            listener.call("SUBSCRIBE", "__keyspace@0__:" + KEY);
+            remote.call("SUBSCRIBE", "news");
+            popper.send("BLPOP " + TAG + "list 0\r\n");
+            Await.until(
+                    "BLPOP waits",
+                    () -> cluster.ask(0, "INFO", "clients").contains("blocked_clients:1"));
+            cluster.disk(3).syncMayEnd = new CountDownLatch(1);
+
+            writer.send(
+                    "MULTI\r\nPUBLISH news paid\r\nSET "
+                            + KEY
+                            + " paid\r\nRPUSH "
+                            + TAG
+                            + "list job\r\nEXEC\r\n");
+            Await.until(
+                    "the write has run", () -> !cluster.status(0, "uncommitted_bytes").equals("0"));
+            reader.send("GET " + KEY + "\r\n");
+
+            assertThat(cache.call("CLIENT", "DURABILITY", "OFF")).isEqualTo("+OK");
+            assertThat(cache.call("GET", KEY)).isEqualTo("$paid");
+            operator.send("CLUSTER FAILOVER FORCE\r\n");
+            for (RawConnection waiting : List.of(reader, popper, listener)) {
+                assertThat(waiting.untilClosed()).isEmpty();
+            }
+            assertThat(writer.untilClosed()).doesNotContain("*3");
+            cluster.disk(3).syncMayEnd.countDown();
+            cluster.run(List.of(3), "SET", KEY, "later");
+            cluster.ask(0, "PUBLISH", "news", "later");
+            assertThat(remote.reply()).isEqualTo("[$message $news $later]");
+        }
+    }
+
+    @Test
+    void givenADroppedReplica_whenThePrimaryStops_thenTheShardWaitsForItOrForAnAcceptedLoss()
+            throws Exception {
+        LosslessCluster cluster = start("always");
+        cluster.run(SHARD, "SET", KEY, "on both");
+        cluster.stop(3);
+        cluster.run(List.of(0), "SET", KEY, "on one");
+        assertThat(cluster.status(0, "members")).isEqualTo(cluster.id(0));
+        cluster.stop(0);
+
+        cluster.start(3);
+        cluster.awaitStatus(3, "in_sync", "0");
+        assertThat(cluster.ask(3, "CLUSTER", "FAILOVER", "FORCE"))
+                .contains("not in the in-sync set");
+        assertThat(cluster.ask(3, "CLUSTER", "FAILOVER", "TAKEOVER")).contains("ACCEPT-LOSS");
+        cluster.start(0);
+        assertThat(cluster.run(SHARD, "GET", KEY)).isEqualTo("$on one");
+        cluster.awaitComplete();
+
+        // The primary comes back empty, and its replica has the data.
+        int primary = cluster.status(0, "primary").equals(cluster.id(0)) ? 0 : 3;
+        cluster.stop(primary);
+        cluster.deleteData(primary);
+        cluster.start(primary);
+        assertThat(cluster.run(SHARD, "GET", KEY)).isEqualTo("$on one");
+        cluster.awaitComplete();
+
+        // No member has the data.
+        int last = 3 - primary;
+        for (int node : List.of(last, primary)) {
+            cluster.stop(node);
+            cluster.deleteData(node);
+        }
+        cluster.start(0);
+        cluster.start(3);
+        Await.until(
+                "the shard says why it is down",
+                () ->
+                        SHARD.stream()
+                                .anyMatch(node ->
+                                        cluster.status(node, "state")
+                                                .equals("waiting-for-member")));
+        assertThat(cluster.ask(last, "GET", KEY)).startsWith("-");
+        cluster.run(List.of(last), "CLUSTER", "DURABILITY", "ACCEPT-LOSS");
+        assertThat(cluster.run(SHARD, "GET", KEY)).isEqualTo("$-1");
+        assertThat(cluster.status(last, "losses_accepted")).isEqualTo("1");
+    }
+
+    @Test
+    void givenMemoryStrength_whenAllNodesShutDownAndStart_thenTheShardsServeWithoutAnOperator()
+            throws Exception {
+        LosslessCluster cluster = start("everysec");
+        cluster.run(SHARD, "SET", KEY, "kept");
+        assertThat(cluster.status(0, "strength")).isEqualTo("memory");
+        assertThat(dir.resolve("node0/appendonlydir/incarnation")).doesNotExist();
+
+        for (int i = 0; i < 6; i++) {
+            cluster.stop(i);
+        }
+        for (int i = 5; i >= 0; i--) {
+            cluster.start(i);
+        }
+
+        assertThat(cluster.run(SHARD, "GET", KEY)).isEqualTo("$kept");
+        cluster.awaitComplete();
+        assertThat(dir.resolve("node0/appendonlydir/incarnation")).doesNotExist();
+    }
+
+    @Test
+    void givenAWriter_whenItsSlotMigratesAndItsShardIsHandedOver_thenEveryAcknowledgedWriteIsThere()
+            throws Exception {
+        LosslessCluster cluster = start("always");
+        List<Integer> all = List.of(0, 1, 3, 4);
+        var acknowledged = new ArrayList<String>();
+        Runnable write =
+                () -> {
+                    String member = Integer.toString(acknowledged.size());
+                    cluster.run(all, "SADD", KEY, member);
+                    acknowledged.add(member);
+                };
+        write.run();
+        assertThat(cluster.ask(0, "CLUSTER", "SETSLOT", "5061", "MIGRATING", cluster.id(1)))
+                .contains("only by CLUSTER MIGRATESLOTS");
+        assertThat(cluster.ask(0, "CLUSTER", "FORGET", cluster.id(3)))
+                .contains("CLUSTER DURABILITY RELEASE");
+
+        String longKey = TAG + "long";
+        cluster.run(all, "SETRANGE", longKey, "600000", "x");
+
+        // A migration or a hand-over gives up if a busy disk is slow, so both are asked for until
+        // they have happened.
+        Await.until(
+                "the slot has migrated",
+                () -> {
+                    cluster.ask(
+                            0,
+                            Words.of(
+                                    "CLUSTER MIGRATESLOTS SLOTSRANGE 5000 5100 NODE {}",
+                                    cluster.id(1)));
+                    write.run();
+                    return cluster.ask(0, "CLUSTER", "GETSLOTMIGRATIONS").contains("success");
+                });
+        Await.until("the source deletes its copy", () -> cluster.ask(0, "DBSIZE").equals(":0"));
+        assertThat(cluster.run(all, "STRLEN", longKey)).isEqualTo(":600001");
+        cluster.awaitComplete();
+        long[] askedNs = {System.nanoTime() - HAND_OVER_NS};
+        Await.until(
+                "the replica serves",
+                () -> {
+                    if (System.nanoTime() - askedNs[0] >= HAND_OVER_NS
+                            && cluster.ask(4, "CLUSTER", "FAILOVER").equals("+OK")) {
+                        askedNs[0] = System.nanoTime();
+                    }
+                    write.run();
+                    return cluster.ask(4, "SCARD", KEY).startsWith(":");
+                });
+
+        assertThat(cluster.run(all, "SCARD", KEY)).isEqualTo(":" + acknowledged.size());
+    }
+
+    @Test
+    @Tag(Repetition.TAG)
+    void givenTwoKeepersInOneZone_whenTheNodesSaySo_thenOneIsReplaced() throws Exception {
+        LosslessCluster cluster = start("everysec");
+        assertThat(cluster.ask(0, "CONFIG", "SET", "cluster-announce-location", "a"))
+                .contains("zone/machine");
+
+        for (int node : List.of(0, 1, 3, 4)) {
+            cluster.ask(node, "CONFIG", "SET", "cluster-announce-location", "a/host-" + node);
+        }
+        cluster.ask(2, "CONFIG", "SET", "availability-zone", "b");
+        cluster.ask(5, "CONFIG", "SET", "cluster-announce-location", "c/");
+
+        Await.until(
+                "each zone has a keeper",
+                () ->
+                        List.of(cluster.status(0, "keepers").split(","))
+                                .containsAll(List.of(cluster.id(2), cluster.id(5))));
+    }
+
+    @Test
+    void givenTwoRequiredCopies_whenTheReplicaStops_thenWritesAreRefusedUntilTheModeIsOff()
+            throws Exception {
+        LosslessCluster cluster = start("everysec");
+        cluster.requireTwoCopies();
+        cluster.stop(3);
+
+        try (var writer = cluster.connect(0)) {
+            writer.send("SET " + KEY + " waits\r\n");
+            cluster.awaitStatus(0, "state", "waiting-for-copies");
+            assertThat(cluster.ask(0, "SET", KEY, "refused")).startsWith("-NOREPLICAS");
+            assertThat(writer.hasReplyWithin(1)).isFalse();
+
+            cluster.run(List.of(0), "CLUSTER", "DURABILITY", "ASYNC");
+
+            assertThat(writer.reply()).isEqualTo("+OK");
+        }
+        assertThat(cluster.status(0, "mode")).isEqualTo("async");
+        assertThat(cluster.run(List.of(0), "SET", KEY, "accepted")).isEqualTo("+OK");
+    }
+
+    @Test
+    void givenNoAppendfsyncOnRewrite_whenTheReplicaRewrites_thenItStillAcknowledges()
+            throws Exception {
+        LosslessCluster cluster = start("always");
+        cluster.requireTwoCopies();
+        cluster.ask(3, "CONFIG", "SET", "no-appendfsync-on-rewrite", "yes");
+        // The rewrite cannot open a named pipe, and so cannot end, until the pipe has a reader.
+        Path pipe = cluster.temporaryBase(3);
+        assertThat(Programs.builder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+        try (var writer = cluster.connect(0)) {
+            cluster.run(List.of(3), "BGREWRITEAOF");
+
+            Await.holds(
+                    "writes are committed",
+                    1000,
+                    () ->
+                            writer.send("INCR " + KEY + "\r\n").hasReplyWithin(20_000)
+                                    && !writer.reply().isEmpty());
+
+            assertThat(cluster.run(SHARD, "INCR", KEY)).startsWith(":");
+            assertThat(cluster.ask(3, "INFO", "persistence")).contains("aof_rewrite_in_progress:1");
+        } finally {
+            new RandomAccessFile(pipe.toFile(), "rw").close();
+        }
+    }
+
+    @Test
+    void givenTheLockOfTheManual_whenItsPrimaryStops_thenItStaysTakenAndTokensGrow()
+            throws Exception {
+        List<String> scripts =
+                Pattern.compile("(?s)```lua\n(.*?)```")
+                        .matcher(Files.readString(Path.of("../docs/lossless.md")))
+                        .results()
+                        .map(block -> block.group(1))
+                        .toList();
+        LosslessCluster cluster = start("always");
+        BiFunction<List<Integer>, String, String> acquire =
+                (nodes, owner) ->
+                        cluster.run(
+                                nodes,
+                                "EVAL",
+                                scripts.get(0),
+                                "2",
+                                TAG + "lock",
+                                TAG + "token",
+                                owner,
+                                "600000");
+        Function<String, String> release =
+                owner -> cluster.run(List.of(3), "EVAL", scripts.get(1), "1", TAG + "lock", owner);
+        assertThat(acquire.apply(List.of(0), "first")).isEqualTo(":1");
+
+        cluster.stop(0);
+
+        assertThat(acquire.apply(List.of(3), "second")).isEqualTo("$-1");
+        assertThat(acquire.apply(List.of(3), "first")).as("a retry").isEqualTo(":1");
+        assertThat(release.apply("second")).isEqualTo(":0");
+        assertThat(release.apply("first")).isEqualTo(":1");
+        assertThat(acquire.apply(List.of(3), "second")).isEqualTo(":2");
+    }
+}

@@ -1,0 +1,323 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server.persistence;
+
+import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.node.server.TestNodes.info;
+import static dev.dunlin.node.server.TestNodes.line;
+import static dev.dunlin.node.server.persistence.KeptCopies.copies;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.dunlin.base.cluster.SetAsideCopy;
+import dev.dunlin.node.server.Node;
+import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.ExpectedErrors;
+import dev.dunlin.testkit.Opened;
+import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Programs;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Data that may be the only copy is set aside before anything replaces it.
+@ExpectedErrors({"not started", "the files are damaged"})
+class SetAsideTest {
+    private static final String INCREMENT = "appendonly.aof.1.incr.aof";
+    private static final String FLUSHALL = "*1\r\n$8\r\nFLUSHALL\r\n";
+
+    @TempDir private Path dir;
+
+    @AutoClose private final Opened<AutoCloseable> open = new Opened<>();
+
+    private Node start(Path home, Object... directives) throws Exception {
+        return open.keep(TestNodes.ready(home, "save", "", directives));
+    }
+
+    private static String[] member(String... more) throws Exception {
+        return Programs.words(
+                "port " + Ports.free(),
+                "cluster-enabled yes",
+                "cluster-node-timeout 500",
+                "repl-diskless-sync-delay 0",
+                more);
+    }
+
+    private static String save(Node node) {
+        assertThat(line(node, "SETASIDE SAVE by-hand")).isEqualTo("+OK");
+        TestNodes.awaitInfo(node, "set_aside_in_progress", "0");
+        return info(node, "set_aside_last_status");
+    }
+
+    /// Edits as most editors do: a new file takes the name.
+    private static void replace(Path file, String text, String other) throws Exception {
+        String content = Files.readString(file, ISO_8859_1);
+        assertThat(content).contains(text);
+        Path edited =
+                Files.writeString(Path.of(file + "~"), content.replace(text, other), ISO_8859_1);
+        Files.move(edited, file, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    private static void lead(Node primary, Node replica) {
+        line(primary, "CLUSTER ADDSLOTSRANGE 0 16383");
+        line(primary, "CLUSTER SET-CONFIG-EPOCH 1");
+        TestNodes.meet(List.of(primary, replica));
+        TestNodes.replicate(replica, primary);
+        Await.until("it serves", () -> line(primary, "SET order 1").equals("+OK"));
+        Await.until("the replica has it", () -> ask(replica, "DBSIZE").equals(":1"));
+    }
+
+    @Test
+    void givenData_whenSetAsideRepeatedly_thenEachStateHasOneCopyThatCanBeReadAndDeleted()
+            throws Exception {
+        Node node = start(dir);
+        assertThat(save(node)).isEqualTo("ok");
+        assertThat(copies(node)).isEmpty();
+        line(node, "SET order 1");
+        save(node);
+        save(node);
+        line(node, "SET other 2");
+        save(node);
+        node.close();
+
+        node = start(dir);
+        assertThat(copies(node)).extracting(SetAsideCopy::keys).containsExactly(1L, 2L);
+        SetAsideCopy first = copies(node).getFirst();
+        String name = first.name();
+        assertThat(line(node, "SETASIDE FILES " + name))
+                .isEqualTo("[$dump.rdb :" + first.bytes() + "]");
+        assertThat(line(node, "SETASIDE READ " + name + " dump.rdb 0"))
+                .startsWith("$REDIS")
+                .contains("order");
+        assertThat(line(node, "SETASIDE READ " + name + " dump.rdb " + Long.MAX_VALUE))
+                .isEqualTo("$");
+        assertThat(line(node, "SETASIDE READ " + name + " ../" + name + "/dump.rdb 0"))
+                .contains("no such file");
+        assertThat(line(node, "SETASIDE DELETE ..")).contains("no such copy");
+        assertThat(line(node, "SETASIDE SAVE ../x")).startsWith("-ERR The reason");
+        assertThat(line(node, "SETASIDE DELETE " + name)).isEqualTo("+OK");
+        assertThat(copies(node)).extracting(SetAsideCopy::keys).containsExactly(2L);
+    }
+
+    @Test
+    void givenALostNodeWithoutFiles_whenItIsReset_thenItsKeysAreSetAsideFirstOrItRefuses()
+            throws Exception {
+        String[] ofLost = member();
+        Node lost = start(dir.resolve("lost"), (Object[]) ofLost);
+        Node other = start(dir.resolve("other"), (Object[]) member());
+        line(lost, "CLUSTER ADDSLOTSRANGE 0 16383");
+        TestNodes.meet(List.of(lost, other));
+        Await.until("it serves", () -> line(lost, "SET order 1").equals("+OK"));
+        ask(lost, "SAVE");
+        String id = TestNodes.id(lost);
+        lost.close();
+        Await.until(
+                "it is declared",
+                () -> line(other, "CLUSTER DURABILITY DECLARE-LOST " + id).equals("+OK"));
+        Node back = start(dir.resolve("lost"), ofLost, "set-aside-max-size 10");
+        Files.delete(dir.resolve("lost/dump.rdb"));
+        Await.until(
+                "it knows", () -> line(back, "CLUSTER INFO").contains("cluster_declared_lost:1"));
+
+        for (String topology : List.of("SLOTS", "SHARDS", "NODES")) {
+            assertThat(ask(back, "CLUSTER", topology)).startsWith("-CLUSTERDOWN");
+        }
+        assertThat(line(back, "CLUSTER INFO")).containsPattern("cluster_last_view_\\d:" + id);
+        for (String reset : List.of("HARD", "SOFT")) {
+            assertThat(ask(back, "CLUSTER", "RESET", reset))
+                    .contains("set-aside-max-size 10", "clusterctl set-aside delete");
+        }
+        assertThat(ask(back, "DBSIZE")).isEqualTo(":1");
+        assertThat(info(back, "set_aside_last_status")).isEqualTo("err");
+        assertThat(dir.resolve("lost")).isDirectoryNotContaining("glob:**/temp-*");
+
+        line(back, "CONFIG SET set-aside-max-size 1mb");
+        assertThat(line(back, "CLUSTER RESET HARD")).isEqualTo("+OK");
+
+        Await.until("it is blank", () -> ask(back, "DBSIZE").equals(":0"));
+        assertThat(line(back, "CLUSTER NODES")).contains("myself").doesNotContain(id);
+        assertThat(copies(back)).extracting(SetAsideCopy::keys).containsExactly(1L);
+        assertThat(KeptCopies.await(back, dir.resolve("lost"), "lost").resolve("dump.rdb"))
+                .content(ISO_8859_1)
+                .contains("order");
+    }
+
+    @Test
+    void givenAFileThatWasEditedWhileStopped_whenTheNodeStarts_thenItIsSetAsideOrTheNodeRefuses()
+            throws Exception {
+        Node node = start(dir, "appendonly yes");
+        line(node, "SET order 1");
+        save(node);
+        ask(node, "FLUSHALL");
+        node.close();
+        replace(dir.resolve("appendonlydir/" + INCREMENT), FLUSHALL, "");
+
+        assertThatThrownBy(() -> start(dir, "appendonly yes", "set-aside-max-size 10"))
+                .hasMessageContaining("the edited files cannot be set aside");
+        node = start(dir, "appendonly yes");
+        ask(node, "FLUSHALL");
+        node.close();
+        node = start(dir, "appendonly yes");
+
+        assertThat(copies(node)).hasSize(2);
+        assertThat(KeptCopies.await(node, dir, "edited").resolve(INCREMENT))
+                .content(ISO_8859_1)
+                .contains("order")
+                .doesNotContain("FLUSHALL");
+    }
+
+    @Test
+    void
+            givenAFileThatWasEditedWhileRunning_whenARewriteComesBeforeTheCheck_thenItWaitsForRoomToKeepIt()
+                    throws Exception {
+        Node node = start(dir, "appendonly yes", "appendfsync always");
+        line(node, "SET order 1");
+        save(node);
+        ask(node, "FLUSHALL");
+        Path increment = dir.resolve("appendonlydir/" + INCREMENT);
+        replace(increment, FLUSHALL, "");
+        line(node, "CONFIG SET set-aside-max-size 10");
+
+        ask(node, "BGREWRITEAOF");
+        TestNodes.awaitInfo(node, "set_aside_last_status", "err");
+        TestNodes.awaitRewritten(node);
+        assertThat(increment).content(ISO_8859_1).contains("order");
+
+        line(node, "SETASIDE DELETE " + copies(node).getFirst().name());
+        ask(node, "BGREWRITEAOF");
+        Await.until("the file is replaced", () -> Files.notExists(increment));
+        assertThat(KeptCopies.await(node, dir, "edited").resolve(INCREMENT))
+                .content(ISO_8859_1)
+                .contains("order");
+    }
+
+    @Test
+    void givenNodesThatShareADirectory_whenOneSetsItsFilesAside_thenThoseOfTheOtherStay()
+            throws Exception {
+        for (String name : List.of("a", "a.1")) {
+            try (Node node = start(dir, "appendonly yes", "appendfilename", name)) {
+                ask(node, "SET", "owner", name);
+            }
+        }
+        Node first = start(dir, "appendfilename a");
+        line(first, "CONFIG SET appendonly yes");
+        SetAsideCopy copy = KeptCopies.await(first, "not-loaded");
+
+        Node second = start(dir, "appendonly yes", "appendfilename a.1");
+        assertThat(line(second, "GET owner")).isEqualTo("$a.1");
+        assertThat(copies(second)).isEmpty();
+        assertThat(line(second, "SETASIDE DELETE " + copy.name())).contains("no such copy");
+        assertThat(line(first, "SETASIDE FILES " + copy.name()))
+                .contains("$a.1.incr.aof")
+                .doesNotContain("a.1.1.");
+    }
+
+    @Test
+    void givenWhatEarlierReleasesHaveKept_whenListedAndDeleted_thenOnlyOwnFilesCount()
+            throws Exception {
+        Path damaged = Files.createDirectory(dir.resolve("appendonlydir.damaged"));
+        Files.writeString(damaged.resolve(INCREMENT), "own");
+        Path foreign =
+                Files.writeString(damaged.resolve("other.aof.1.incr.aof"), "of another node");
+        Files.writeString(
+                Files.createDirectory(dir.resolve("appendonlydir.old")).resolve(INCREMENT), "own");
+        Files.writeString(dir.resolve("dump.rdb.old"), "own");
+        Node node = start(dir);
+
+        assertThat(copies(node)).extracting(SetAsideCopy::bytes).containsExactly(3L, 3L, 3L);
+        for (String name : List.of("appendonlydir.damaged", "appendonlydir.old", "dump.rdb.old")) {
+            assertThat(ask(node, "SETASIDE", "DELETE", name)).isEqualTo("+OK");
+        }
+
+        assertThat(copies(node)).isEmpty();
+        assertThat(foreign).exists();
+        assertThat(dir.resolve("appendonlydir.old")).doesNotExist();
+    }
+
+    @Test
+    void
+            givenAPrimaryThatRestartsEmptyWhileItsReplicaIsDown_whenThatReturns_thenItSetsItsKeysAside()
+                    throws Exception {
+        String[] ofPrimary = member();
+        String[] ofReplica = member();
+        Node primary = start(dir.resolve("primary"), (Object[]) ofPrimary);
+        Node replica = start(dir.resolve("replica"), (Object[]) ofReplica);
+        lead(primary, replica);
+        ask(replica, "SAVE");
+        replica.close();
+        primary.close();
+        Files.deleteIfExists(dir.resolve("primary/dump.rdb"));
+        Node empty = start(dir.resolve("primary"), (Object[]) ofPrimary);
+        Await.until("it serves alone", () -> line(empty, "SET new 1").equals("+OK"));
+
+        Node back = start(dir.resolve("replica"), (Object[]) ofReplica);
+
+        TestNodes.awaitLink(back);
+        assertThat(ask(back, "KEYS", "*")).isEqualTo("[$new]");
+        assertThat(KeptCopies.await(back, dir.resolve("replica"), "replaced").resolve("dump.rdb"))
+                .content(ISO_8859_1)
+                .contains("order");
+    }
+
+    @Test
+    void
+            givenAStaleReplicaThatIsPromoted_whenTheOthersReturn_thenOnlyTheReplicaThatWasAheadSetsItsKeysAside()
+                    throws Exception {
+        List<String[]> options = List.of(member(), member(), member());
+        Node primary = start(dir.resolve("0"), (Object[]) options.get(0));
+        Node ahead = start(dir.resolve("1"), (Object[]) options.get(1));
+        Node stale = start(dir.resolve("2"), (Object[]) options.get(2));
+        lead(primary, ahead);
+        TestNodes.meet(List.of(primary, ahead, stale));
+        TestNodes.replicate(stale, primary);
+        ask(stale, "SAVE");
+        stale.close();
+        Await.until("it serves", () -> line(primary, "SET last 1").equals("+OK"));
+        Await.until("the replica has it", () -> ask(ahead, "DBSIZE").equals(":2"));
+        for (Node node : List.of(ahead, primary)) {
+            ask(node, "SAVE");
+            node.close();
+        }
+        Node promoted = start(dir.resolve("2"), (Object[]) options.get(2));
+        assertThat(line(promoted, "CLUSTER FAILOVER TAKEOVER")).isEqualTo("+OK");
+
+        Node formerPrimary = start(dir.resolve("0"), (Object[]) options.get(0));
+        Await.until("it follows", () -> TestNodes.isSynced(formerPrimary));
+        Node formerReplica = start(dir.resolve("1"), (Object[]) options.get(1));
+
+        assertThat(KeptCopies.await(formerReplica, "replaced").keys()).isEqualTo(2);
+        assertThat(copies(formerPrimary)).isEmpty();
+    }
+
+    @Test
+    void givenAReplica_whenItGetsFullSyncs_thenOnlyADamagedDumpIsSetAside() throws Exception {
+        String[] ofReplica = member();
+        Path home = dir.resolve("replica");
+        Node primary = start(dir.resolve("primary"), member(), "repl-backlog-size 16384");
+        Node replica = start(home, (Object[]) ofReplica);
+        lead(primary, replica);
+        ask(replica, "SAVE");
+        replica.close();
+        for (int i = 0; i < 4; i++) {
+            ask(primary, "SET", "large", "x".repeat(1 << 20));
+        }
+        replica = start(home, (Object[]) ofReplica);
+        TestNodes.awaitLink(replica);
+        assertThat(info(primary, "sync_full")).isEqualTo("2");
+        assertThat(copies(replica)).isEmpty();
+
+        replica.close();
+        replace(home.resolve("dump.rdb"), "order", "ardor");
+        replica = start(home, (Object[]) ofReplica);
+
+        TestNodes.awaitLink(replica);
+        assertThat(KeptCopies.await(replica, home, "damaged").resolve("dump.rdb"))
+                .content(ISO_8859_1)
+                .contains("ardor");
+    }
+}
