@@ -313,7 +313,6 @@ class ArchitectureTest {
             Set.of(
                     "client.OutputWatch",
                     "client.RequestRoom",
-                    "cluster.HandOver",
                     "cluster.RoutingTable",
                     "cluster.SlotRouter",
                     "durability.ReplyBarrier",

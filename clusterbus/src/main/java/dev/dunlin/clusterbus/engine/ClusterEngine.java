@@ -7,7 +7,7 @@ import dev.dunlin.clusterbus.engine.failover.FailoverElection;
 import dev.dunlin.clusterbus.engine.failover.FailureDetection;
 import dev.dunlin.clusterbus.engine.failover.LeaseGrants;
 import dev.dunlin.clusterbus.engine.failover.ManualFailover;
-import dev.dunlin.clusterbus.engine.failover.Recovery;
+import dev.dunlin.clusterbus.engine.failover.RestartCheck;
 import dev.dunlin.clusterbus.engine.failover.Voting;
 import dev.dunlin.clusterbus.engine.failover.WriteLease;
 import dev.dunlin.clusterbus.engine.lossless.LosslessMode;
@@ -65,7 +65,7 @@ public final class ClusterEngine {
 
     private final StrayKeys strayKeys;
     private final UnfinishedImports imports;
-    private final Recovery recovery;
+    private final RestartCheck restartCheck;
     private final LosslessMode lossless;
     private final Epochs epochs;
     private final SlotCommands slotCommands;
@@ -104,7 +104,7 @@ public final class ClusterEngine {
         strayKeys = new StrayKeys(core);
         imports = new UnfinishedImports(core, epochs, heartbeats);
         lossless = new LosslessMode(core, headers, lease, roles, epochs);
-        recovery = new Recovery(core, headers, heartbeats, lease, lossless.terms);
+        restartCheck = new RestartCheck(core, headers, heartbeats, lease, lossless.terms);
         var ownership =
                 new SlotOwnership(
                         core, headers, roles, epochs, lease, strayKeys, lossless.exchange);
@@ -334,7 +334,7 @@ public final class ClusterEngine {
             epochs.outbidReplicas();
         }
         if (started) {
-            recovery.step();
+            restartCheck.step();
         }
         lossless.changeRecord();
         state.evaluateIfNeeded(lease.isAwaited());

@@ -268,7 +268,7 @@ final class Inbox {
             return;
         }
         if (node == sender) {
-            // A primary steps down, because it has restarted (see Recovery) or is stuck.
+            // A primary steps down, because it has restarted (see RestartCheck) or is stuck.
             node.grant.release();
             node.failure.declared(core.nowMs);
             node.header.nominates(message.header().messageFlags().isForceAck());

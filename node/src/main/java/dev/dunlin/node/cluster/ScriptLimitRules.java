@@ -17,7 +17,7 @@ public final class ScriptLimitRules {
     /// @param configuredMs 0 for two node timeouts, negative for no limit
     public static long limitMs(ClusterView view, long configuredMs, long nodeTimeoutMs) {
         boolean replaceable =
-                HandOver.isDue(view)
+                ShutdownFailoverRules.isDue(view)
                         && view.myReplicas().stream()
                                 .anyMatch(node ->
                                         !node.isDown() && !node.flags().has(NodeFlags.NO_FAILOVER));

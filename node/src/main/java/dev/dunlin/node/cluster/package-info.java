@@ -3,7 +3,7 @@
 /// shuts down. The rules by which the nodes agree on all this are in `dev.dunlin.clusterbus`.
 ///
 /// Read [ClusterMember] first, which connects the node to the cluster bus; then [SlotRouter], which decides for each command with
-/// keys whether this node serves it; then [HandOver], which chooses the replica that takes over before a shutdown.
+/// keys whether this node serves it; then [ShutdownFailoverRules], which chooses the replica that takes over before a shutdown.
 @NullMarked
 package dev.dunlin.node.cluster;
 

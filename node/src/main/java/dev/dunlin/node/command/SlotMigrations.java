@@ -4,7 +4,7 @@ package dev.dunlin.node.command;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.base.feed.Handover;
+import dev.dunlin.base.feed.FeedTransfer;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.StandbyPosition;
 import dev.dunlin.node.command.args.Args;
@@ -90,7 +90,7 @@ public interface SlotMigrations {
     /// Logs what a follower needs to go on with the slots that `client` has sent.
     ///
     /// @throws CommandException when that is not possible. The migration has failed then
-    void handOver(Client client, Handover handover, Pairing ofSource, StandbyPosition position);
+    void handOver(Client client, FeedTransfer handover, Pairing ofSource, StandbyPosition position);
 
     /// Takes the slots that `client` has sent, and answers.
     ///

@@ -9,7 +9,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedMarks;
 import dev.dunlin.base.feed.FeedNotes;
 import dev.dunlin.base.feed.FeedState;
-import dev.dunlin.base.feed.Handover;
+import dev.dunlin.base.feed.FeedTransfer;
 import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.StandbyPosition;
@@ -342,9 +342,9 @@ public final class ChangeFeed {
     // ---- Slot migrations ----
 
     /// The source has sent all keys. {@return what the target must log before it takes the slots}
-    public Handover release(SlotSet slots) {
+    public FeedTransfer release(SlotSet slots) {
         refresh();
-        var handover = new Handover(slots, data.state().id(), log.offset(), Ids.random(random));
+        var handover = new FeedTransfer(slots, data.state().id(), log.offset(), Ids.random(random));
         released = released.union(slots);
         store(data.state().handingOver(handover));
         log.publish();
@@ -365,7 +365,7 @@ public final class ChangeFeed {
     /// The target has all keys. A shard without a role or without slots takes the role of the source.
     ///
     /// @return false if the two shards have different roles
-    public boolean expect(Handover handover, Pairing ofSource, StandbyPosition position) {
+    public boolean expect(FeedTransfer handover, Pairing ofSource, StandbyPosition position) {
         switchOn();
         FeedState state = data.state();
         boolean adopts =

@@ -3,7 +3,7 @@ package dev.dunlin.node.migration;
 
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.base.feed.Handover;
+import dev.dunlin.base.feed.FeedTransfer;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.StandbyPosition;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
@@ -274,7 +274,8 @@ final class IncomingMigrations {
     }
 
     /// The mark precedes the claim, and the replicas have it before the claim. So no crash can leave slots without it.
-    void handOver(Client client, Handover handover, Pairing ofSource, StandbyPosition position) {
+    void handOver(
+            Client client, FeedTransfer handover, Pairing ofSource, StandbyPosition position) {
         MigrationTarget receiver = require(client);
         if (cluster.viewOfPrimary() == null
                 || !handover.slots().equals(receiver.slots())

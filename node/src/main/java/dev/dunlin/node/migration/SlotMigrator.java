@@ -5,7 +5,7 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.base.feed.Handover;
+import dev.dunlin.base.feed.FeedTransfer;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.StandbyPosition;
 import dev.dunlin.node.command.Client;
@@ -213,7 +213,7 @@ public final class SlotMigrator implements SlotMigrations {
 
     @Override
     public void handOver(
-            Client client, Handover handover, Pairing ofSource, StandbyPosition position) {
+            Client client, FeedTransfer handover, Pairing ofSource, StandbyPosition position) {
         receivers.handOver(client, handover, ofSource, position);
     }
 

@@ -15,7 +15,7 @@ import dev.dunlin.node.client.HeldClients;
 import dev.dunlin.node.client.HotSettings;
 import dev.dunlin.node.client.RespServer;
 import dev.dunlin.node.client.TurnReplies;
-import dev.dunlin.node.cluster.SlotHandOver;
+import dev.dunlin.node.cluster.ShutdownFailover;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandRunner;
@@ -589,7 +589,8 @@ final class NodeParts {
 
     private NodeShutdown newShutdown(Runnable onShutDown, Runnable stop) {
         var handOver =
-                new SlotHandOver(loop, network::toPeer, settings, replication, membership::member);
+                new ShutdownFailover(
+                        loop, network::toPeer, settings, replication, membership::member);
         return new NodeShutdown(
                 loop,
                 settings,

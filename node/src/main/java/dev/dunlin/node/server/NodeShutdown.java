@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import dev.dunlin.node.cluster.SlotHandOver;
+import dev.dunlin.node.cluster.ShutdownFailover;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Shutdown;
 import dev.dunlin.node.config.Directives;
@@ -73,7 +73,7 @@ final class NodeShutdown implements Shutdown {
     private final Replication replication;
     private final DumpSaver persistence;
     private final AppendOnlyFile appendOnly;
-    private final SlotHandOver handOver;
+    private final ShutdownFailover handOver;
     private final Runnable end;
     private final Runnable isolate;
     private final Runnable fail;
@@ -119,7 +119,7 @@ final class NodeShutdown implements Shutdown {
             Replication replication,
             DumpSaver persistence,
             AppendOnlyFile appendOnly,
-            SlotHandOver handOver,
+            ShutdownFailover handOver,
             Runnable end,
             Runnable isolate,
             Runnable fail) {
@@ -289,12 +289,12 @@ final class NodeShutdown implements Shutdown {
         if (steadyMs >= deadlineMs) {
             handOver.cancel();
         }
-        SlotHandOver.End handedOver = handOver.check(steadyMs);
-        if (handedOver == SlotHandOver.End.UNDER_WAY) {
+        ShutdownFailover.End handedOver = handOver.check(steadyMs);
+        if (handedOver == ShutdownFailover.End.UNDER_WAY) {
             return;
         }
         stopWrites();
-        if (handedOver == SlotHandOver.End.HANDED_OVER) {
+        if (handedOver == ShutdownFailover.End.HANDED_OVER) {
             leaveMsMin = steadyMs + REDIRECTING_MS;
             // Replicas that still follow this node are about to follow the new
             // primary, so do not wait for them.

@@ -8,7 +8,7 @@ import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.Member;
 import dev.dunlin.clusterbus.model.ShardRecord;
 
-/// Decides when a lossless primary whose disk is stuck gives up its term. [dev.dunlin.clusterbus.engine.failover.Recovery] then declares it failed, and an ordinary election
+/// Decides when a lossless primary whose disk is stuck gives up its term. `RestartCheck` then declares it failed, and an ordinary election
 /// follows. None of this needs the primary's disk.
 ///
 /// It does so only if the shard can accept writes afterwards: a member has acknowledged the whole log and may be elected, and

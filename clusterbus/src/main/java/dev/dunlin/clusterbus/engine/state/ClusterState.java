@@ -12,7 +12,7 @@ import dev.dunlin.clusterbus.model.ClusterHealth.Reason;
 /// there are no delays.
 /// - A restarted primary stays in fail until [dev.dunlin.clusterbus.engine.EngineConfig#writableDelayMs] has passed: other nodes
 ///   may have a newer configuration.
-/// - It also stays in fail during its [dev.dunlin.clusterbus.engine.failover.Recovery].
+/// - It also stays in fail during its `RestartCheck`.
 /// - One that comes back from a minority stays in fail for a node timeout (0.5 to 5 s), for the
 ///   same reason. A new node without slots does not, because it has never served and may get slots at once.
 ///

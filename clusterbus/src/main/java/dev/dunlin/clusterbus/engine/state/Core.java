@@ -41,10 +41,10 @@ public final class Core {
     /// Whether the cluster state has to be recomputed at the end of this step.
     boolean stateStale = true;
 
-    /// Whether another primary may be in its [dev.dunlin.clusterbus.engine.failover.Recovery]. The cluster state then changes with time alone.
+    /// Whether another primary may be in its `RestartCheck`. The cluster state then changes with time alone.
     public boolean othersRecover;
 
-    /// Whether this is a primary that has restarted or lost its term, and must not serve yet; see [dev.dunlin.clusterbus.engine.failover.Recovery].
+    /// Whether this is a primary that has restarted or lost its term, and must not serve yet; see `RestartCheck`.
     public boolean recovering;
 
     /// Whether it has found a replica with newer data, and has declared itself failed.

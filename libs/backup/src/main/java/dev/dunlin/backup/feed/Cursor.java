@@ -4,8 +4,8 @@ package dev.dunlin.backup.feed;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FeedState;
+import dev.dunlin.base.feed.FeedTransfer;
 import dev.dunlin.base.feed.Fields;
-import dev.dunlin.base.feed.Handover;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.SlotOrigin;
 import dev.dunlin.base.feed.StandbyPosition;
@@ -43,7 +43,7 @@ public record Cursor(
 
     /// {@return the cursor of a demoted cluster, whose data equals that of the other at its promotion}
     public static Cursor ofSwitchover(Pairing promoted, long timeMs) {
-        String token = Handover.ofSwitchover(SlotSet.ALL, promoted).token();
+        String token = FeedTransfer.ofSwitchover(SlotSet.ALL, promoted).token();
         return new Cursor(
                 SlotSet.ALL,
                 new TreeMap<>(),

@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FeedState;
-import dev.dunlin.base.feed.Handover;
+import dev.dunlin.base.feed.FeedTransfer;
 import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.base.feed.SlotOrigin;
 import java.util.ArrayList;
@@ -188,7 +188,7 @@ public final class FeedRules {
     /// {@return the feed that must be read further before a mark can take its slots, or null}
     public @Nullable String awaitedFeed(String id, FeedState mark) {
         SlotSet gained = gained(feed(id), mark);
-        for (Handover handover : mark.handovers()) {
+        for (FeedTransfer handover : mark.handovers()) {
             Feed source = feeds.get(handover.feed());
             boolean unread =
                     !handover.feed().isEmpty()
@@ -205,7 +205,7 @@ public final class FeedRules {
         return mark.owned().minus(feed.claimed).minus(feed.skipped()).minus(feed.following);
     }
 
-    private SlotSet released(Handover handover) {
+    private SlotSet released(FeedTransfer handover) {
         return slotsOf(stop -> stop.token().equals(handover.token()));
     }
 
@@ -214,7 +214,7 @@ public final class FeedRules {
         Feed feed = feed(id);
         SlotSet gained = gained(feed, mark);
         SlotSet lost = feed.following.minus(feed.skipped()).minus(mark.owned());
-        for (Handover handover : mark.handovers()) {
+        for (FeedTransfer handover : mark.handovers()) {
             if (handover.feed().equals(id)) {
                 stop(id, lost.intersect(handover.slots()), handover.token());
             } else {
@@ -231,7 +231,7 @@ public final class FeedRules {
         feed.advance(endOffset, !same || !mark.handovers().isEmpty());
     }
 
-    private void noteRelease(Handover handover, SlotSet gained) {
+    private void noteRelease(FeedTransfer handover, SlotSet gained) {
         Feed source = feeds.get(handover.feed());
         if (source != null) {
             SlotSet slots = gained.intersect(handover.slots()).intersect(source.following);

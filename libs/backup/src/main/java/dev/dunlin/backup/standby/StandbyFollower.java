@@ -93,7 +93,7 @@ public final class StandbyFollower {
             var context = new StandbySession.Context(clusters, id, scratch, notices);
             while (!stopping) {
                 try {
-                    attend(context);
+                    applyPairRules(context);
                 } catch (BackupException e) {
                     Parallel.giveWay();
                     notices.warn(e);
@@ -134,7 +134,7 @@ public final class StandbyFollower {
         }
     }
 
-    private void attend(StandbySession.Context context) throws IOException {
+    private void applyPairRules(StandbySession.Context context) throws IOException {
         ClusterPair clusters = context.clusters();
         ClusterReport mine = clusters.at(PairRules.Side.OWN).report();
         ClusterReport theirs = clusters.at(PairRules.Side.OTHER).report();

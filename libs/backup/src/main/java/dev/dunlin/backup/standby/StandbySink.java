@@ -45,7 +45,7 @@ final class StandbySink implements Sink {
     private static final Duration RETRY_TIME_MAX = Duration.ofMinutes(30);
 
     /// The errors of a shard that has changed nothing, and may take the same batch later.
-    private static final Set<String> PASSING = Set.of("OOM", "MISCONF", "NOREPLICAS", "BUSY");
+    private static final Set<String> RETRYABLE = Set.of("OOM", "MISCONF", "NOREPLICAS", "BUSY");
 
     private static final class Shard {
         final Link link;
@@ -175,7 +175,7 @@ final class StandbySink implements Sink {
         long beganNs = System.nanoTime();
         while (link.reply() instanceof Link.Refusal refusal) {
             BackupException error = link.error("the writes of the source", refusal);
-            if (!PASSING.contains(refusal.text().split(" ", 2)[0])
+            if (!RETRYABLE.contains(refusal.text().split(" ", 2)[0])
                     || System.nanoTime() - beganNs > RETRY_TIME_MAX.toNanos()) {
                 throw error;
             }

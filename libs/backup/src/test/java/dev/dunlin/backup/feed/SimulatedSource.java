@@ -4,7 +4,7 @@ package dev.dunlin.backup.feed;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FeedState;
-import dev.dunlin.base.feed.Handover;
+import dev.dunlin.base.feed.FeedTransfer;
 import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.base.feed.SlotOrigin;
 import dev.dunlin.base.feed.StandbyPosition;
@@ -104,7 +104,7 @@ final class SimulatedSource {
         final int slot;
         final Shard from;
         final Shard to;
-        @Nullable Handover handover;
+        @Nullable FeedTransfer handover;
         boolean expected;
 
         Migration(int slot, Shard from, Shard to) {
@@ -185,7 +185,8 @@ final class SimulatedSource {
                 now.from.delete(now.slot);
             }
             now.handover =
-                    new Handover(SlotSet.of(now.slot), now.from.id, now.from.log.size(), name());
+                    new FeedTransfer(
+                            SlotSet.of(now.slot), now.from.id, now.from.log.size(), name());
             now.from.store(now.from.state.handingOver(now.handover));
         } else if (!now.expected) {
             now.expected = true;

@@ -10,7 +10,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedMarks;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FeedState;
-import dev.dunlin.base.feed.Handover;
+import dev.dunlin.base.feed.FeedTransfer;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.StandbyPosition;
 import dev.dunlin.formats.rdb.ValueCommands;
@@ -134,7 +134,7 @@ class StandbySourceTest {
     void givenIncompleteSlots_whenTheyMigrate_thenOnlyTheirNewShardEndsTheGap() throws IOException {
         FeedRecords source = connect(state("a", SlotSet.ALL), SOME, 1000);
         FeedRecords target = connect(state("b", SlotSet.EMPTY), SlotSet.EMPTY, 1000);
-        var handover = new Handover(SOME, "a", offset, "t");
+        var handover = new FeedTransfer(SOME, "a", offset, "t");
 
         announce(source, state("a", SlotSet.ALL).handingOver(handover));
         announce(target, state("b", SlotSet.EMPTY).handingOver(handover).owning(SOME, SOME));

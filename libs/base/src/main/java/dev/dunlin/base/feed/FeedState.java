@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record FeedState(
         String id,
         SlotSet owned,
-        List<Handover> handovers,
+        List<FeedTransfer> handovers,
         LogPosition since,
         String history,
         List<LogPosition> ancestors,
@@ -70,13 +70,13 @@ public record FeedState(
     }
 
     /// {@return the state in which the log no longer owns the slots of a handover, or does not own them yet}
-    public FeedState handingOver(Handover handover) {
+    public FeedState handingOver(FeedTransfer handover) {
         return with(owned.minus(handover.slots()), voiding(handover.slots()).adding(handover));
     }
 
     /// {@return the state of a standby that a switchover promotes}
     public FeedState takingOver(Pairing promoted) {
-        return with(owned, List.of(Handover.ofSwitchover(owned, promoted))).paired(promoted);
+        return with(owned, List.of(FeedTransfer.ofSwitchover(owned, promoted))).paired(promoted);
     }
 
     /// {@return the state after keys of these slots have changed without an owner}
@@ -90,7 +90,7 @@ public record FeedState(
 
     /// {@return the slots that a handover names}
     public SlotSet handedOver() {
-        return handovers.stream().map(Handover::slots).reduce(SlotSet.EMPTY, SlotSet::union);
+        return handovers.stream().map(FeedTransfer::slots).reduce(SlotSet.EMPTY, SlotSet::union);
     }
 
     /// {@return the state under a new replication id, after a restart or an operator's order}
@@ -201,11 +201,11 @@ public record FeedState(
         return false;
     }
 
-    private List<Handover> adding(Handover handover) {
+    private List<FeedTransfer> adding(FeedTransfer handover) {
         return Stream.concat(handovers.stream(), Stream.of(handover)).toList();
     }
 
-    private FeedState with(SlotSet slots, List<Handover> valid) {
+    private FeedState with(SlotSet slots, List<FeedTransfer> valid) {
         return new FeedState(
                 id, slots, valid, since, history, ancestors, automatic, pairing, archivedMs, notes);
     }
@@ -219,7 +219,7 @@ public record FeedState(
         return new FeedState(
                 fields.text("id"),
                 fields.slots("owned"),
-                fields.all("handover", Handover::parse),
+                fields.all("handover", FeedTransfer::parse),
                 LogPosition.parse(fields.text("since")),
                 fields.text("history"),
                 fields.all("ancestor", LogPosition::parse),
@@ -238,7 +238,7 @@ public record FeedState(
                 new Fields()
                         .add("id", id)
                         .add("owned", owned)
-                        .addAll("handover", handovers, Handover::encode)
+                        .addAll("handover", handovers, FeedTransfer::encode)
                         .add("since", since.encode())
                         .add("history", history)
                         .addAll("ancestor", ancestors, LogPosition::encode)

@@ -23,7 +23,7 @@ class FeedFormatsTest {
             new FeedState(
                     "f",
                     SlotSet.parse("0-5 9"),
-                    List.of(new Handover(SlotSet.parse("7-8"), "g", 12, "t-1")),
+                    List.of(new FeedTransfer(SlotSet.parse("7-8"), "g", 12, "t-1")),
                     new LogPosition("h", 3),
                     "i",
                     List.of(new LogPosition("h", 20)),

@@ -5,7 +5,7 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.base.feed.Handover;
+import dev.dunlin.base.feed.FeedTransfer;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.StandbyPosition;
 import dev.dunlin.clusterbus.model.ClusterView;
@@ -264,7 +264,7 @@ final class SlotMigrationCommands {
             migrations(ctx)
                     .handOver(
                             ctx.client(),
-                            FeedCommands.parsed(args, 3, Handover::parse),
+                            FeedCommands.parsed(args, 3, FeedTransfer::parse),
                             FeedCommands.parsed(args, 4, Pairing::parse),
                             FeedCommands.parsed(args, 5, StandbyPosition::parse));
             reply.ok();

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Legal transitions: `recovering -> primary` when no replica is ahead; `recovering -> replica` by
 /// losing its slots.
-public final class Recovery {
+public final class RestartCheck {
     /// How many node timeouts a silent node is waited for. It may be frozen or cut off, and have
     /// all data in its memory. A node whose process is gone gets one node timeout.
     private static final int SILENT_TIMEOUTS = 10;
@@ -55,7 +55,7 @@ public final class Recovery {
     private long declareMs;
     private long loggedMs;
 
-    public Recovery(
+    public RestartCheck(
             Core core,
             HeaderComposer headers,
             Heartbeats heartbeats,

@@ -18,13 +18,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// The rules of a hand-over, without nodes and without waiting. `PlannedEndTest` tests it with nodes.
-class HandOverTest {
+class ShutdownFailoverRulesTest {
     private static final NodeId FIRST = new NodeId("b".repeat(40));
     private static final NodeId SECOND = new NodeId("c".repeat(40));
     private static final long OFFSET = 1000;
     private static final long DEADLINE_MS = 10_000;
 
-    private final HandOver rules = new HandOver();
+    private final ShutdownFailoverRules rules = new ShutdownFailoverRules();
 
     private static NodeView replica(NodeId id, String ip, long offset) {
         return node(id, ip, NodeFlags.REPLICA, offset);
@@ -53,7 +53,8 @@ class HandOverTest {
         return link(ip, ReplicaState.ONLINE, acknowledged);
     }
 
-    private HandOver.Step next(ClusterView view, long nowMs, ReplicaProgress... links) {
+    private ShutdownFailoverRules.Step next(
+            ClusterView view, long nowMs, ReplicaProgress... links) {
         return rules.next(view, List.of(links), nowMs);
     }
 
@@ -63,13 +64,14 @@ class HandOverTest {
         rules.begin(OFFSET, 0, DEADLINE_MS);
 
         assertThat(next(view, 0, online("10.0.0.2", 999), online("10.0.0.3", 999)))
-                .isInstanceOf(HandOver.Step.Wait.class);
+                .isInstanceOf(ShutdownFailoverRules.Step.Wait.class);
         assertThat(next(view, 1, online("10.0.0.2", 1000), online("10.0.0.3", 1037)))
-                .isEqualTo(new HandOver.Step.Ask(replica(SECOND, "10.0.0.3", 0)));
+                .isEqualTo(new ShutdownFailoverRules.Step.Ask(replica(SECOND, "10.0.0.3", 0)));
         rules.answered(SECOND, true, 2);
         assertThat(next(view, 3, online("10.0.0.2", 1000), online("10.0.0.3", 1037)))
-                .isInstanceOf(HandOver.Step.Wait.class);
-        assertThat(next(view(NodeFlags.REPLICA), 4)).isInstanceOf(HandOver.Step.Done.class);
+                .isInstanceOf(ShutdownFailoverRules.Step.Wait.class);
+        assertThat(next(view(NodeFlags.REPLICA), 4))
+                .isInstanceOf(ShutdownFailoverRules.Step.Done.class);
         assertThat(rules.isUnderWay()).isFalse();
     }
 
@@ -79,22 +81,22 @@ class HandOverTest {
         ReplicaProgress[] links = {online("10.0.0.2", 1000), online("10.0.0.3", 1001)};
         rules.begin(OFFSET, 0, DEADLINE_MS);
 
-        assertThat(next(view, 0, links)).isInstanceOf(HandOver.Step.Ask.class);
+        assertThat(next(view, 0, links)).isInstanceOf(ShutdownFailoverRules.Step.Ask.class);
         rules.answered(SECOND, false, 1);
         assertThat(next(view, 2, links))
-                .isEqualTo(new HandOver.Step.Ask(replica(FIRST, "10.0.0.2", 0)));
+                .isEqualTo(new ShutdownFailoverRules.Step.Ask(replica(FIRST, "10.0.0.2", 0)));
         rules.answered(FIRST, true, 3);
-        assertThat(next(view, 3 + HandOver.ROLE_MS_MAX - 1, links))
-                .isInstanceOf(HandOver.Step.Wait.class);
-        assertThat(next(view, 3 + HandOver.ROLE_MS_MAX, links))
-                .isInstanceOf(HandOver.Step.GiveUp.class);
+        assertThat(next(view, 3 + ShutdownFailoverRules.ROLE_MS_MAX - 1, links))
+                .isInstanceOf(ShutdownFailoverRules.Step.Wait.class);
+        assertThat(next(view, 3 + ShutdownFailoverRules.ROLE_MS_MAX, links))
+                .isInstanceOf(ShutdownFailoverRules.Step.GiveUp.class);
     }
 
     @Test
     void givenNobodyWhoCould_whenBegun_thenItIsGivenUpAtOnce() {
         ClusterView alone = view(NodeFlags.PRIMARY);
         rules.begin(OFFSET, 0, DEADLINE_MS);
-        assertThat(next(alone, 0)).isInstanceOf(HandOver.Step.GiveUp.class);
+        assertThat(next(alone, 0)).isInstanceOf(ShutdownFailoverRules.Step.GiveUp.class);
 
         ClusterView failed =
                 view(
@@ -102,12 +104,12 @@ class HandOverTest {
                         node(FIRST, "10.0.0.2", NodeFlags.REPLICA | NodeFlags.FAIL, 0));
         rules.begin(OFFSET, 0, DEADLINE_MS);
         assertThat(next(failed, 0, online("10.0.0.2", 1000)))
-                .isInstanceOf(HandOver.Step.GiveUp.class);
+                .isInstanceOf(ShutdownFailoverRules.Step.GiveUp.class);
 
         ClusterView syncing = view(NodeFlags.PRIMARY, replica(FIRST, "10.0.0.2", 5000));
         rules.begin(OFFSET, 0, DEADLINE_MS);
         assertThat(next(syncing, 0, link("10.0.0.2", ReplicaState.SEND_SNAPSHOT, 0)))
-                .isInstanceOf(HandOver.Step.GiveUp.class);
+                .isInstanceOf(ShutdownFailoverRules.Step.GiveUp.class);
     }
 
     @Test
@@ -115,10 +117,10 @@ class HandOverTest {
         ClusterView view = view(NodeFlags.PRIMARY, replica(FIRST, "10.0.0.2", 0));
         rules.begin(OFFSET, 0, DEADLINE_MS);
 
-        assertThat(next(view, HandOver.SYNC_MS_MAX - 1, online("10.0.0.2", 1)))
-                .isInstanceOf(HandOver.Step.Wait.class);
-        assertThat(next(view, HandOver.SYNC_MS_MAX, online("10.0.0.2", 1)))
-                .isInstanceOf(HandOver.Step.GiveUp.class);
+        assertThat(next(view, ShutdownFailoverRules.SYNC_MS_MAX - 1, online("10.0.0.2", 1)))
+                .isInstanceOf(ShutdownFailoverRules.Step.Wait.class);
+        assertThat(next(view, ShutdownFailoverRules.SYNC_MS_MAX, online("10.0.0.2", 1)))
+                .isInstanceOf(ShutdownFailoverRules.Step.GiveUp.class);
     }
 
     @Test
@@ -127,7 +129,7 @@ class HandOverTest {
         rules.begin(OFFSET, 0, DEADLINE_MS);
 
         assertThat(next(view, 0, online("10.0.0.9", OFFSET)))
-                .isInstanceOf(HandOver.Step.Wait.class);
+                .isInstanceOf(ShutdownFailoverRules.Step.Wait.class);
     }
 
     @Test
@@ -136,15 +138,16 @@ class HandOverTest {
         rules.begin(OFFSET, 0, DEADLINE_MS);
 
         assertThat(next(view, 0, online("172.16.0.8", 10), online("172.16.0.9", 1040)))
-                .isEqualTo(new HandOver.Step.Ask(replica(FIRST, "10.0.0.2", 1040)));
+                .isEqualTo(new ShutdownFailoverRules.Step.Ask(replica(FIRST, "10.0.0.2", 1040)));
     }
 
     @Test
     void givenTheShutdownsTimeIsUp_whenLookedAt_thenItIsGivenUp() {
         ClusterView view = view(NodeFlags.PRIMARY, replica(FIRST, "10.0.0.2", 0));
         rules.begin(OFFSET, 0, 100);
-        assertThat(next(view, 99, online("10.0.0.2", 1))).isInstanceOf(HandOver.Step.Wait.class);
+        assertThat(next(view, 99, online("10.0.0.2", 1)))
+                .isInstanceOf(ShutdownFailoverRules.Step.Wait.class);
         assertThat(next(view, 100, online("10.0.0.2", 1000)))
-                .isInstanceOf(HandOver.Step.GiveUp.class);
+                .isInstanceOf(ShutdownFailoverRules.Step.GiveUp.class);
     }
 }

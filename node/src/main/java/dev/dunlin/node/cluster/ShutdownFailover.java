@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries out what [HandOver] decides, when a primary of a cluster shuts down.
+/// Carries out what [ShutdownFailoverRules] decides, when a primary of a cluster shuts down.
 ///
 /// Thread: owned by the node's loop.
-public final class SlotHandOver {
-    private static final Logger LOG = LoggerFactory.getLogger(SlotHandOver.class);
+public final class ShutdownFailover {
+    private static final Logger LOG = LoggerFactory.getLogger(ShutdownFailover.class);
 
     /// The progress of the hand-over.
     public enum End {
@@ -30,10 +30,10 @@ public final class SlotHandOver {
     private final Settings settings;
     private final Replication replication;
     private final Supplier<@Nullable ClusterMember> membership;
-    private final HandOver rules = new HandOver();
+    private final ShutdownFailoverRules rules = new ShutdownFailoverRules();
     private long beganMs;
 
-    public SlotHandOver(
+    public ShutdownFailover(
             NodeLoop loop,
             ChannelFactory<Channel> sockets,
             Settings settings,
@@ -51,7 +51,9 @@ public final class SlotHandOver {
     /// @return whether it has started, so that [#check] must be called at each tick
     public boolean begin(long steadyMs, long deadlineMs) {
         ClusterMember member = membership.get();
-        if (member == null || !HandOver.isDue(member.view()) || steadyMs >= deadlineMs) {
+        if (member == null
+                || !ShutdownFailoverRules.isDue(member.view())
+                || steadyMs >= deadlineMs) {
             return false;
         }
         beganMs = steadyMs;
@@ -69,16 +71,16 @@ public final class SlotHandOver {
         }
         return switch (rules.next(
                 member.view(), replication.asPrimary().acks().connections(), steadyMs)) {
-            case HandOver.Step.Wait _ -> End.UNDER_WAY;
-            case HandOver.Step.Ask(NodeView replica) -> {
+            case ShutdownFailoverRules.Step.Wait _ -> End.UNDER_WAY;
+            case ShutdownFailoverRules.Step.Ask(NodeView replica) -> {
                 ask(replica);
                 yield End.UNDER_WAY;
             }
-            case HandOver.Step.Done _ -> {
+            case ShutdownFailoverRules.Step.Done _ -> {
                 LOG.info("slots handed over ms={}", steadyMs - beganMs);
                 yield End.HANDED_OVER;
             }
-            case HandOver.Step.GiveUp(String reason) -> {
+            case ShutdownFailoverRules.Step.GiveUp(String reason) -> {
                 LOG.warn("slots not handed over reason=\"{}\"", reason);
                 yield End.KEPT;
             }

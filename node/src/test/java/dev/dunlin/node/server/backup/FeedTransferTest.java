@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A follower copies migrated slots again, unless the mark that takes them names their handover.
-class FeedHandoverTest {
+class FeedTransferTest {
     private static final SlotSet SLOTS = SlotSet.parse("5000-5100");
 
     /// {@return the states of the feed in a node's append-only files}

@@ -22,7 +22,7 @@ import java.util.Set;
 /// Writes continue meanwhile; only the failover itself pauses them, for the moment in which the replica takes over.
 ///
 /// Thread: the node's loop.
-public final class HandOver {
+public final class ShutdownFailoverRules {
     /// How long to wait for a replica that is in sync. One that is in sync says so at once; on the cluster bus that
     /// takes a heartbeat or two.
     public static final long SYNC_MS_MAX = 2500;
@@ -119,7 +119,10 @@ public final class HandOver {
         // The preferred replicas get the first half of the time to catch up.
         int priorityMax =
                 steadyMs < limitMs - SYNC_MS_MAX / 2
-                        ? candidates.stream().mapToInt(HandOver::priority).min().orElse(0)
+                        ? candidates.stream()
+                                .mapToInt(ShutdownFailoverRules::priority)
+                                .min()
+                                .orElse(0)
                         : Integer.MAX_VALUE;
         for (NodeView node : candidates) {
             long reached = reached(node, replicas);
