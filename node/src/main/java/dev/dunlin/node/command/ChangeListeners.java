@@ -10,7 +10,7 @@ import dev.dunlin.node.lossless.UncommittedKeys;
 import dev.dunlin.node.tracking.Tracker;
 import dev.dunlin.node.tracking.Tracking;
 import dev.dunlin.store.keyspace.Database;
-import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.keyspace.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -265,7 +265,7 @@ public final class ChangeListeners {
         if (events.tellsOverwrites()) {
             boolean exists = ref != CommandContext.MISSING;
             existingKey = exists ? argument : 0;
-            existingType = exists ? ValueKind.typeName(ctx.entry(ref)) : "";
+            existingType = exists ? ValueType.typeName(ctx.entry(ref)) : "";
         }
     }
 
@@ -316,7 +316,7 @@ public final class ChangeListeners {
                         args.bytes(argument),
                         args.hash(argument));
         if (ref != CommandContext.MISSING
-                && !ValueKind.typeName(ctx.entry(ref)).equals(existingType)) {
+                && !ValueType.typeName(ctx.entry(ref)).equals(existingType)) {
             tell(KeyEvents.TYPE_CHANGED, db, args, argument);
         }
     }

@@ -10,7 +10,7 @@ import dev.dunlin.node.command.SliceStep;
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
 import dev.dunlin.node.replication.DataFormat;
-import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.keyspace.ValueType;
 import dev.dunlin.store.offheap.Entry;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -325,16 +325,15 @@ final class SlotCopy {
             return;
         }
         long entry = context.entry(ref);
-        int kind = Entry.kind(entry);
-        if (!ValueKind.isString(kind)
-                && !ValueKind.isHash(kind)
-                && !ValueKind.isList(kind)
-                && !ValueKind.isSet(kind)
-                && !ValueKind.isSortedSet(kind)
-                && !ValueKind.isStream(kind)) {
+        boolean readable =
+                switch (ValueType.of(Entry.kind(entry))) {
+                    case STRING, HASH, LIST, SET, SORTED_SET, STREAM -> true;
+                    case ARRAY, SKETCH, VECTOR_SET -> false;
+                };
+        if (!readable) {
             rules.fail(
                     "A key of type "
-                            + ValueKind.typeName(entry)
+                            + ValueType.typeName(entry)
                             + " cannot migrate atomically to Redis; use clusterctl or redis-cli --cluster reshard"
                             + TargetLimit.naming(walk.name(ref)));
         }

@@ -3,8 +3,10 @@ package dev.dunlin.node.migration;
 
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.store.keyspace.TimedHash;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.keyspace.ValueObserver;
+import dev.dunlin.store.keyspace.ValueType;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.value.Values;
 import java.util.ArrayDeque;
@@ -66,36 +68,32 @@ abstract sealed class ValueCopy implements ValueObserver
 
     /// {@return a copy of an entry's value, or null if no commands can build that value}
     static @Nullable ValueCopy of(CommandContext context, int ref, ChangeBudget budget) {
-        return switch (Entry.kind(context.entry(ref))) {
-            case ValueKind.STRING, ValueKind.STRING_RAW -> new StringCopy(context, budget);
-            case ValueKind.HASH_TABLE,
-                    ValueKind.HASH_TABLE_TIMED,
-                    ValueKind.SET_TABLE,
-                    ValueKind.ZSET_TREE ->
-                    new TableCopy(context, budget);
-            case ValueKind.LIST_QUICKLIST -> new ListCopy(context, budget);
-            case ValueKind.ARRAY -> new ArrayCopy(context, budget);
-            case ValueKind.STREAM ->
+        int kind = Entry.kind(context.entry(ref));
+        return switch (ValueType.of(kind)) {
+            case STRING -> new StringCopy(context, budget);
+            case HASH, SET, SORTED_SET ->
+                    ValueKind.hasTable(kind) ? new TableCopy(context, budget) : null;
+            case LIST -> ValueKind.hasChain(kind) ? new ListCopy(context, budget) : null;
+            case ARRAY -> new ArrayCopy(context, budget);
+            case STREAM ->
                     StreamCopy.ofStream(context, budget, context.values().streams().open(ref));
-            default -> null;
+            case SKETCH, VECTOR_SET -> null;
         };
     }
 
     /// {@return what [SliceOperation#LENGTH] compares} It is -1 for a hash whose fields may expire at other instants on the target.
     static long length(CommandContext context, int ref) {
         Values values = context.values();
-        return switch (Entry.kind(context.entry(ref))) {
-            case ValueKind.STRING, ValueKind.STRING_RAW -> Entry.valueBytes(context.entry(ref));
-            case ValueKind.HASH_LISTPACK, ValueKind.HASH_TABLE -> values.hashes().open(ref).count();
-            case ValueKind.SET_INTSET, ValueKind.SET_LISTPACK, ValueKind.SET_TABLE ->
-                    values.sets().open(ref).count();
-            case ValueKind.ZSET_LISTPACK, ValueKind.ZSET_TREE ->
-                    values.sortedSets().open(ref).count();
-            case ValueKind.LIST_LISTPACK, ValueKind.LIST_QUICKLIST ->
-                    values.lists().open(ref).count();
-            case ValueKind.ARRAY -> values.arrays().open(ref).count();
-            case ValueKind.STREAM -> values.streams().open(ref).length();
-            default -> -1;
+        int kind = Entry.kind(context.entry(ref));
+        return switch (ValueType.of(kind)) {
+            case STRING -> Entry.valueBytes(context.entry(ref));
+            case HASH -> TimedHash.is(kind) ? -1 : values.hashes().open(ref).count();
+            case SET -> values.sets().open(ref).count();
+            case SORTED_SET -> values.sortedSets().open(ref).count();
+            case LIST -> values.lists().open(ref).count();
+            case ARRAY -> values.arrays().open(ref).count();
+            case STREAM -> values.streams().open(ref).length();
+            case SKETCH, VECTOR_SET -> -1;
         };
     }
 

@@ -6,7 +6,6 @@ import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.offheap.HashIndex;
-import dev.dunlin.store.offheap.NodeChain;
 import dev.dunlin.store.offheap.RefList;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
@@ -587,24 +586,7 @@ public final class Database {
 
     private void freeEntry(int ref) {
         long entry = allocator.address(ref);
-        long value = Entry.value(entry);
-        switch (Entry.kind(entry)) {
-            case ValueKind.HASH_TABLE, ValueKind.SET_TABLE, ValueKind.VECTOR_SET ->
-                    keyspace.dropTable(Memory.getInt(value));
-            case ValueKind.ZSET_TREE -> {
-                keyspace.dropTable(Memory.getInt(value));
-                keyspace.dropScores(Memory.getInt(value + Integer.BYTES));
-            }
-            case ValueKind.LIST_QUICKLIST ->
-                    keyspace.dropChain(NodeChain.first(value), NodeChain.nodes(value));
-            case ValueKind.STREAM -> keyspace.dropStream(value);
-            case ValueKind.ARRAY -> keyspace.dropArray(value);
-            case ValueKind.HASH_TABLE_TIMED -> {
-                keyspace.dropTable(Memory.getInt(value));
-                keyspace.dropHeap(TimedHash.heap(entry));
-            }
-            default -> {}
-        }
+        ValueType.parts(Entry.kind(entry)).free.accept(keyspace, Entry.value(entry));
         keyspace.dropEntry(ref);
     }
 }

@@ -185,7 +185,7 @@ public final class Defragmenter {
             entryMoves++;
         }
         long entry = allocator.address(moved);
-        if (ValueMover.hasParts(Entry.kind(entry))) {
+        if (ValueType.parts(Entry.kind(entry)) != ValueParts.NONE) {
             visitParts(moved, entry);
         }
         if (hits() > hitsBefore) {
@@ -196,8 +196,8 @@ public final class Defragmenter {
 
     private void visitParts(int ref, long entry) {
         values.moveRoots(entry);
-        var progress = new ValueMover.Progress(Entry.kind(entry));
-        if (values.parts(entry) <= SMALL_PARTS_MAX) {
+        var progress = new ValueMover.Progress();
+        if (ValueType.parts(Entry.kind(entry)).count(keyspace, entry) <= SMALL_PARTS_MAX) {
             while (!values.advance(entry, progress)) {
                 // Until the whole value has been looked at.
             }

@@ -374,7 +374,8 @@ public final class Keyspace implements AutoCloseable {
     }
 
     /// Frees a value's own table, or leaves it to a running snapshot that still needs it.
-    void dropTable(int root) {
+    void dropTable(long value) {
+        int root = Memory.getInt(value);
         SnapshotHook hook = snapshot;
         if (hook == null || !hook.keepsTable(root)) {
             reclaimer.add(root, allocator::free);
@@ -425,7 +426,7 @@ public final class Keyspace implements AutoCloseable {
 
     /// Frees what an array refers to. Nodes that a running snapshot still needs are freed when it unpins them.
     public void dropArray(long array) {
-        dropChain(NodeChain.first(array), NodeChain.nodes(array));
+        dropNodes(array);
         dropTree(idTrees, ArrayLayout.index(array));
         redis88Data.add(-1);
     }
@@ -434,7 +435,7 @@ public final class Keyspace implements AutoCloseable {
     ///
     /// @param stream the address of the value
     void dropStream(long stream) {
-        dropChain(NodeChain.first(stream), NodeChain.nodes(stream));
+        dropNodes(stream);
         streamCuts.disposeGroups(
                 StreamLayout.groups(stream),
                 StreamGarbage.ofStream(
@@ -445,9 +446,19 @@ public final class Keyspace implements AutoCloseable {
         }
     }
 
-    /// Frees a value's own heap.
-    void dropHeap(int heap) {
+    void dropTimedTable(long value) {
+        dropTable(value);
+        int heap = Memory.getInt(value + Integer.BYTES);
         reclaimer.add(chunks -> fieldHeaps.free(heap, chunks));
+    }
+
+    void dropScoredTable(long value) {
+        dropTable(value);
+        dropScores(Memory.getInt(value + Integer.BYTES));
+    }
+
+    void dropNodes(long header) {
+        dropChain(NodeChain.first(header), NodeChain.nodes(header));
     }
 
     void dropSlot(int database, int slot, int root, IntConsumer freeEntry) {

@@ -4,12 +4,11 @@ package dev.dunlin.store.keyspace;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.sketch.SketchType;
 import dev.dunlin.store.offheap.Entry;
-import java.util.Arrays;
-import java.util.stream.Stream;
 
 /// Type and encoding of a value, in the five bits that an entry has for them.
 ///
 /// These are plain ints and not an enum, because every command on the hot path compares them.
+/// Each belongs to one [ValueType].
 public final class ValueKind {
     /// A string; whether it counts as `int`, `embstr` or `raw` follows from its bytes.
     public static final int STRING = 0;
@@ -62,27 +61,6 @@ public final class ValueKind {
     /// An array: [ArrayLayout].
     public static final int ARRAY = 16;
 
-    /// By kind; [SketchType] knows the names of those that approximate.
-    private static final String[] TYPE_NAMES = {
-        "string",
-        "string",
-        "hash",
-        "hash",
-        "list",
-        "list",
-        "set",
-        "set",
-        "set",
-        "zset",
-        "zset",
-        "stream",
-        "hash",
-        "hash",
-        "",
-        "vectorset",
-        "array"
-    };
-
     private ValueKind() {}
 
     public static boolean isString(int kind) {
@@ -115,29 +93,12 @@ public final class ValueKind {
 
     /// {@return whether the value begins with the header of a chain of nodes}
     public static boolean hasChain(int kind) {
-        return kind == LIST_QUICKLIST || kind == STREAM || kind == ARRAY;
+        return ValueType.parts(kind).shape == ValueParts.Shape.CHAIN;
     }
 
     /// {@return whether the value begins with the reference of a table}
     public static boolean hasTable(int kind) {
-        return switch (kind) {
-            case HASH_TABLE, HASH_TABLE_TIMED, SET_TABLE, ZSET_TREE, VECTOR_SET -> true;
-            default -> false;
-        };
-    }
-
-    /// {@return whether there is a type with this name, in lower or upper case}
-    public static boolean isTypeName(String name) {
-        return Stream.concat(
-                        Arrays.stream(TYPE_NAMES),
-                        Arrays.stream(SketchType.values()).map(SketchType::typeName))
-                .anyMatch(name::equalsIgnoreCase);
-    }
-
-    /// {@return the name of an entry's type, as TYPE returns it and SCAN accepts it}
-    public static String typeName(long entry) {
-        int kind = Entry.kind(entry);
-        return kind == SKETCH ? sketchType(entry).typeName() : TYPE_NAMES[kind];
+        return ValueType.parts(kind).shape == ValueParts.Shape.TABLE;
     }
 
     /// {@return the type of an entry whose kind is [#SKETCH]}

@@ -14,31 +14,12 @@ import java.util.function.IntUnaryOperator;
 /// Moves the parts of one value out of slabs that are being emptied (the elements of its table, the nodes of its chain or tree)
 /// and updates everything that refers to them.
 ///
-/// ```
-/// hash, set      table                     sorted set    table, then tree
-/// vector set     table
-/// timed hash     table, then heap          stream        chain, then tree
-/// list           chain                     array         chain, then tree
-/// ```
-///
 /// Thread: owned by the node's loop.
 final class ValueMover {
     /// How much of a value has been processed.
     static final class Progress {
-        private enum Phase {
-            TABLE,
-            CHAIN,
-            TREE,
-            HEAP,
-            DONE
-        }
-
-        private Phase phase;
+        private boolean inIndex;
         private long cursor;
-
-        Progress(int kind) {
-            phase = ValueKind.hasChain(kind) ? Phase.CHAIN : Phase.TABLE;
-        }
     }
 
     /// How many nodes, or chunks of a heap, are looked at in one step.
@@ -52,7 +33,7 @@ final class ValueMover {
     private final Allocator allocator;
     private final HashIndex index;
     private final NodeChain chains;
-    private final IntUnaryOperator moveElement = this::moveElement;
+    private final IntUnaryOperator movePart = this::movePart;
 
     /// The entry whose elements are being visited.
     private long owner;
@@ -77,43 +58,18 @@ final class ValueMover {
         return moves;
     }
 
-    /// {@return whether a value of this kind consists of more than its entry}
-    static boolean hasParts(int kind) {
-        return switch (kind) {
-            case ValueKind.HASH_TABLE,
-                    ValueKind.HASH_TABLE_TIMED,
-                    ValueKind.SET_TABLE,
-                    ValueKind.VECTOR_SET,
-                    ValueKind.ZSET_TREE ->
-                    true;
-            default -> ValueKind.hasChain(kind);
-        };
-    }
-
-    /// {@return how many elements or nodes a value has}
-    int parts(long entry) {
-        long value = Entry.value(entry);
-        return ValueKind.hasChain(Entry.kind(entry))
-                ? NodeChain.nodes(value)
-                : index.size(Memory.getInt(value));
-    }
-
     /// Moves the blocks that the entry itself refers to. They stay while a snapshot is running, because it identifies a value's
     /// table by its root.
     void moveRoots(long entry) {
         if (keyspace.isSnapshotRunning()) {
             return;
         }
-        long value = Entry.value(entry);
-        switch (Entry.kind(entry)) {
-            case ValueKind.HASH_TABLE, ValueKind.SET_TABLE, ValueKind.VECTOR_SET -> moveRoot(value);
-            case ValueKind.HASH_TABLE_TIMED, ValueKind.ZSET_TREE -> {
-                moveRoot(value);
-                moveRoot(value + Integer.BYTES);
-            }
-            case ValueKind.STREAM -> moveRoot(value + StreamLayout.INDEX);
-            case ValueKind.ARRAY -> moveRoot(value + ArrayLayout.INDEX);
-            default -> {}
+        ValueParts parts = ValueType.parts(Entry.kind(entry));
+        if (parts.shape == ValueParts.Shape.TABLE) {
+            moveRoot(Entry.value(entry));
+        }
+        if (parts.index != ValueParts.Index.NONE) {
+            moveRoot(Entry.value(entry) + parts.indexOffset);
         }
     }
 
@@ -130,59 +86,71 @@ final class ValueMover {
     ///
     /// @return whether the value is done
     boolean advance(long entry, Progress progress) {
-        int kind = Entry.kind(entry);
+        ValueParts parts = ValueType.parts(Entry.kind(entry));
+        owner = entry;
+        if (progress.inIndex) {
+            progress.cursor = moveIndex(parts, progress.cursor);
+            return progress.cursor == 0;
+        }
         long value = Entry.value(entry);
         progress.cursor =
-                switch (progress.phase) {
-                    case TABLE -> {
-                        owner = entry;
-                        yield index.relocate(Memory.getInt(value), progress.cursor, moveElement);
-                    }
-                    case CHAIN -> moveNodes(kind, value, progress.cursor);
-                    case TREE -> moveTree(kind, value, progress.cursor);
-                    case HEAP -> moveHeap(entry, progress.cursor);
-                    case DONE -> 0;
+                switch (parts.shape) {
+                    case NONE -> 0;
+                    case TABLE -> index.relocate(Memory.getInt(value), progress.cursor, movePart);
+                    case CHAIN -> moveNodes(value, progress.cursor);
                 };
-        if (progress.cursor == 0) {
-            progress.phase = next(progress.phase, kind);
-        }
-        return progress.phase == Progress.Phase.DONE;
+        progress.inIndex = progress.cursor == 0;
+        return progress.inIndex && parts.index == ValueParts.Index.NONE;
     }
 
-    private static Progress.Phase next(Progress.Phase phase, int kind) {
-        boolean first = phase == Progress.Phase.TABLE || phase == Progress.Phase.CHAIN;
-        if (first
-                && (kind == ValueKind.ZSET_TREE
-                        || kind == ValueKind.STREAM
-                        || kind == ValueKind.ARRAY)) {
-            return Progress.Phase.TREE;
-        }
-        return first && kind == ValueKind.HASH_TABLE_TIMED
-                ? Progress.Phase.HEAP
-                : Progress.Phase.DONE;
-    }
-
-    private int moveElement(int ref) {
+    /// {@return the element or node, which may have moved}
+    private int movePart(int ref) {
         visits++;
         if (!allocator.isLeaving(ref)) {
             return ref;
         }
-        int kind = Entry.kind(owner);
-        if (kind == ValueKind.VECTOR_SET && VectorLayout.isLoading(Entry.value(owner))) {
+        int moved =
+                switch (ValueType.parts(Entry.kind(owner))) {
+                    case NONE, TABLE -> allocator.move(ref);
+                    case VECTOR_TABLE -> moveVector(ref);
+                    case TIMED_TABLE -> moveTimed(ref);
+                    case SCORED_TABLE -> moveScored(ref);
+                    case CHAIN -> chains.relocate(Entry.value(owner), ref);
+                    case STREAM ->
+                            moveIndexed(
+                                    ref,
+                                    StreamLayout.nodeMs(chains.content(ref)),
+                                    StreamLayout.nodeSeq(chains.content(ref)));
+                    case ARRAY -> moveIndexed(ref, ArrayLayout.firstIndex(chains.content(ref)), 0);
+                };
+        moves += moved == ref ? 0 : 1;
+        return moved;
+    }
+
+    private int moveVector(int ref) {
+        if (VectorLayout.isLoading(Entry.value(owner))) {
             return ref;
         }
-        moves++;
-        if (kind == ValueKind.ZSET_TREE) {
-            return moveScored(ref);
-        }
+        int moved = allocator.move(ref);
+        VectorLayout.moved(allocator, Entry.value(owner), ref, moved);
+        return moved;
+    }
+
+    private int moveTimed(int ref) {
         int moved = allocator.move(ref);
         long element = allocator.address(moved);
-        if (kind == ValueKind.VECTOR_SET) {
-            VectorLayout.moved(allocator, Entry.value(owner), ref, moved);
-        }
-        if (kind == ValueKind.HASH_TABLE_TIMED && Entry.expires(element)) {
+        if (Entry.expires(element)) {
             keyspace.fieldHeaps()
                     .replace(TimedHash.heap(owner), Entry.expiryPosition(element), moved);
+        }
+        return moved;
+    }
+
+    private int moveIndexed(int node, long high, long low) {
+        int moved = chains.relocate(Entry.value(owner), node);
+        if (moved != node) {
+            int tree = ValueType.parts(Entry.kind(owner)).indexRoot(owner);
+            keyspace.idTrees().replace(tree, high, low, moved);
         }
         return moved;
     }
@@ -208,7 +176,7 @@ final class ValueMover {
     }
 
     /// {@return how many nodes have been passed so far, or 0 when the chain is done}
-    private long moveNodes(int kind, long header, long passed) {
+    private long moveNodes(long header, long passed) {
         int node = NodeChain.first(header);
         for (long i = 0; i < passed && node != Allocator.NULL; i++) {
             node = chains.next(node);
@@ -216,51 +184,28 @@ final class ValueMover {
         visits += passed / 8;
         long done = passed;
         for (int i = 0; i < PARTS && node != Allocator.NULL; i++) {
-            int moved = chains.relocate(header, node);
-            visits++;
-            if (moved != node) {
-                moves++;
-                if (kind == ValueKind.STREAM) {
-                    long content = chains.content(moved);
-                    keyspace.idTrees()
-                            .replace(
-                                    StreamLayout.index(header),
-                                    StreamLayout.nodeMs(content),
-                                    StreamLayout.nodeSeq(content),
-                                    moved);
-                } else if (kind == ValueKind.ARRAY) {
-                    keyspace.idTrees()
-                            .replace(
-                                    ArrayLayout.index(header),
-                                    ArrayLayout.firstIndex(chains.content(moved)),
-                                    0,
-                                    moved);
-                }
-            }
-            node = chains.next(moved);
+            node = chains.next(movePart(node));
             done++;
         }
         return node == Allocator.NULL || done >= NODES_MAX ? 0 : done;
     }
 
-    private long moveTree(int kind, long value, long passed) {
-        OrderedTree trees = kind == ValueKind.ZSET_TREE ? keyspace.scores() : keyspace.idTrees();
-        int tree =
-                switch (kind) {
-                    case ValueKind.STREAM -> StreamLayout.index(value);
-                    case ValueKind.ARRAY -> ArrayLayout.index(value);
-                    default -> Memory.getInt(value + Integer.BYTES);
-                };
+    private long moveIndex(ValueParts parts, long passed) {
         visits++;
+        int root = parts.indexRoot(owner);
+        return switch (parts.index) {
+            case NONE -> 0;
+            case HEAP -> keyspace.fieldHeaps().relocate(root, (int) passed, PARTS);
+            case SCORES -> moveTree(keyspace.scores(), root, passed);
+            case IDS -> moveTree(keyspace.idTrees(), root, passed);
+        };
+    }
+
+    private static long moveTree(OrderedTree trees, int tree, long passed) {
         if (passed >= trees.size(tree)) {
             return 0;
         }
         long next = trees.relocate(tree, passed);
         return next < trees.size(tree) ? next : 0;
-    }
-
-    private long moveHeap(long entry, long part) {
-        visits++;
-        return keyspace.fieldHeaps().relocate(TimedHash.heap(entry), (int) part, PARTS);
     }
 }

@@ -16,11 +16,12 @@ import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.args.Reach;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.node.type.TypeMethods;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.TimedHash;
-import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.keyspace.ValueParts;
+import dev.dunlin.store.keyspace.ValueType;
 import dev.dunlin.store.offheap.Entry;
-import dev.dunlin.store.value.collection.HashValue;
 import java.util.List;
 
 /// DEL, EXISTS, RENAME, COPY and the other commands about keys of any type, except for their expiry, iteration and internals.
@@ -92,7 +93,7 @@ public final class KeyCommands {
 
     private static void type(CommandContext ctx, Args args, ReplyWriter reply) {
         int ref = ctx.peek(args, 1);
-        reply.simple(ref == CommandContext.MISSING ? "none" : ValueKind.typeName(ctx.entry(ref)));
+        reply.simple(ref == CommandContext.MISSING ? "none" : ValueType.typeName(ctx.entry(ref)));
     }
 
     private static void rename(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -222,27 +223,9 @@ public final class KeyCommands {
                         kind,
                         Entry.valueBytes(entry),
                         Entry.expires(entry) ? Entry.expireAtMs(entry) : Database.NO_EXPIRY);
-        long value = Entry.value(ctx.entry(copied));
-        switch (kind) {
-            case ValueKind.HASH_TABLE ->
-                    Memory.putInt(value, ctx.values().hashes().open(ref).copyTable());
-            case ValueKind.HASH_TABLE_TIMED -> {
-                HashValue hash = ctx.values().hashes().open(ref);
-                int table = hash.copyTable();
-                Memory.putInt(value, table);
-                TimedHash.heap(ctx.entry(copied), hash.newHeap(table));
-            }
-            case ValueKind.SET_TABLE ->
-                    Memory.putInt(value, ctx.values().sets().open(ref).copyTable());
-            case ValueKind.LIST_QUICKLIST -> ctx.values().lists().open(ref).copyTo(copied);
-            case ValueKind.ZSET_TREE -> ctx.values().sortedSets().open(ref).copyTo(value);
-            case ValueKind.STREAM -> ctx.values().streams().open(ref).copyTo(copied);
-            case ValueKind.ARRAY -> ctx.values().arrays().open(ref).copyTo(value);
-            case ValueKind.VECTOR_SET -> {
-                Memory.copy(Entry.value(entry), value, Entry.valueBytes(entry));
-                ctx.values().vectorSets().open(ref).copyTo(copied);
-            }
-            default -> Memory.copy(Entry.value(entry), value, Entry.valueBytes(entry));
+        Memory.copy(Entry.value(entry), Entry.value(ctx.entry(copied)), Entry.valueBytes(entry));
+        if (ValueType.parts(kind) != ValueParts.NONE) {
+            TypeMethods.of(kind).copyParts(ctx.values(), ref, copied, ctx.entry(copied));
         }
         if (TimedHash.is(kind)) {
             target.addTimed(copied, TimedHash.dueMs(entry));

@@ -16,8 +16,8 @@ import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.AccessStamp;
+import dev.dunlin.store.keyspace.ValueType;
 import dev.dunlin.store.offheap.Entry;
-import dev.dunlin.store.value.encoding.EncodingName;
 import java.util.List;
 
 /// OBJECT: how a value is stored.
@@ -67,7 +67,7 @@ public final class ObjectCommands {
         if (ref == CommandContext.MISSING) {
             reply.nil();
         } else {
-            reply.bulk(EncodingName.of(ctx.entry(ref)));
+            reply.bulk(ValueType.encodingName(ctx.entry(ref)));
         }
     }
 
@@ -108,7 +108,7 @@ public final class ObjectCommands {
         }
         long entry = ctx.entry(ref);
         boolean shared = false;
-        if (EncodingName.isInteger(entry)) {
+        if (ValueType.encodingName(entry).equals("int")) {
             long value = Decimal.parseLong(Entry.value(entry), Entry.valueBytes(entry));
             shared = value >= 0 && value < SHARED_INTEGERS;
         }

@@ -17,8 +17,8 @@ import dev.dunlin.node.command.docs.HelpText;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.store.keyspace.ValueType;
 import dev.dunlin.store.offheap.Entry;
-import dev.dunlin.store.value.encoding.EncodingName;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.Locale;
@@ -224,7 +224,7 @@ public final class DebugCommands {
                 "Value at:0x%x refcount:1 encoding:%s serializedlength:%d lru:%d lru_seconds_idle:%d"
                         .formatted(
                                 entry,
-                                EncodingName.of(entry),
+                                ValueType.encodingName(entry),
                                 serialized,
                                 Entry.access(entry),
                                 ctx.keyspace().access().idleSeconds(Entry.access(entry))));

@@ -21,6 +21,7 @@ import dev.dunlin.node.observe.MemoryReport;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.ValueParts;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -119,7 +120,7 @@ public final class MemoryCommands {
             field(
                     reply,
                     "overhead.hashtable.main",
-                    database.size() * KeyMemory.INDEX_BYTES_PER_ENTRY);
+                    database.size() * ValueParts.INDEX_BYTES_PER_ENTRY);
             field(
                     reply,
                     "overhead.hashtable.expires",

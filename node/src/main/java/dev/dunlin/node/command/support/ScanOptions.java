@@ -8,7 +8,7 @@ import dev.dunlin.formats.codec.Glob;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.keyspace.ValueType;
 import dev.dunlin.store.offheap.Entry;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,7 @@ public record ScanOptions(
                 pattern = new Glob(args.copy(++i));
             } else if (hasValue && takesType && args.is(i, "type")) {
                 type = args.text(++i).toLowerCase(Locale.ROOT);
-                if (ofCluster && !ValueKind.isTypeName(type)) {
+                if (ofCluster && !ValueType.isTypeName(type)) {
                     throw new CommandException(
                             RespError.ofBytes(
                                     "ERR unknown type name '"
@@ -83,7 +83,7 @@ public record ScanOptions(
 
     public boolean accepts(long entry) {
         return acceptsName(Entry.key(entry), Entry.keyBytes(entry))
-                && (type == null || type.equalsIgnoreCase(ValueKind.typeName(entry)));
+                && (type == null || type.equalsIgnoreCase(ValueType.typeName(entry)));
     }
 
     public boolean acceptsName(long address, int bytes) {

@@ -447,13 +447,8 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         if (table != Allocator.NULL) {
             if (mayWait || isLarge(table)) {
                 var value =
-                        new LargeTable(
-                                spill,
-                                atCut,
-                                Entry.kind(entry),
-                                file.elementForm(entry),
-                                table,
-                                index.size(table));
+                        new LargeTable(spill, atCut, Entry.kind(entry), table, index.size(table));
+
                 byTable.put(table, value);
                 enqueue(value, entry);
                 return;

@@ -3,10 +3,8 @@ package dev.dunlin.node.persistence.snapshot;
 
 import dev.dunlin.formats.memory.MappedBuffer;
 import dev.dunlin.formats.rdb.RdbEncoder;
-import dev.dunlin.formats.rdb.SketchRecord;
-import dev.dunlin.formats.sketch.SketchType;
+import dev.dunlin.node.type.TypeMethods;
 import dev.dunlin.store.keyspace.Keyspace;
-import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
@@ -58,29 +56,21 @@ final class LargeBlob extends LargeValue {
         this.ref = ref;
     }
 
-    /// {@return whether an entry is written this way} A t-digest has only short fields.
+    /// {@return whether an entry is written this way}
     static boolean suits(long entry) {
         return Entry.valueBytes(entry) >= BYTES_MIN
-                && (ValueKind.isString(Entry.kind(entry))
-                        || (Entry.kind(entry) == ValueKind.SKETCH
-                                && ValueKind.sketchType(entry) != SketchType.T_DIGEST));
+                && TypeMethods.of(Entry.kind(entry)) instanceof TypeMethods.Inline type
+                && type.writesInPieces(entry);
     }
 
     /// Splits the value into pieces.
-    void split(RdbEncoder values) {
-        int bytes = Entry.valueBytes(keyspace.allocator().address(ref));
-        spill.expectValue(bytes);
+    void split(EntryWriter entries, RdbEncoder values) {
+        long entry = keyspace.allocator().address(ref);
+        spill.expectValue(Entry.valueBytes(entry));
         ByteBuf encoded = MappedBuffer.longest();
         try {
-            if (kind == ValueKind.SKETCH) {
-                SketchRecord.write(
-                        values,
-                        encoded,
-                        value(),
-                        (address, length) -> addString(values, encoded, address, length));
-            } else {
-                addString(values, encoded, value(), bytes);
-            }
+            entries.inPieces(
+                    values, encoded, entry, (at, bytes) -> addString(values, encoded, at, bytes));
             addEncoded(encoded);
         } finally {
             encoded.release();

@@ -17,19 +17,15 @@ final class LargeTable extends LargeValue {
     /// Old states of elements that have changed since.
     final HeldBytes early;
 
-    final long elementForm;
-
     boolean scanned;
     long cursor;
 
     private int root;
     private boolean owned;
 
-    /// @param elementForm see [EntryWriter#elementForm]
-    LargeTable(Spill spill, int database, int kind, long elementForm, int root, int count) {
+    LargeTable(Spill spill, int database, int kind, int root, int count) {
         super(spill, database, kind, count);
         this.early = new HeldBytes(spill);
-        this.elementForm = elementForm;
         this.root = root;
     }
 

@@ -17,6 +17,9 @@ abstract sealed class LargeValue permits LargeTable, LargeChain, LargeBlob {
     /// The encoded head: key, expiry, type and count.
     final HeldBytes head;
 
+    /// See [EntryWriter#elementForm]. It is set with the head.
+    long elementForm;
+
     int written;
 
     LargeValue(Spill spill, int database, int kind, int count) {

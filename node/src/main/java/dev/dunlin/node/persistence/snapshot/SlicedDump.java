@@ -11,6 +11,8 @@ import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.StreamLayout;
 import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.keyspace.ValueParts;
+import dev.dunlin.store.keyspace.ValueType;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.offheap.NodeChain;
@@ -150,13 +152,8 @@ public final class SlicedDump {
     }
 
     private int size(long entry) {
-        int table = EntryWriter.table(entry);
-        if (table != Allocator.NULL) {
-            return keyspace.index().size(table);
-        }
-        return EntryWriter.isChain(entry)
-                ? NodeChain.nodes(Entry.value(entry))
-                : Entry.valueBytes(entry);
+        ValueParts parts = ValueType.parts(Entry.kind(entry));
+        return parts == ValueParts.NONE ? Entry.valueBytes(entry) : parts.count(keyspace, entry);
     }
 
     /// {@return whether the value still has the kind and size that it had at first}
@@ -225,7 +222,7 @@ public final class SlicedDump {
     }
 
     private void element(int ref) {
-        writer.element(encoder, out, kind, form, ref);
+        writer.part(encoder, out, kind, form, ref);
         work += ELEMENT_BYTES + Entry.bytes(keyspace.allocator().address(ref));
     }
 
@@ -257,7 +254,7 @@ public final class SlicedDump {
         // that search.
         long workMax = SLICE_BYTES + position * ELEMENT_BYTES;
         for (; node != Allocator.NULL && work < workMax; node = chains.next(node)) {
-            writer.node(encoder, out, kind, node);
+            writer.part(encoder, out, kind, form, node);
             work += chains.bytes(node);
             position++;
         }

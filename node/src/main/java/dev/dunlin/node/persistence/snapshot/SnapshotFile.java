@@ -118,7 +118,7 @@ final class SnapshotFile implements AutoCloseable {
     }
 
     void element(LargeTable value, int element) {
-        entries.element(
+        entries.part(
                 values,
                 out(entries.isLongElement(element)),
                 value.kind,
@@ -133,7 +133,7 @@ final class SnapshotFile implements AutoCloseable {
     }
 
     void node(LargeValue value, int node) {
-        entries.node(values, out(entries.isLongNode(node)), value.kind, node);
+        entries.part(values, out(entries.isLongNode(node)), value.kind, value.elementForm, node);
         value.written++;
     }
 
@@ -162,11 +162,6 @@ final class SnapshotFile implements AutoCloseable {
         }
     }
 
-    /// {@return see [EntryWriter#elementForm]}
-    long elementForm(long entry) {
-        return entries.elementForm(entry);
-    }
-
     // Data that has to wait
 
     void holdEntry(int atCut, int ref) {
@@ -186,9 +181,10 @@ final class SnapshotFile implements AutoCloseable {
         if (value instanceof LargeBlob blob) {
             entries.key(values, head, entry);
             value.head.written();
-            blob.split(values);
+            blob.split(entries, values);
             return;
         }
+        value.elementForm = entries.elementForm(entry);
         entries.head(values, head, entry);
         value.head.written();
         if (value instanceof LargeChain chain && EntryWriter.hasTail(entry)) {
@@ -199,7 +195,7 @@ final class SnapshotFile implements AutoCloseable {
     void holdElement(LargeTable value, int element) {
         boolean isLong = entries.isLongElement(element);
         ByteBuf out = value.early.out(isLong);
-        entries.element(values, out, value.kind, value.elementForm, element);
+        entries.part(values, out, value.kind, value.elementForm, element);
         value.written++;
         spill.expectValue(isLong ? out.readableBytes() : 0);
         value.early.written();

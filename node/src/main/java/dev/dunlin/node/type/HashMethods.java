@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.type;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.rdb.RdbType;
+import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.keyspace.TimedHash;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.value.Values;
+import dev.dunlin.store.value.collection.HashValue;
+import dev.dunlin.store.value.encoding.Pack;
+
+/// Hashes. Their [#partForm] is the earliest field expiry time, or [TimedHash#NEVER] if none is written.
+enum HashMethods implements TypeMethods {
+    INSTANCE;
+
+    private static final byte[] FIELD_EXPIRES = "!!hexpire!!".getBytes(US_ASCII);
+
+    @Override
+    public void digest(Values values, int ref, long entry, Digest digest) {
+        digest.mix(Digest.HASH);
+        HashValue hash = values.hashes().open(ref);
+        hash.forEach(pair -> {
+            Digest part = digest.part().mix(pair.fieldAddress(), pair.fieldBytes());
+            part.mix(pair.valueAddress(), pair.valueBytes());
+            if (pair.timeMs() != HashValue.NO_TIME) {
+                part.xor(FIELD_EXPIRES);
+            }
+            digest.xor(part);
+        });
+    }
+
+    @Override
+    public RdbType rdbType(Keyspace keyspace, DataFormat format, long entry) {
+        if (partForm(format, entry) != TimedHash.NEVER) {
+            return format == DataFormat.VALKEY ? RdbType.HASH_TIMED_VALKEY : RdbType.HASH_METADATA;
+        }
+        return Entry.kind(entry) == ValueKind.HASH_LISTPACK ? RdbType.HASH_LISTPACK : RdbType.HASH;
+    }
+
+    @Override
+    public long partForm(DataFormat format, long entry) {
+        boolean timed = format != DataFormat.COMMON && TimedHash.is(Entry.kind(entry));
+        return timed ? TimedHash.dueMs(entry) : TimedHash.NEVER;
+    }
+
+    @Override
+    public void write(RdbOutput to, long entry) {
+        long firstMs = partForm(to.format(), entry);
+        if (to.format() != DataFormat.VALKEY && firstMs != TimedHash.NEVER) {
+            to.out().writeLongLE(firstMs);
+        }
+        long value = Entry.value(entry);
+        if (Entry.kind(entry) == ValueKind.HASH_LISTPACK) {
+            to.encoder()
+                    .blob(to.out(), Pack.listpackBytes(value), at -> Pack.toListpack(value, at));
+        } else if (Entry.kind(entry) == ValueKind.HASH_LISTPACK_TIMED) {
+            timedPairs(to, firstMs, value + TimedHash.SMALL_HEADER_BYTES);
+        } else {
+            to.length(to.partCount(entry));
+        }
+    }
+
+    @Override
+    public void writePart(RdbOutput to, long form, int part) {
+        long element = to.address(part);
+        long timeMs = Entry.expires(element) ? Entry.expireAtMs(element) : HashValue.NO_TIME;
+        timeBefore(to, form, timeMs);
+        to.string(Entry.key(element), Entry.keyBytes(element));
+        to.string(Entry.value(element), Entry.valueBytes(element));
+        timeAfter(to, form, timeMs);
+    }
+
+    @Override
+    public void copyParts(Values values, int ref, int copyRef, long copyEntry) {
+        HashValue hash = values.hashes().open(ref);
+        int table = hash.copyTable();
+        Memory.putInt(Entry.value(copyEntry), table);
+        if (TimedHash.is(hash.kind())) {
+            TimedHash.heap(copyEntry, hash.newHeap(table));
+        }
+    }
+
+    private static void timedPairs(RdbOutput to, long firstMs, long pack) {
+        to.length(Pack.count(pack) / 3);
+        int field = Pack.first(pack);
+        while (!Pack.isEnd(pack, field)) {
+            int value = Pack.next(pack, field);
+            int time = Pack.next(pack, value);
+            long timeMs = Pack.integer(pack, time);
+            timeBefore(to, firstMs, timeMs);
+            to.packed(pack, field);
+            to.packed(pack, value);
+            timeAfter(to, firstMs, timeMs);
+            field = Pack.next(pack, time);
+        }
+    }
+
+    /// Writes when a field expires, where Redis has it: before the field, relative to the earliest
+    /// expiry time of the hash.
+    private static void timeBefore(RdbOutput to, long firstMs, long timeMs) {
+        if (to.format() != DataFormat.VALKEY && firstMs != TimedHash.NEVER) {
+            to.length(timeMs == HashValue.NO_TIME ? 0 : timeMs - firstMs + 1);
+        }
+    }
+
+    /// Writes when a field expires, where Valkey has it: after the value, with -1 for never.
+    private static void timeAfter(RdbOutput to, long firstMs, long timeMs) {
+        if (to.format() == DataFormat.VALKEY && firstMs != TimedHash.NEVER) {
+            to.out().writeLongLE(timeMs == HashValue.NO_TIME ? -1 : timeMs);
+        }
+    }
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.type;
+
+import dev.dunlin.formats.rdb.RdbType;
+import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.keyspace.StreamLayout;
+import dev.dunlin.store.offheap.Allocator;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.value.Values;
+import dev.dunlin.store.value.stream.StreamCursor;
+import dev.dunlin.store.value.stream.StreamId;
+import dev.dunlin.store.value.stream.StreamListpack;
+import dev.dunlin.store.value.stream.StreamNode;
+import dev.dunlin.store.value.stream.StreamValue;
+import java.util.function.LongConsumer;
+
+/// Streams. The snapshot's `StreamTail` writes the consumer groups, after the nodes.
+enum StreamMethods implements TypeMethods {
+    INSTANCE;
+
+    @Override
+    public void digest(Values values, int ref, long entry, Digest digest) {
+        digest.mix(Digest.STREAM);
+        StreamValue stream = values.streams().open(ref);
+        StreamCursor entries = stream.cursor();
+        entries.forward(stream.address(), new StreamId().setMin(), new StreamId().setMax());
+        while (entries.next()) {
+            digest.mix(
+                    Long.toUnsignedString(entries.ms())
+                            + "."
+                            + Long.toUnsignedString(entries.seq()));
+            for (long i = entries.fieldCount(); i > 0; i--) {
+                entries.nextField();
+                digest.mix(entries.fieldAddress(), entries.fieldBytes());
+                digest.mix(entries.valueAddress(), entries.valueBytes());
+            }
+        }
+    }
+
+    @Override
+    public RdbType rdbType(Keyspace keyspace, DataFormat format, long entry) {
+        // The oldest type that has all data, apart from active times and counts of idempotent ids.
+        int state = StreamLayout.idempotency(Entry.value(entry));
+        boolean newer =
+                StreamLayout.released(Entry.value(entry)) > 0
+                        || (state != Allocator.NULL
+                                && keyspace.idempotentIds().redis88Items(state) > 0);
+        return newer || format == DataFormat.REDIS_8_8 ? RdbType.STREAM_5 : RdbType.STREAM_2;
+    }
+
+    @Override
+    public void write(RdbOutput to, long entry) {
+        to.length(to.partCount(entry));
+    }
+
+    @Override
+    public void writePart(RdbOutput to, long form, int part) {
+        long content = to.keyspace().chains().content(part);
+        int bytes = to.keyspace().chains().bytes(part);
+        to.string(content, StreamNode.ID_BYTES);
+        LongConsumer listpack = target -> new StreamListpack().write(content, bytes, target);
+        to.encoder().blob(to.out(), StreamListpack.bytes(content), listpack);
+    }
+
+    @Override
+    public void copyParts(Values values, int ref, int copyRef, long copyEntry) {
+        values.streams().open(ref).copyTo(copyRef);
+    }
+
+    @Override
+    public long partBytes(Keyspace keyspace, Values values, int ref, long samples) {
+        return values.streams().open(ref).memoryBytes();
+    }
+}
