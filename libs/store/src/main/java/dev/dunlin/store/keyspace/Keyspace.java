@@ -12,6 +12,7 @@ import dev.dunlin.store.offheap.HashIndex;
 import dev.dunlin.store.offheap.NodeChain;
 import dev.dunlin.store.offheap.OrderedTree;
 import dev.dunlin.store.offheap.ScoreTree;
+import dev.dunlin.store.offheap.ScratchRegion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -36,6 +37,8 @@ public final class Keyspace implements AutoCloseable {
     private final Database[] databases;
     private final Database drafts;
     private final List<Integer> scratch = new ArrayList<>();
+    private final List<Runnable> closers = new ArrayList<>();
+    private final ScratchRegion outputScratch = new ScratchRegion(1L << 31);
     private final AccessStamp access = new AccessStamp();
     private final KeptTables kept;
     private final FunctionLibraries libraries = new FunctionLibraries();
@@ -173,6 +176,16 @@ public final class Keyspace implements AutoCloseable {
         int ref = allocator.allocate(bytes);
         scratch.add(ref);
         return allocator.address(ref);
+    }
+
+    /// {@return 2 GiB for the form that a value has in files} A snapshot may overwrite it at any change to a key.
+    public ScratchRegion outputScratch() {
+        return outputScratch;
+    }
+
+    /// Runs `closer` when the keyspace is closed. It is for memory that does not come from the allocator.
+    public void onClose(Runnable closer) {
+        closers.add(closer);
     }
 
     /// {@return bytes of native memory that data takes}
@@ -483,6 +496,8 @@ public final class Keyspace implements AutoCloseable {
         }
         scratch.forEach(allocator::free);
         scratch.clear();
+        closers.forEach(Runnable::run);
+        outputScratch.close();
         if (allocator instanceof DebugAllocator debug) {
             debug.checkNoLeaks();
         }

@@ -9,6 +9,8 @@ import dev.dunlin.store.value.collection.SetLimits;
 import dev.dunlin.store.value.collection.SetMember;
 import dev.dunlin.store.value.collection.SetValue;
 import dev.dunlin.store.value.collection.SortedSetValue;
+import dev.dunlin.store.value.json.JsonParser;
+import dev.dunlin.store.value.json.JsonValue;
 import dev.dunlin.store.value.sketch.BloomFilter;
 import dev.dunlin.store.value.sketch.CountMinSketch;
 import dev.dunlin.store.value.sketch.CuckooFilter;
@@ -43,6 +45,8 @@ public final class Values {
     private final TDigest tDigests;
     private final VectorSetValue vectorSets;
     private final VectorSetBuilder vectorSetBuilder;
+    private final JsonValue documents;
+    private final JsonParser jsonParser = new JsonParser();
 
     public Values(Keyspace keyspace) {
         this.hashes = new HashValue(keyspace);
@@ -64,6 +68,8 @@ public final class Values {
         this.tDigests = new TDigest(keyspace);
         this.vectorSets = new VectorSetValue(keyspace);
         this.vectorSetBuilder = new VectorSetBuilder(keyspace);
+        this.documents = new JsonValue(keyspace);
+        keyspace.onClose(jsonParser::close);
     }
 
     public HashValue hashes() {
@@ -129,6 +135,14 @@ public final class Values {
 
     public ArrayValue arrays() {
         return arrays;
+    }
+
+    public JsonValue documents() {
+        return documents;
+    }
+
+    public JsonParser jsonParser() {
+        return jsonParser;
     }
 
     public BloomFilter bloomFilters() {
