@@ -16,7 +16,10 @@ import java.util.Arrays;
 /// Thread: the node's loop.
 final class Comparisons {
     private enum Order {
-        LESS, EQUAL, GREATER, UNRELATED;
+        LESS,
+        EQUAL,
+        GREATER,
+        UNRELATED;
 
         static Order of(int difference) {
             return difference == 0 ? EQUAL : difference < 0 ? LESS : GREATER;
@@ -50,8 +53,10 @@ final class Comparisons {
             case GREATER -> order(left, right) == Order.GREATER;
             case LESS_OR_EQUAL -> isAtMost(left, right);
             case GREATER_OR_EQUAL -> isAtMost(right, left);
-            case REGEX, MATCH, SEARCH -> left.kind() == JsonKind.STRING && right.kind() == JsonKind.STRING
-                    && regexes.test(operator, utf8(right), utf8(left));
+            case REGEX, MATCH, SEARCH ->
+                    left.kind() == JsonKind.STRING
+                            && right.kind() == JsonKind.STRING
+                            && regexes.test(operator, utf8(right), utf8(left));
         };
     }
 
@@ -64,7 +69,9 @@ final class Comparisons {
             }
             return Value.scalar(JsonKind.INTEGER, codePoints);
         }
-        return isContainer(value) ? Value.scalar(JsonKind.INTEGER, document.size(value.node())) : Value.ABSENT;
+        return isContainer(value)
+                ? Value.scalar(JsonKind.INTEGER, document.size(value.node()))
+                : Value.ABSENT;
     }
 
     private boolean isAtMost(Value value, Value limit) {
@@ -87,7 +94,10 @@ final class Comparisons {
             return Order.UNRELATED;
         }
         return switch (kind) {
-            case NULL, BOOLEAN -> redisRules ? Order.of(Long.compare(left.bits(), right.bits())) : Order.equalIf(left.bits() == right.bits());
+            case NULL, BOOLEAN ->
+                    redisRules
+                            ? Order.of(Long.compare(left.bits(), right.bits()))
+                            : Order.equalIf(left.bits() == right.bits());
             case INTEGER, UNSIGNED, DOUBLE -> Order.of(compareNumbers(left, right));
             case STRING -> Order.of(Arrays.compareUnsigned(utf8(left), utf8(right)));
             case ARRAY, OBJECT -> Order.equalIf(haveEqualChildren(left.node(), right.node()));

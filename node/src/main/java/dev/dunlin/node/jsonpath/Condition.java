@@ -16,7 +16,12 @@ sealed interface Condition {
     record Comparison(Operand left, Operator operator, Operand right) implements Condition {}
 
     enum Operator {
-        EQUAL, NOT_EQUAL, LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL,
+        EQUAL,
+        NOT_EQUAL,
+        LESS,
+        LESS_OR_EQUAL,
+        GREATER,
+        GREATER_OR_EQUAL,
         /// Redis's `=~`.
         REGEX,
         /// The function `match`.

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// Thread: immutable.
 public final class JsonPath {
     /// The legacy path `.`, which commands use when they get none.
-    public static final JsonPath ROOT = new JsonPath(new Operand.Query(true, List.of()), true, true);
+    public static final JsonPath ROOT =
+            new JsonPath(new Operand.Query(true, List.of()), true, true);
 
     private final Operand.Query query;
     private final boolean legacy;

@@ -47,7 +47,8 @@ public final class JsonPaths {
 
     public JsonPath parse(long address, int bytes, boolean limited) {
         if (limited && bytes > PATH_BYTES_MAX) {
-            throw new JsonException("ERR the JSON path is longer than " + PATH_BYTES_MAX + " bytes");
+            throw new JsonException(
+                    "ERR the JSON path is longer than " + PATH_BYTES_MAX + " bytes");
         }
         if (bytes > CACHED_BYTES_MAX) {
             budget.requireHeap(HEAP_PER_BYTE * bytes);
@@ -70,7 +71,9 @@ public final class JsonPaths {
         byte[] text = new byte[bytes];
         Memory.copyOut(address, text, 0, bytes);
         try {
-            return new Cached(text, PathParser.parse(UTF_8.newDecoder().decode(ByteBuffer.wrap(text)).toString()));
+            return new Cached(
+                    text,
+                    PathParser.parse(UTF_8.newDecoder().decode(ByteBuffer.wrap(text)).toString()));
         } catch (CharacterCodingException _) {
             throw new JsonException("ERR invalid JSON path: expected UTF-8");
         }

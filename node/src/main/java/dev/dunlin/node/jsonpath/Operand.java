@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.jsonpath;
+
 import dev.dunlin.store.value.json.JsonDocument;
 import dev.dunlin.store.value.json.JsonKind;
 import java.util.List;
@@ -11,7 +12,10 @@ sealed interface Operand {
     /// @param singular whether all steps are [Step.Single]
     record Query(boolean absolute, List<Step> steps, boolean singular) implements Operand {
         Query(boolean absolute, List<Step> steps) {
-            this(absolute, List.copyOf(steps), steps.stream().allMatch(Step.Single.class::isInstance));
+            this(
+                    absolute,
+                    List.copyOf(steps),
+                    steps.stream().allMatch(Step.Single.class::isInstance));
         }
     }
 
@@ -29,7 +33,8 @@ sealed interface Operand {
     /// @param node a string or container of the document; otherwise [JsonDocument#NONE]
     /// @param utf8 a literal string
     @SuppressWarnings("ArrayRecordComponent") // Never changed or compared.
-    record Value(@Nullable JsonKind kind, long bits, int node, byte @Nullable [] utf8) implements Operand {
+    record Value(@Nullable JsonKind kind, long bits, int node, byte @Nullable [] utf8)
+            implements Operand {
         static final Value ABSENT = new Value(null, 0, JsonDocument.NONE, null);
 
         static Value scalar(JsonKind kind, long bits) {

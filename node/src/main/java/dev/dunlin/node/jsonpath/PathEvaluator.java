@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread: the node's loop.
 final class PathEvaluator {
     /// What a match takes at most while its list grows, and while a command sorts it.
-private static final long MATCH_HEAP_BYTES = 64;
+    private static final long MATCH_HEAP_BYTES = 64;
 
     private final WorkBudget budget;
     private final NodeStack stack;
@@ -48,7 +48,7 @@ private static final long MATCH_HEAP_BYTES = 64;
         comparisons.open(in, redisRules);
         try {
             pushAll(path.steps(), count, in.root());
-budget.requireHeap(MATCH_HEAP_BYTES * stack.count());
+            budget.requireHeap(MATCH_HEAP_BYTES * stack.count());
             for (int i = 0; i < stack.count(); i++) {
                 into.add(stack.node(i), stack.parent(i), stack.depth(i));
             }
@@ -116,8 +116,10 @@ budget.requireHeap(MATCH_HEAP_BYTES * stack.count());
                     stack.push(node, parent, depth);
                 }
             }
-            case Step.Union(List<Step> selectors) -> selectors.forEach(selector -> push(selector, node, parent, depth));
-            case Step.Descendants(boolean withScalars) -> pushTree(withScalars, node, parent, depth);
+            case Step.Union(List<Step> selectors) ->
+                    selectors.forEach(selector -> push(selector, node, parent, depth));
+            case Step.Descendants(boolean withScalars) ->
+                    pushTree(withScalars, node, parent, depth);
         }
     }
 
@@ -155,15 +157,25 @@ budget.requireHeap(MATCH_HEAP_BYTES * stack.count());
     }
 
     private static int bound(@Nullable Long given, int otherwise, int lowest, int size) {
-        return given == null ? otherwise : Math.clamp(given < 0 ? size + given : given, lowest, lowest + size);
+        return given == null
+                ? otherwise
+                : Math.clamp(given < 0 ? size + given : given, lowest, lowest + size);
     }
 
     private boolean holds(Condition condition, int node) {
         budget.spend(1);
         return switch (condition) {
             case Condition.Comparison(Operand left, Condition.Operator operator, Operand right) ->
-                    any(left, node, one -> any(right, node, other -> comparisons.holds(one, operator, other)));
-            case Condition.Exists(Operand operand) -> any(operand, node, value -> value.kind() != null);
+                    any(
+                            left,
+                            node,
+                            one ->
+                                    any(
+                                            right,
+                                            node,
+                                            other -> comparisons.holds(one, operator, other)));
+            case Condition.Exists(Operand operand) ->
+                    any(operand, node, value -> value.kind() != null);
             case Condition.Or(List<Condition> parts) -> anyIs(true, parts, node);
             case Condition.And(List<Condition> parts) -> !anyIs(false, parts, node);
             case Condition.Not(Condition part) -> !holds(part, node);
@@ -198,7 +210,10 @@ budget.requireHeap(MATCH_HEAP_BYTES * stack.count());
         budget.spend(1);
         return switch (operand) {
             case Value literal -> literal;
-            case Query query -> Value.of(document, follow(query.steps(), 0, query.steps().size(), start(query, node)));
+            case Query query ->
+                    Value.of(
+                            document,
+                            follow(query.steps(), 0, query.steps().size(), start(query, node)));
             case Operand.Length(Operand argument) -> comparisons.length(value(argument, node));
             case Operand.Count(Query query) -> {
                 int bottom = pushQuery(query, node);

@@ -18,10 +18,15 @@ final class PathParser {
     static final int NESTING_MAX = 64;
 
     /// A longer token comes before its prefix.
-    private static final List<Map.Entry<String, Operator>> OPERATORS = List.of(
-            Map.entry("==", Operator.EQUAL), Map.entry("!=", Operator.NOT_EQUAL),
-            Map.entry("<=", Operator.LESS_OR_EQUAL), Map.entry(">=", Operator.GREATER_OR_EQUAL),
-            Map.entry("<", Operator.LESS), Map.entry(">", Operator.GREATER), Map.entry("=~", Operator.REGEX));
+    private static final List<Map.Entry<String, Operator>> OPERATORS =
+            List.of(
+                    Map.entry("==", Operator.EQUAL),
+                    Map.entry("!=", Operator.NOT_EQUAL),
+                    Map.entry("<=", Operator.LESS_OR_EQUAL),
+                    Map.entry(">=", Operator.GREATER_OR_EQUAL),
+                    Map.entry("<", Operator.LESS),
+                    Map.entry(">", Operator.GREATER),
+                    Map.entry("=~", Operator.REGEX));
 
     private final PathScanner in;
     private int nesting;
@@ -35,7 +40,9 @@ final class PathParser {
         if (text.equals(".")) {
             return JsonPath.ROOT;
         }
-        boolean rooted = text.startsWith("$") && (text.length() == 1 || ".[ \t\n\r".indexOf(text.charAt(1)) >= 0);
+        boolean rooted =
+                text.startsWith("$")
+                        && (text.length() == 1 || ".[ \t\n\r".indexOf(text.charAt(1)) >= 0);
         var scanner = new PathScanner(text, true);
         scanner.beyondRedis(text.startsWith("$ "));
         Query query = new PathParser(scanner).path(rooted);
@@ -90,8 +97,9 @@ final class PathParser {
         if (selectors.size() == 1) {
             return selectors.getFirst();
         }
-        in.beyondRedis(!selectors.stream().allMatch(Step.Name.class::isInstance)
-                && !selectors.stream().allMatch(Step.Index.class::isInstance));
+        in.beyondRedis(
+                !selectors.stream().allMatch(Step.Name.class::isInstance)
+                        && !selectors.stream().allMatch(Step.Index.class::isInstance));
         return new Step.Union(selectors);
     }
 
@@ -239,7 +247,8 @@ final class PathParser {
 
     private void nest() {
         if (++nesting > NESTING_MAX) {
-            throw new JsonException("ERR the JSON path is nested more than " + NESTING_MAX + " levels deep");
+            throw new JsonException(
+                    "ERR the JSON path is nested more than " + NESTING_MAX + " levels deep");
         }
     }
 }

@@ -27,7 +27,8 @@ final class Regexes {
 
     /// RE2/J never finishes the case folding of U+1C80 to U+1C88. This finds them, and what might include them.
     private static final Pattern UNFOLDABLE =
-            Pattern.compile("[\\x{1c80}-\\x{1c88}]|\\\\x\\{|[\\x00-\\x{1c7f}]-\\\\?[^\\x00-\\x{1c7f}]");
+            Pattern.compile(
+                    "[\\x{1c80}-\\x{1c88}]|\\\\x\\{|[\\x00-\\x{1c7f}]-\\\\?[^\\x00-\\x{1c7f}]");
 
     private record Source(String text, boolean standard) {}
 
@@ -56,7 +57,8 @@ final class Regexes {
         long size = size(source.text);
         budget.spend(size * COMPILE_STEPS_PER_BYTE);
         if (IGNORES_CASE.matcher(source.text).find() && UNFOLDABLE.matcher(source.text).find()) {
-            throw new JsonException("ERR a regular expression with (?i) must not include U+1C80 to U+1C88, or \\x{...}");
+            throw new JsonException(
+                    "ERR a regular expression with (?i) must not include U+1C80 to U+1C88, or \\x{...}");
         }
         compiledSize += size;
         if (compiledSize > 2 * SIZE_MAX) {
@@ -74,9 +76,14 @@ final class Regexes {
         int end = 0;
         for (Matcher count = COUNT.matcher(regex); count.find(); end = count.end()) {
             size += count.start() - end;
-            if (!regex.startsWith("\\x", count.start() - 2) || regex.startsWith("\\", count.start() - 3)) {
+            if (!regex.startsWith("\\x", count.start() - 2)
+                    || regex.startsWith("\\", count.start() - 3)) {
                 long times = Math.max(1, Long.parseLong(count.group(1)));
-                size = requireSize(regex.startsWith(")", count.start() - 1) ? size * times : size + times);
+                size =
+                        requireSize(
+                                regex.startsWith(")", count.start() - 1)
+                                        ? size * times
+                                        : size + times);
             }
         }
         return requireSize(size + regex.length() - end);
@@ -84,7 +91,10 @@ final class Regexes {
 
     private static long requireSize(long size) {
         if (size > SIZE_MAX) {
-            throw new JsonException("ERR a regular expression has more than " + SIZE_MAX + " bytes with its repetitions");
+            throw new JsonException(
+                    "ERR a regular expression has more than "
+                            + SIZE_MAX
+                            + " bytes with its repetitions");
         }
         return size;
     }

@@ -21,7 +21,10 @@ final class WorkBudget {
     void spend(long more) {
         steps += more;
         if (steps > STEPS_MAX && limited) {
-            throw new JsonException("ERR the JSON path needs more than " + STEPS_MAX + " steps; use a narrower path");
+            throw new JsonException(
+                    "ERR the JSON path needs more than "
+                            + STEPS_MAX
+                            + " steps; use a narrower path");
         }
     }
 
@@ -32,8 +35,11 @@ final class WorkBudget {
     /// A command that a primary has accepted gets more room, so that it does not fail on the replica alone.
     void requireHeap(long bytes) {
         if (bytes >= HeapBudget.UNCHECKED_BYTES
-                && (bytes > Integer.MAX_VALUE || !HeapBudget.hasRoom(bytes, limited ? 0 : HeapBudget.replicaReserveBytes()))) {
-            throw new JsonException("ERR the JSON path needs more of the Java heap than is free; raise DUNLIN_HEAP");
+                && (bytes > Integer.MAX_VALUE
+                        || !HeapBudget.hasRoom(
+                                bytes, limited ? 0 : HeapBudget.replicaReserveBytes()))) {
+            throw new JsonException(
+                    "ERR the JSON path needs more of the Java heap than is free; raise DUNLIN_HEAP");
         }
     }
 }

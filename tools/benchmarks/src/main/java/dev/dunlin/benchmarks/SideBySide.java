@@ -22,6 +22,7 @@ import dev.dunlin.benchmarks.run.EvictionResult;
 import dev.dunlin.benchmarks.run.FailoverBenchmark;
 import dev.dunlin.benchmarks.run.FailoverResult;
 import dev.dunlin.benchmarks.run.Grid;
+import dev.dunlin.benchmarks.run.JsonBenchmark;
 import dev.dunlin.benchmarks.run.LongOperation;
 import dev.dunlin.benchmarks.run.LongOperationBenchmark;
 import dev.dunlin.benchmarks.run.LongOperationResult;
@@ -104,6 +105,8 @@ import picocli.CommandLine.Spec;
             "  bench --beside valkey-9.1,redis-8.2               judged by the better of these programs",
             "  bench --test start,start_member                   how long the first requests wait, alone and in a cluster",
             "  bench --test relay,failover --beside redis-8.8    one shard: a relayed connection; a failover beside Sentinel",
+            "  bench --test json --quick --server 'redis=redis-8.8 --loadmodule /PATH/rejson.so' --server dunlin=./dunlin-node",
+            "                                                    JSON documents of three sizes; 4 minutes",
             "  bench --keep 2026-11-first-bar                    write results/kept/2026-11-first-bar.json"
         })
 public final class SideBySide implements Callable<Integer> {
@@ -118,6 +121,7 @@ public final class SideBySide implements Callable<Integer> {
     private static final String CHURN = "churn";
     private static final String START = "start";
     private static final String START_MEMBER = "start_member";
+    private static final String JSON = "json";
     private static final String RELAY = "relay";
     private static final String FAILOVER = "failover";
     private static final List<String> OTHER_TESTS =
@@ -130,6 +134,7 @@ public final class SideBySide implements Callable<Integer> {
                     CHURN,
                     START,
                     START_MEMBER,
+                    JSON,
                     RELAY,
                     FAILOVER);
 
@@ -153,7 +158,7 @@ public final class SideBySide implements Callable<Integer> {
                     remove(command.label());
                 }
             }
-            removeAll(List.of(RELAY, FAILOVER));
+            removeAll(List.of(JSON, RELAY, FAILOVER));
             return this;
         }
     }
@@ -188,7 +193,7 @@ public final class SideBySide implements Callable<Integer> {
             split = ",",
             completionCandidates = Tests.class,
             description =
-                    "Tests to run: ${COMPLETION-CANDIDATES}. Default: all but those from arset to xnack, which need Redis 8.8, and relay and failover, which need Dunlin as the last server.")
+                    "Tests to run: ${COMPLETION-CANDIDATES}. Default: all but those from arset to xnack, which need Redis 8.8, json, which needs RedisJSON, and relay and failover, which need Dunlin as the last server.")
     private List<String> tests = new Tests().forAnyServer();
 
     @Option(
@@ -381,6 +386,10 @@ public final class SideBySide implements Callable<Integer> {
                 var test = new ThroughputBenchmark(running, pinning, effort);
                 throughput.addAll(test.runAll(cells, report));
             }
+            if (asksFor(JSON)) {
+                var test = new ThroughputBenchmark(running, pinning, effort);
+                throughput.addAll(test.runAll(JsonBenchmark.cells(effort), report));
+            }
             if (asksFor(STALL)) {
                 stall = new StallBenchmark(running, pinning, effort).run();
                 report.stall(stall, effort.rounds());
@@ -419,6 +428,9 @@ public final class SideBySide implements Callable<Integer> {
             }
             report.memory(ofData);
             memory.addAll(ofData);
+        }
+        if (asksFor(JSON)) {
+            memory.addAll(JsonBenchmark.memory(specs, pinning, effort, report));
         }
         List<ChurnResult> churn = new ArrayList<>();
         if (asksFor(CHURN)) {
@@ -551,7 +563,7 @@ public final class SideBySide implements Callable<Integer> {
     private List<DataSet> dataSets() {
         List<DataSet> wanted = new ArrayList<>();
         for (DataSet data : DataSet.values()) {
-            if (asksFor(data == DataSet.STRINGS ? MEMORY : MEMORY_TYPES)) {
+            if (!data.isJson() && asksFor(data == DataSet.STRINGS ? MEMORY : MEMORY_TYPES)) {
                 wanted.add(data);
             }
         }

@@ -81,6 +81,11 @@ public enum Command {
     /// What a cache gets: nine GET for each SET with a TTL, on keys with a Zipf distribution.
     MIXED             ("+$",    null,              mostlyReads()),
 
+    JSON_SET          ("+",     "JSON_SET",        request("JSON.SET", number("doc:"), "$", Word.Value.DOCUMENT)),
+    JSON_GET          ("$",     "JSON_SET",        request("JSON.GET", number("doc:"))),
+    JSON_FIELD        ("$",     "JSON_SET",        request("JSON.GET", number("doc:"), Documents.COUNTER_PATH)),
+    JSON_INCR         ("$",     "JSON_SET",        request("JSON.NUMINCRBY", number("doc:"), Documents.COUNTER_PATH, "1")),
+
     FILL_LPOP         (":",     null,              request("RPUSH", "lpop", VALUE)),
     FILL_RPOP         (":",     null,              request("RPUSH", "rpop", VALUE)),
     FILL_SPOP         (":",     null,              request("SADD", "spop", number("elm:"))),
@@ -172,7 +177,10 @@ public enum Command {
 
     /// {@return whether it is only a part of other tests, such as filling their keys}
     public boolean isAuxiliary() {
-        return name().startsWith("FILL_") || this == SET_WAITAOF || this == MIXED;
+        return name().startsWith("FILL_")
+                || name().startsWith("JSON_")
+                || this == SET_WAITAOF
+                || this == MIXED;
     }
 
     /// {@return whether Redis has had it only since 8.8, or one of the releases just before}

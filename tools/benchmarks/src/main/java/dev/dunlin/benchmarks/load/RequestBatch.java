@@ -127,7 +127,8 @@ final class RequestBatch {
         private void word(Word word) {
             switch (word) {
                 case Word.Text(String text) -> bulk(text.getBytes(US_ASCII));
-                case Word.Value _ -> bulk(value);
+                case Word.Value.VALUE -> bulk(value);
+                case Word.Value.DOCUMENT -> bulk(Documents.order(value.length).getBytes(US_ASCII));
                 case Word.Digits(String prefix, int digits, long range) ->
                         number(prefix, digits, range);
                 case Word.TenthOfNumber(String prefix) -> number(prefix, NUMBER_DIGITS, 0);

@@ -8,7 +8,9 @@ sealed interface Word {
 
     /// A value of the workload's length.
     enum Value implements Word {
-        VALUE
+        VALUE,
+        /// One of [Documents].
+        DOCUMENT
     }
 
     /// A prefix and the next number in twelve digits, or its last eight.

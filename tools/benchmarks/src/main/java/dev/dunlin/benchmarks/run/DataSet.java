@@ -17,7 +17,11 @@ public enum DataSet {
     /// One sorted set of members of 16 bytes, each with a score of its own.
     SORTED_SET(Command.ZADD, 1, true, 16 + 8),
     /// One stream of entries with a value of 3 bytes. The name of the field does not count, because no server stores it with each entry.
-    STREAM(Command.FILL_STREAM, 1, true, 3);
+    STREAM(Command.FILL_STREAM, 1, true, 3),
+    /// JSON documents under keys of 16 bytes.
+    JSON_200_B(Command.JSON_SET, 1, false, 16 + 200),
+    JSON_2_KB(Command.JSON_SET, 1, false, 16 + 2000),
+    JSON_100_KB(Command.JSON_SET, 1, false, 16 + 100_000);
 
     private final Command loader;
     private final int requestsPerItem;
@@ -31,6 +35,10 @@ public enum DataSet {
         this.payloadBytes = payloadBytes;
     }
 
+    public boolean isJson() {
+        return loader == Command.JSON_SET;
+    }
+
     Command loader() {
         return loader;
     }
@@ -42,7 +50,7 @@ public enum DataSet {
 
     /// {@return bytes of each value that is sent}
     int valueBytes() {
-        return this == STRINGS ? 32 : 3;
+        return this == STRINGS || isJson() ? payloadBytes - 16 : 3;
     }
 
     /// {@return number of keys after this many items}
