@@ -131,8 +131,8 @@ class ImportCheckTest {
     void givenNewerFiles_whenImported_thenTheOptionOrTheTargetsDirectiveAllowsThem()
             throws Exception {
         TestServers target = open.add(TestServers.ofDunlins(temp, 1));
-        Path redis = file("redis.rdb", "REDIS0015\0\1a\1b" + END);
-        Path valkey = file("valkey.rdb", "VALKEY081\0\1c\1d" + END);
+        Path redis = file("redis.rdb", "REDIS0016\0\1a\1b" + END);
+        Path valkey = file("valkey.rdb", "VALKEY082\0\1c\1d" + END);
 
         assertThat(target.clusterctl(4, "import", redis)).contains("rdb-version-check relaxed");
         target.clusterctl(0, "import", redis, "--rdb-version-check", "relaxed");

@@ -21,7 +21,7 @@ import java.nio.file.Path;
 /// ```
 ///
 /// A payload gets the oldest version that has its type, but at least version 10, which Redis accepts since 7.0.
-/// They are read up to version 14, and those of Valkey 9.
+/// They are read up to version 15, and those of Valkey 9.0 to 9.2.
 ///
 /// Thread: stateless. Nothing here blocks, because a payload is completely in memory.
 public final class DumpPayload {
@@ -151,20 +151,28 @@ public final class DumpPayload {
             throws IOException {
         var input = new RdbInput(payload, index, bytes - FOOTER_BYTES);
         var decoder = new RdbDecoder(input, limits);
-        RdbType type = readType(decoder, version(payload, index, bytes));
-        return new ValueParser(decoder).parse(type);
+        return readValue(decoder, version(payload, index, bytes), false);
     }
 
-    /// Reads the first byte of a payload.
-    static RdbType readType(RdbDecoder decoder, int version) throws IOException {
+    /// Reads the first byte of a payload, and starts to read its value.
+    ///
+    /// @param inPieces whether a string may be a [LongString]
+    static RdbValue readValue(RdbDecoder decoder, int version, boolean inPieces)
+            throws IOException {
+        int layout = RdbReader.layoutOf(version);
         int code = decoder.input().readByte();
-        if (RdbReader.isKeyMetadata(code, version)) {
+        if (RdbReader.isKeyMetadata(code, layout)) {
             throw decoder.unsupported(Unsupported.KEY_METADATA);
         }
-        RdbType type = RdbType.ofCode(code, version);
-        if (type == null) {
-            throw decoder.corrupt("unknown type " + code);
+        if (HashTemplates.isHash(code, layout)) {
+            return new HashTemplates(decoder, RdbDecoder.PAYLOAD_TEMPLATE_BYTES_MAX).readHash(code);
         }
-        return type;
+        RdbType type = RdbType.ofCode(code, layout);
+        if (type == null) {
+            throw new UnknownRecords(decoder, version, layout).inPayload(code);
+        }
+        return type == RdbType.STRING && inPieces
+                ? decoder.readStringValue()
+                : new ValueParser(decoder).parse(type);
     }
 }

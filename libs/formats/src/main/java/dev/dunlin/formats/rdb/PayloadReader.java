@@ -85,10 +85,7 @@ public final class PayloadReader implements RdbSource {
             input = new RdbInput(this, false);
         }
         decoder = new RdbDecoder(input, limits);
-        RdbType type = DumpPayload.readType(decoder, RdbReader.layoutOf(version()));
-        return type == RdbType.STRING
-                ? decoder.readStringValue()
-                : new ValueParser(decoder).parse(type);
+        return DumpPayload.readValue(decoder, version(), true);
     }
 
     /// Frees the long elements of the value that was opened last.

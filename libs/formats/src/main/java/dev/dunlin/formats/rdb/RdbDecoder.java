@@ -35,6 +35,12 @@ final class RdbDecoder {
     /// Keys and names stay on the Java heap, where a few copies must fit. Commands refuse longer ones too.
     private static final long NAME_BYTES_MAX = Runtime.getRuntime().maxMemory() / 5;
 
+    /// What the field names of a file's [HashTemplates] may take of the Java heap.
+    static final long FILE_TEMPLATE_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
+    /// The same for a payload. It is less, because many RESTORE commands can be under way.
+    static final long PAYLOAD_TEMPLATE_BYTES_MAX = FILE_TEMPLATE_BYTES_MAX / 16;
+
     private final RdbInput input;
     private final RdbLimits limits;
     private final ReaderMemory memory = new ReaderMemory();

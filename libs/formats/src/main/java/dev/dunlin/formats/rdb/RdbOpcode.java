@@ -3,6 +3,9 @@ package dev.dunlin.formats.rdb;
 
 /// The first byte of a record in an RDB file, unless that is the type of a value ([RdbType]).
 final class RdbOpcode {
+    /// Field names that hashes share, since Redis 8.10: [HashTemplates].
+    static final int HASH_TEMPLATE = 0xf2;
+
     /// What modules have attached to the key that follows, since Redis 8.6.
     static final int KEY_METADATA = 0xf3;
 

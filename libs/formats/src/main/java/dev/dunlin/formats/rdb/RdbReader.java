@@ -11,7 +11,8 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads an RDB file of version 1 to 14, or of version 80, which begins with `VALKEY080`, record by record, from a source that may be endless, slow or hostile.
+/// Reads an RDB file of version 1 to 15, or of Valkey's versions 80 and 81, record by record,
+/// from a source that may be endless, slow or hostile.
 ///
 /// ```
 /// REDIS0010 | fa aux.. | fe db | fb sizes | (fc expiry) type key value ... | ff | crc64
@@ -24,8 +25,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: one, which blocks when the source does. So it should not be the node's loop.
 public final class RdbReader implements AutoCloseable {
-    /// The newest version that is read.
-    public static final int VERSION_MAX = 14;
+    /// The first version with [HashTemplates].
+    static final int VERSION_REDIS_8_10 = 15;
+
+    /// The newest version of Redis that is read.
+    public static final int VERSION_MAX = VERSION_REDIS_8_10;
 
     /// The first version with key metadata and with [RdbType#STREAM_4].
     static final int VERSION_REDIS_8_6 = 13;
@@ -33,14 +37,15 @@ public final class RdbReader implements AutoCloseable {
     /// The version of Valkey 9, which has the types of version 11 and one more.
     static final int VERSION_VALKEY = 80;
 
+    /// The version of Valkey 9.2. Only the records that it shares with [#VERSION_VALKEY] are read.
+    private static final int VERSION_VALKEY_MAX = 81;
+
+    /// Valkey 9.2 can compress a whole file, which then begins like this.
+    private static final String MAGIC_COMPRESSED = "VCS";
+
     static final String MAGIC_VALKEY = "VALKEY0" + VERSION_VALKEY;
     private static final String FOR_NEWER_VERSION =
             "use a newer Dunlin, or try rdb-version-check relaxed, which loads it if all its records are known; it is a directive, and an option of clusterctl import and check-rdb";
-    private static final String FOR_NEWER_RECORD =
-            "remove that data on the source, use a newer Dunlin, or copy the keys with a tool that sends ordinary commands";
-
-    /// Types count up from 0, and opcodes down from 255. A type is followed by a key.
-    private static final int TYPE_CODE_MAX = 127;
 
     /// Size of the name and version that a file begins with.
     public static final int MAGIC_BYTES = 9;
@@ -53,6 +58,7 @@ public final class RdbReader implements AutoCloseable {
     private final RdbInput input;
     private final RdbDecoder decoder;
     private final ValueParser values;
+    private final HashTemplates templates;
     private final RdbLimits limits;
 
     private int version;
@@ -79,6 +85,7 @@ public final class RdbReader implements AutoCloseable {
         this.input = new RdbInput(source, limits.checksum());
         this.decoder = new RdbDecoder(input, limits);
         this.values = new ValueParser(decoder);
+        this.templates = new HashTemplates(decoder, RdbDecoder.FILE_TEMPLATE_BYTES_MAX);
         this.limits = limits;
     }
 
@@ -87,7 +94,9 @@ public final class RdbReader implements AutoCloseable {
     /// @param first its first [#MAGIC_BYTES] bytes, or all if it has fewer
     public static boolean isRdb(byte[] first) {
         String magic = new String(first, ISO_8859_1);
-        return magic.startsWith("REDIS") || magic.startsWith("VALKEY");
+        return magic.startsWith("REDIS")
+                || magic.startsWith("VALKEY")
+                || magic.startsWith(MAGIC_COMPRESSED);
     }
 
     /// {@return whether a file that begins like this has a version that is newer than all known ones}
@@ -96,12 +105,14 @@ public final class RdbReader implements AutoCloseable {
         return (magic.matches("REDIS\\d{4}")
                         && Integer.parseInt(magic.substring("REDIS".length())) > VERSION_MAX)
                 || (magic.matches("VALKEY\\d{3}")
-                        && Integer.parseInt(magic.substring("VALKEY".length())) > VERSION_VALKEY);
+                        && Integer.parseInt(magic.substring("VALKEY".length()))
+                                > VERSION_VALKEY_MAX);
     }
 
     /// {@return whether payloads and files of this version can be read}
     static boolean reads(int version) {
-        return version <= VERSION_MAX || version == VERSION_VALKEY;
+        return version <= VERSION_MAX
+                || (version >= VERSION_VALKEY && version <= VERSION_VALKEY_MAX);
     }
 
     /// {@return the known version as which a payload of this version is read} Valkey counts from 80 on.
@@ -225,7 +236,14 @@ public final class RdbReader implements AutoCloseable {
     private int readMagic() throws IOException {
         byte[] first = input.readBytes(MAGIC_BYTES);
         String magic = new String(first, ISO_8859_1);
+        if (magic.startsWith(MAGIC_COMPRESSED)) {
+            throw new RdbFormatException(
+                    input.offset(),
+                    "Valkey has compressed the whole file, which Dunlin does not support",
+                    "set rdbcompression yes on the source, and write the file again");
+        }
         if (magic.equals(MAGIC_VALKEY)
+                || magic.equals("VALKEY0" + VERSION_VALKEY_MAX)
                 || (limits.newerVersions() && magic.startsWith("VALKEY") && isNewer(first))) {
             layout = VERSION_VALKEY;
             return Integer.parseInt(magic.substring("VALKEY".length()));
@@ -233,7 +251,12 @@ public final class RdbReader implements AutoCloseable {
         if (magic.startsWith("VALKEY")) {
             String version = magic.substring("VALKEY".length()).replaceAll("[^0-9]", "?");
             String reason =
-                    "RDB version " + version + " of Valkey cannot be read, only " + VERSION_VALKEY;
+                    "RDB version "
+                            + version
+                            + " of Valkey cannot be read, only "
+                            + VERSION_VALKEY
+                            + " and "
+                            + VERSION_VALKEY_MAX;
             throw !version.contains("?") && Integer.parseInt(version) > VERSION_VALKEY
                     ? new RdbFormatException(input.offset(), reason, FOR_NEWER_VERSION)
                     : input.corrupt(reason);
@@ -252,7 +275,7 @@ public final class RdbReader implements AutoCloseable {
                             + magic.substring("REDIS".length())
                             + " cannot be read, only 1 to "
                             + VERSION_MAX
-                            + " (Redis 8.8)",
+                            + " (Redis 8.10)",
                     FOR_NEWER_VERSION);
         }
         if (number < 1) {
@@ -272,6 +295,10 @@ public final class RdbReader implements AutoCloseable {
         decoder.memory().free();
         currentType = null;
         int opcode = input.readByte();
+        if (opcode == RdbOpcode.HASH_TEMPLATE && HashTemplates.existIn(layout)) {
+            templates.readTemplate();
+            return null;
+        }
         return switch (opcode) {
             case RdbOpcode.AUX -> new RdbRecord.Aux(decoder.readText(), decoder.readText());
             case RdbOpcode.SELECT_DB -> readSelectDb();
@@ -336,8 +363,7 @@ public final class RdbReader implements AutoCloseable {
                     if (payloadBytesMax > 0) {
                         keepPayload(type);
                     }
-                    RdbValue value =
-                            type == RdbType.STRING ? decoder.readStringValue() : values.parse(type);
+                    RdbValue value = readValue(opcode, type);
                     if (ValueParser.isEmpty(value)) {
                         emptyKeysSkipped++;
                         return null;
@@ -357,28 +383,19 @@ public final class RdbReader implements AutoCloseable {
     }
 
     private RdbType type(int code) throws IOException {
-        RdbType type = RdbType.ofCode(code, layout);
+        RdbType type =
+                HashTemplates.isHash(code, layout) ? RdbType.HASH : RdbType.ofCode(code, layout);
         if (type == null) {
-            throw version == layout
-                    ? input.corrupt("unknown type or opcode " + code)
-                    : newerRecord(code);
+            throw new UnknownRecords(decoder, version, layout).inFile(code);
         }
         return type;
     }
 
-    /// The length of an unknown record is unknown too, so nothing after it can be read.
-    private RdbFormatException newerRecord(int code) throws IOException {
-        String what = code + " of RDB version " + version;
-        if (code > TYPE_CODE_MAX) {
-            return new RdbFormatException(
-                    input.offset(),
-                    "the data has a record with the opcode "
-                            + what
-                            + ", which Dunlin does not support",
-                    FOR_NEWER_RECORD);
+    private RdbValue readValue(int code, RdbType type) throws IOException {
+        if (type == RdbType.STRING) {
+            return decoder.readStringValue();
         }
-        decoder.key(decoder.readString());
-        return decoder.unsupported(new Unsupported("has the type " + what, FOR_NEWER_RECORD));
+        return HashTemplates.isHash(code, layout) ? templates.readHash(code) : values.parse(type);
     }
 
     /// As in Redis, -1 stands for "no expiry". All other times before 1970 become 1, because 0 means something else here.

@@ -50,7 +50,7 @@ class DumpPayloadTest {
 
         assertThat(DumpPayload.isIntact(payload, 0, payload.length)).isTrue();
         assertThat(RdbText.value(decode(payload))).isEqualTo("hash 61=31@1800000000000 62=3232@0");
-        assertThat(DumpPayload.isIntact(withFooter(body, 81), 0, payload.length)).isFalse();
+        assertThat(DumpPayload.isIntact(withFooter(body, 82), 0, payload.length)).isFalse();
     }
 
     static Stream<Arguments> values() throws IOException {
@@ -112,13 +112,13 @@ class DumpPayloadTest {
     @Test
     void givenVersionsAndChecksums_whenTested_thenOnlyTheRightOnesAreIntact() {
         byte[] body = RdbText.unhex("00c007");
-        for (int version : new int[] {0, 6, 10, 11, 12, 13, 14, 80}) {
+        for (int version : new int[] {0, 6, 10, 11, 12, 13, 14, 15, 80, 81}) {
             byte[] payload = withFooter(body, version);
             assertThat(DumpPayload.isIntact(payload, 0, payload.length))
                     .as("version " + version)
                     .isTrue();
         }
-        for (int version : new int[] {15, 79, 81, 0xffff}) {
+        for (int version : new int[] {16, 79, 82, 0xffff}) {
             byte[] payload = withFooter(body, version);
             assertThat(DumpPayload.isIntact(payload, 0, payload.length))
                     .as("version " + version)

@@ -56,14 +56,15 @@ class RdbReaderTest {
 
     @ParameterizedTest
     @CsvSource({
-        "REDIS0015, RDB version 0015 cannot be read",
+        "REDIS0016, RDB version 0016 cannot be read",
         "REDIS0000, RDB version 0000 cannot be read",
         "REDIS9999, RDB version 9999 cannot be read",
         "REDIS-001, RDB version ?001 cannot be read",
         "REDIS00x1, RDB version 00?1 cannot be read",
-        "VALKEY081, RDB version 081 of Valkey cannot be read",
-        "VALKEY081, use a newer Dunlin",
-        "REDIS0015, use a newer Dunlin",
+        "VALKEY082, RDB version 082 of Valkey cannot be read",
+        "VALKEY082, use a newer Dunlin",
+        "REDIS0016, use a newer Dunlin",
+        "VCS......, set rdbcompression yes",
         "*2..$4..x, it does not start with REDIS",
         "REDIS, 9 bytes announced",
     })

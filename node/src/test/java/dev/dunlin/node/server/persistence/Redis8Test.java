@@ -163,16 +163,15 @@ class Redis8Test {
     @ExpectedErrors("RDB version")
     void givenAFileOfANewerVersion_whenLoaded_thenOnlyRelaxedTakesItAndAnUnknownTypeIsNamed()
             throws Exception {
-        String known = "REDIS0015\0\1a\1b";
+        String known = "REDIS0016\0\1a\1b";
         String end = "\u00ff" + "\0".repeat(8);
         Path file =
-                Files.writeString(
-                        dir.resolve("dump.rdb"), known + "\u001d\3new?" + end, ISO_8859_1);
+                Files.writeString(dir.resolve("dump.rdb"), known + "\50\3new?" + end, ISO_8859_1);
 
         assertThatThrownBy(() -> TestNodes.ready(dir))
                 .hasStackTraceContaining("rdb-version-check relaxed");
         assertThatThrownBy(() -> TestNodes.ready(dir, "rdb-version-check relaxed"))
-                .hasStackTraceContaining("the key 'new' has the type 29 of RDB version 15");
+                .hasStackTraceContaining("the key 'new' has the type 40 of RDB version 16");
         assertThat(Files.readString(file, ISO_8859_1)).contains("new?");
 
         Files.writeString(file, known + end, ISO_8859_1);
