@@ -16,6 +16,11 @@ public final class Catalog {
             Pattern.compile(
                     "@(json|search|timeseries)|(json|_?ft|search|ts|timeseries)\\.[a-z0-9_.|-]+");
 
+    /// The commands of Redis 8.10 and Valkey 9.2 that a node lacks.
+    private static final Pattern OF_NEWER_SERVERS =
+            Pattern.compile(
+                    "(backup|himport)(\\|[a-z]+)?|acl\\|(setrole|getrole|delrole|roles|digest)|config\\|info");
+
     private final Map<String, BitSet> members = new HashMap<>();
     private final BitSet all = new BitSet();
 
@@ -30,14 +35,15 @@ public final class Catalog {
     }
 
     /// {@return whether a name in lower case is accepted, but stands for no command}
-    static boolean isOfMissingModule(String name) {
-        return OF_MISSING_MODULES.matcher(name).matches();
+    static boolean isMissing(String name) {
+        return OF_MISSING_MODULES.matcher(name).matches()
+                || OF_NEWER_SERVERS.matcher(name).matches();
     }
 
     /// {@return the commands that a name in lower case stands for, which the caller must not change}
     BitSet commands(String name) throws RuleException {
         BitSet ids = name.equals("@all") ? all : members.get(name);
-        if (ids == null && isOfMissingModule(name)) {
+        if (ids == null && isMissing(name)) {
             return new BitSet();
         }
         if (ids == null) {

@@ -11,7 +11,7 @@ import static dev.dunlin.node.config.SettingTypes.yesNo;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Directives of Redis 8.8 and Valkey 9.1 that a node checks, keeps, shows and writes back, but that change nothing in it. Each topic is the reason for those
+/// Directives of Redis and Valkey that a node checks, keeps, shows and writes back, but that change nothing in it. Each topic is the reason for those
 /// below it.
 ///
 /// They are accepted so that a redis.conf and the tools that set them work unchanged; [IgnoredDirectives] names those that are set. One that
@@ -135,7 +135,27 @@ final class AcceptedDirectives {
         announced.mutable("cluster-announce-client-ipv6", SpecialTypes.only(text(), "", instead), "");
         announced.mutable("cluster-announce-client-port", SpecialTypes.only(integer(0, 65535), 0, instead), 0);
 
-        List<Topic> others = List.of(forks, pinning, ticks, cores, freeing, slices, secrets, order, versions, checks, disk, lists, replication, cluster, arrays, missing, slowlog, damage, tests, expiry, lua, crashes, announced);
+        var templates = new Topic("each hash stores its own field names");
+        templates.mutable("hash-min-template-entries", longInteger(0, LONG_MAX), 0L);
+        templates.mutable("hash-max-template-entries", longInteger(0, LONG_MAX), 0L);
+        templates.mutable("hash-rdb-load-min-template-entries", longInteger(0, LONG_MAX), 0L);
+        templates.mutable("hash-rdb-load-max-template-entries", longInteger(0, LONG_MAX), 0L);
+        templates.mutable("hash-rdb-load-template-disassembly-threshold", longInteger(0, LONG_MAX), 0L);
+
+        // Valkey takes the name of a codec, and Redis a level.
+        var compression = new Topic("the replication stream is not compressed");
+        compression.mutable("repl-compression", text(), "no");
+
+        var priority = new Topic("the replica with the newest data takes over; see also `replica-priority`");
+        priority.mutable("cluster-replica-priority", longInteger(0, LONG_MAX), 0L);
+
+        var backups = new Topic("a node has no BACKUP command; use `clusterctl backup` and `clusterctl import`");
+        backups.fixed("backupdirname", text(), "backupdir");
+        backups.mutable("backup-sealed-ttl", longInteger(0, LONG_MAX), 0L);
+        backups.fixed("preload-file", SpecialTypes.only(text(), "", "load the file with clusterctl import"), "");
+
+        List<Topic> others = List.of(forks, pinning, ticks, cores, freeing, slices, secrets, order, versions, checks, disk, lists, replication, cluster, arrays, missing, slowlog, damage, tests, expiry, lua, crashes, announced,
+                templates, compression, priority, backups);
         return Stream.of(others, AccessDirectives.reasons(), NetworkDirectives.reasons(), ProcessDirectives.reasons()).flatMap(List::stream).toList();
     }
     // spotless:on

@@ -152,8 +152,9 @@ public final class Directives {
             "pairs of seconds and changes: save after so many seconds if there were at least so many changes; `\"\"` for never");
     public static final Setting<Boolean> STOP_WRITES_ON_BGSAVE_ERROR = DUMP_FILE.mutable("stop-writes-on-bgsave-error", yesNo(), true,
             "refuse writes while the last save has failed");
-    public static final Setting<Boolean> RDB_COMPRESSION = DUMP_FILE.mutable("rdbcompression", yesNo(), true,
-            "compress strings");
+    public static final Setting<Boolean> RDB_COMPRESSION = DUMP_FILE.mutable(
+            "rdbcompression", SpecialTypes.compression(), true,
+            "compress strings with LZF. The codecs of Valkey 9.2 all mean `yes`");
     public static final Setting<Boolean> RDB_NEWER_VERSIONS = DUMP_FILE.mutable("rdb-version-check", SpecialTypes.relaxed(), false,
             "with `relaxed`, files, full syncs and RESTORE payloads of [newer servers](from-redis.md#newer-servers) are loaded if all their records are known. As in Valkey");
     public static final Setting<String> RDB_FORMAT = DUMP_FILE.mutable("rdb-format", oneOf("redis", "valkey", "common", "redis-8.8"), "redis",

@@ -36,6 +36,9 @@ public final class NetworkDirectives {
             "group of that socket. As in Valkey");
     public static final Setting<String> CLUSTER_BUS_SECRET_FILE = SOCKETS.mutable("cluster-bus-secret-file", text(), "",
             "file with secrets, one on each line; another node must know one of them to use the cluster bus. Not in Redis");
+    public static final Setting<Boolean> CLUSTER_BUS_PROTECTED_MODE = SOCKETS.mutable(
+            "cluster-bus-port-protected-mode", yesNo(), false,
+            "whether a node of a cluster needs `tls-cluster` or a `cluster-bus-secret-file` to start");
 
     private static final Topic FURTHER_PORTS = new Topic("Further ports of a cluster node");
 
@@ -59,6 +62,9 @@ public final class NetworkDirectives {
             "password of the Sentinel port; empty for none. Not in Redis");
     public static final Setting<Integer> SENTINEL_MAX_CLIENTS = FURTHER_PORTS.mutable("sentinel-maxclients", integer(1, MAX), 10_000,
             "connections of the Sentinel port; they do not count towards `maxclients`. Not in Redis");
+    public static final Setting<Boolean> SENTINEL_ON_DATA_PORTS = FURTHER_PORTS.mutable(
+            "sentinel-on-data-ports", yesNo(), false,
+            "whether the primary port and the replica port answer SENTINEL too. Not in Redis");
     public static final Setting<Integer> PRIMARY_ANNOUNCE_PORT = FURTHER_PORTS.mutable("primary-announce-port", integer(0, 65535), 0,
             "port at which clients and other nodes reach `primary-port`, if that is mapped; 0 for the same. Not in Redis");
     public static final Setting<Integer> PRIMARY_ANNOUNCE_TLS_PORT = FURTHER_PORTS.mutable("primary-announce-tls-port", integer(0, 65535), 0,
@@ -144,6 +150,17 @@ public final class NetworkDirectives {
         return settings.get(PRIMARY_PORT) != 0 || settings.get(TLS_PRIMARY_PORT) != 0;
     }
 
+    /// {@return why `cluster-bus-port-protected-mode` forbids these settings, or null}
+    public static @Nullable String unprotectedBus(Settings settings) {
+        boolean open =
+                settings.get(Directives.CLUSTER_ENABLED)
+                        && !settings.get(TLS_CLUSTER)
+                        && settings.get(CLUSTER_BUS_SECRET_FILE).isEmpty();
+        return open && settings.get(CLUSTER_BUS_PROTECTED_MODE)
+                ? "cluster-bus-port-protected-mode yes needs tls-cluster yes or a cluster-bus-secret-file"
+                : null;
+    }
+
     /// {@return the file that a directive names, or null} As in Redis, a relative path starts at `dir`.
     public static @Nullable Path path(Settings settings, Setting<String> directive) {
         return settings.get(directive).isEmpty() ? null : settings.path(directive);
@@ -179,10 +196,13 @@ public final class NetworkDirectives {
         var curves = new Topic("TLS agrees on keys with elliptic curves, which need no parameters");
         curves.mutable("tls-dh-params-file", text(), "");
 
+        var groups = new Topic("the TLS library chooses the groups for the key exchange");
+        groups.mutable("tls-groups", text(), "");
+
         var announced = new Topic("clients and nodes are told the same TLS port: `cluster-announce-tls-port`");
         announced.mutable("cluster-announce-client-tls-port", integer(0, 65535), 0);
 
-        return List.of(plain, curves, announced);
+        return List.of(plain, curves, groups, announced);
     }
     // spotless:on
 

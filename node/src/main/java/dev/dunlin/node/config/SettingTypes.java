@@ -193,7 +193,7 @@ final class SettingTypes {
     }
 
     /// A number, or one of some words.
-    private static class Plain<T> extends Single<T> {
+    static class Plain<T> extends Single<T> {
         Plain(String allowed, Function<String, T> parse, Function<T, String> format) {
             super(allowed, parse, format);
         }

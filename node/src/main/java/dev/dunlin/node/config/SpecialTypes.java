@@ -94,6 +94,15 @@ final class SpecialTypes {
                 relaxed -> relaxed ? "relaxed" : "strict");
     }
 
+    /// `yes`, `no`, or a codec of Valkey 9.2, which means `yes`.
+    static SettingType<Boolean> compression() {
+        SettingType<Boolean> yesNo = SettingTypes.yesNo();
+        return new SettingTypes.Plain<>(
+                yesNo.allowed() + ", `lzf`, `lz4`, `zstd`",
+                word -> word.matches("(?i)lzf|lz4|zstd") || yesNo.parse(List.of(word)),
+                yesNo::format);
+    }
+
     static String version(String text) {
         if (!text.matches("(0|[1-9][0-9]?)(\\.(0|[1-9][0-9]?)){2}")) {
             throw new IllegalArgumentException("the version must be three numbers, like 8.8.0");

@@ -36,10 +36,17 @@ final class BusGuard implements LinkGuard {
         this.tls = tls;
         this.secrets = new Watched<>("secrets of the cluster bus", loop, background);
         load();
-        settings.onChange(this::change, NetworkDirectives.CLUSTER_BUS_SECRET_FILE);
+        settings.onChange(
+                this::change,
+                NetworkDirectives.CLUSTER_BUS_SECRET_FILE,
+                NetworkDirectives.CLUSTER_BUS_PROTECTED_MODE);
     }
 
     private void load() throws IOException {
+        String problem = NetworkDirectives.unprotectedBus(settings);
+        if (problem != null) {
+            throw new IOException(problem);
+        }
         Path file = NetworkDirectives.path(settings, NetworkDirectives.CLUSTER_BUS_SECRET_FILE);
         if (file == null) {
             secrets.clear();

@@ -6,6 +6,7 @@ import dev.dunlin.node.acl.UserSources;
 import dev.dunlin.node.acl.Users;
 import dev.dunlin.node.config.ConfigFile;
 import dev.dunlin.node.config.IgnoredDirectives;
+import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.heap.HeapAccount;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// `dunlin-node check-config`: reads a configuration and its users as a start does, but lists all problems and starts nothing.
 ///
@@ -46,6 +48,7 @@ public final class CheckConfig {
         }
         var settings = new Settings();
         List<String> errors = new ArrayList<>(ConfigFile.problems(words.getFirst(), in, settings));
+        Optional.ofNullable(NetworkDirectives.unprotectedBus(settings)).ifPresent(errors::add);
         List<String> warnings = new ArrayList<>();
         IgnoredDirectives.of(settings)
                 .forEach((name, reason) -> warnings.add(name + " has no effect: " + reason));
