@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.link.ClientLink;
+import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.replication.PeerAddresses;
+import dev.dunlin.node.sentinel.ReplicaPortAddresses;
 import dev.dunlin.node.sentinel.SentinelView;
 import dev.dunlin.node.sentinel.StandaloneAddresses;
 import org.jspecify.annotations.Nullable;
 
-/// The other nodes of the shard, as they are shown to the client whose command runs.
+/// The shard, as it is shown to the client whose command runs.
 ///
 /// Thread: the node's loop.
 public final class ClientPerspective {
@@ -18,15 +21,42 @@ public final class ClientPerspective {
     public static @Nullable SentinelView shard(CommandContext ctx) {
         ClusterMember member = ctx.services().cluster();
         ClientLink link = ctx.client().sender().link();
-        String ownIp = link.localAddress().replaceAll(":[0-9]+$|[\\[\\]]", "");
+
         return member == null
                 ? null
-                : ctx.services().sentinel().view(member, link.usesTls(), ownIp);
+                : ctx.services().sentinel().view(member, link.usesTls(), ownIp(link));
+    }
+
+    private static String ownIp(ClientLink link) {
+        return link.localAddress().replaceAll(":[0-9]+$|[\\[\\]]", "");
     }
 
     /// {@return the addresses for INFO and ROLE}
     public static PeerAddresses peers(CommandContext ctx) {
         SentinelView view = ctx.client().seesStandalone() ? shard(ctx) : null;
-        return view == null ? PeerAddresses.OF_LINKS : new StandaloneAddresses(view);
+        PeerAddresses peers = view == null ? PeerAddresses.OF_LINKS : new StandaloneAddresses(view);
+        return ctx.client().usesReplicaPort()
+                ? new ReplicaPortAddresses(peers, ownPrimaryPort(ctx, view))
+                : peers;
+    }
+
+    private static PeerAddresses.Address ownPrimaryPort(
+            CommandContext ctx, @Nullable SentinelView view) {
+        if (view != null) {
+            NodeView myself = view.cluster().me();
+            return new PeerAddresses.Address(view.host(myself), view.primaryPort(myself));
+        }
+        ClientLink link = ctx.client().sender().link();
+        int plain = ctx.services().settings().get(NetworkDirectives.PRIMARY_PORT);
+        int tls = ctx.services().settings().get(NetworkDirectives.TLS_PRIMARY_PORT);
+        return new PeerAddresses.Address(
+                ownIp(link), plain == 0 || (link.usesTls() && tls != 0) ? tls : plain);
+    }
+
+    /// {@return whether the client's port lacks a command} Tools take any server that answers SENTINEL for a Sentinel.
+    public static boolean lacks(CommandContext ctx, Command command) {
+        return ctx.client().seesStandalone()
+                && command.name().startsWith("sentinel")
+                && !ctx.services().settings().get(NetworkDirectives.SENTINEL_ON_DATA_PORTS);
     }
 }

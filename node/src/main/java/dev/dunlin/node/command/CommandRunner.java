@@ -268,12 +268,16 @@ public final class CommandRunner {
         if (client.port() == PortKind.SENTINEL) {
             return ctx.services().sentinelCommands().find(args.address(0), args.bytes(0));
         }
-        if (row != null) {
-            return row;
+        Command found = row;
+        if (found == null) {
+            found =
+                    client.fromPrimary()
+                            ? table.findLogged(args)
+                            : table.find(args.address(0), args.bytes(0));
         }
-        return client.fromPrimary()
-                ? table.findLogged(args)
-                : table.find(args.address(0), args.bytes(0));
+        return found != null && found.isContainer() && ClientPerspective.lacks(ctx, found)
+                ? null
+                : found;
     }
 
     private void writeInvalidations(Client client, ReplyWriter reply) {

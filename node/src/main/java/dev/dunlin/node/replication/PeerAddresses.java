@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import java.util.Optional;
+
 /// The addresses under which INFO and ROLE list a node's primary and its replicas.
 public interface PeerAddresses {
     /// The addresses of the replication links.
@@ -22,4 +24,9 @@ public interface PeerAddresses {
     Address of(Replication.Primary primary);
 
     Address of(ReplicaProgress replica);
+
+    /// {@return the primary to report; empty if the node is to report that it is one}
+    default Optional<Address> primaryOf(Replication replication) {
+        return replication.primary().map(this::of);
+    }
 }

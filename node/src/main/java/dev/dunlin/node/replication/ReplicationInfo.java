@@ -26,10 +26,15 @@ public record ReplicationInfo(
 
     /// Appends the lines of the section, without its title.
     public void write(StringBuilder text, Replication replication, long steadyMs) {
-        Optional<Replication.Primary> primary = replication.primary();
+        Optional<PeerAddresses.Address> primary = peers.primaryOf(replication);
         field(text, "role", primary.isPresent() ? "slave" : "master");
-        primary.ifPresent(address -> writeLink(text, replication, peers.of(address), steadyMs));
-        writeReplicas(text, replication, steadyMs);
+        primary.ifPresent(address -> writeLink(text, replication, address, steadyMs));
+        if (primary.isPresent() && replication.primary().isEmpty()) {
+            // The replicas are listed on the primary port.
+            field(text, "connected_slaves", 0);
+        } else {
+            writeReplicas(text, replication, steadyMs);
+        }
         field(text, "master_failover_state", failoverState);
         field(text, "master_replid", replication.history().id());
         field(text, "master_replid2", replication.history().previous());
@@ -85,23 +90,32 @@ public record ReplicationInfo(
         }
     }
 
+    /// {@return the state of the link to [PeerAddresses#primaryOf]} A primary is always in sync with itself.
+    public static LinkState linkState(Replication replication) {
+        return replication.primary().isEmpty()
+                ? LinkState.CONNECTED
+                : replication.asReplica().linkState();
+    }
+
     private void writeLink(
             StringBuilder text,
             Replication replication,
             PeerAddresses.Address address,
             long steadyMs) {
-        LinkState state = replication.asReplica().linkState();
+        LinkState state = linkState(replication);
+        boolean ownData = replication.primary().isEmpty();
+        long heardMs = ownData ? steadyMs : replication.asReplica().linkHeardMs();
         boolean up = state == LinkState.CONNECTED;
         boolean syncing = state == LinkState.TRANSFER || state == LinkState.LOADING;
         field(text, "master_host", address.host());
         field(text, "master_port", address.port());
         field(text, "master_link_status", up ? "up" : "down");
+        field(text, "master_last_io_seconds_ago", up ? seconds(steadyMs - heardMs) : -1);
+        field(text, "master_sync_in_progress", flag(syncing));
         field(
                 text,
-                "master_last_io_seconds_ago",
-                up ? seconds(steadyMs - replication.asReplica().linkHeardMs()) : -1);
-        field(text, "master_sync_in_progress", flag(syncing));
-        field(text, "slave_read_repl_offset", replication.asReplica().receivedOffset());
+                "slave_read_repl_offset",
+                ownData ? replication.log().offset() : replication.asReplica().receivedOffset());
         field(text, "slave_repl_offset", replication.log().offset());
         if (syncing) {
             writeTransfer(text, replication, steadyMs);

@@ -24,6 +24,7 @@ import dev.dunlin.node.replication.ReplicaProgress;
 import dev.dunlin.node.replication.ReplicaSession;
 import dev.dunlin.node.replication.ReplicaState;
 import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.replication.ReplicationInfo;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.ArrayList;
@@ -169,17 +170,15 @@ public final class ReplicationCommands {
     private static void role(CommandContext ctx, Args args, ReplyWriter reply) {
         Replication replication = ctx.services().replication();
         PeerAddresses peers = ClientPerspective.peers(ctx);
-        Optional<PeerAddresses.Address> primary = replication.primary().map(peers::of);
+        Optional<PeerAddresses.Address> primary = peers.primaryOf(replication);
         if (primary.isPresent()) {
             reply.array(5);
             reply.bulk("slave");
             reply.bulk(primary.get().host());
             reply.integer(primary.get().port());
-            reply.bulk(replication.asReplica().linkState().roleName());
-            reply.integer(
-                    replication.asReplica().linkState() == LinkState.CONNECTED
-                            ? replication.log().offset()
-                            : -1);
+            LinkState link = ReplicationInfo.linkState(replication);
+            reply.bulk(link.roleName());
+            reply.integer(link == LinkState.CONNECTED ? replication.log().offset() : -1);
             return;
         }
         List<ReplicaProgress> online =

@@ -136,7 +136,10 @@ public final class ConnectionCommands {
         reply.bulk(
                 services.clusterEnabled() && !client.seesStandalone() ? "cluster" : "standalone");
         reply.bulk("role");
-        reply.bulk(services.replication().primary().isPresent() ? "replica" : "master");
+        reply.bulk(
+                services.replication().primary().isPresent() || client.usesReplicaPort()
+                        ? "replica"
+                        : "master");
         reply.bulk("modules");
         ModuleList.write(reply);
         if (!zone.isEmpty()) {

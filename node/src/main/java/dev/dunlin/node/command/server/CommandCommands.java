@@ -6,6 +6,7 @@ import static dev.dunlin.node.command.Command.container;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
+import dev.dunlin.node.command.ClientPerspective;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
@@ -19,6 +20,7 @@ import dev.dunlin.node.observe.BuiltInModule;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
@@ -56,20 +58,20 @@ public final class CommandCommands {
     // spotless:on
 
     private static void all(CommandContext ctx, Args args, ReplyWriter reply) {
-        var commands = ctx.services().commands().all();
+        var commands = ofPort(ctx, ctx.services().commands().all());
         reply.array(commands.size());
         commands.forEach(command -> CommandRows.write(reply, command));
     }
 
     private static void count(CommandContext ctx, Args args, ReplyWriter reply) {
-        reply.integer(ctx.services().commands().all().size());
+        reply.integer(ofPort(ctx, ctx.services().commands().all()).size());
     }
 
     private static void docs(CommandContext ctx, Args args, ReplyWriter reply) {
         CommandDocs docs = CommandDocs.get();
         List<Command> wanted = new ArrayList<>();
         if (args.count() == 2) {
-            wanted.addAll(ctx.services().commands().all());
+            wanted.addAll(ofPort(ctx, ctx.services().commands().all()));
         }
         for (int i = 2; i < args.count(); i++) {
             Command command = named(ctx, args, i);
@@ -99,12 +101,19 @@ public final class CommandCommands {
     }
 
     private static @Nullable Command named(CommandContext ctx, Args args, int argument) {
-        return ctx.services().commands().find(args.text(argument).toLowerCase(Locale.ROOT));
+        Command command =
+                ctx.services().commands().find(args.text(argument).toLowerCase(Locale.ROOT));
+        return command == null || ClientPerspective.lacks(ctx, command) ? null : command;
+    }
+
+    private static List<Command> ofPort(CommandContext ctx, Collection<Command> commands) {
+        return commands.stream().filter(command -> !ClientPerspective.lacks(ctx, command)).toList();
     }
 
     private static void list(CommandContext ctx, Args args, ReplyWriter reply) {
         Predicate<Command> filter = filter(args);
-        List<Command> found = ctx.services().commands().allRows().stream().filter(filter).toList();
+        List<Command> found =
+                ofPort(ctx, ctx.services().commands().allRows()).stream().filter(filter).toList();
         reply.array(found.size());
         found.forEach(command -> reply.bulk(command.name()));
     }

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.sentinel;
+
+import dev.dunlin.node.replication.PeerAddresses;
+import dev.dunlin.node.replication.ReplicaProgress;
+import dev.dunlin.node.replication.Replication;
+import java.util.Optional;
+
+/// For clients of the replica port. It refuses writes on a primary too, and libraries write to any server that reports
+/// the role `master`. So a primary appears here as a replica of its own primary port (ADR 81).
+///
+/// Pure.
+public record ReplicaPortAddresses(PeerAddresses others, Address ownPrimaryPort)
+        implements PeerAddresses {
+    @Override
+    public Address of(Replication.Primary primary) {
+        return others.of(primary);
+    }
+
+    @Override
+    public Address of(ReplicaProgress replica) {
+        return others.of(replica);
+    }
+
+    @Override
+    public Optional<Address> primaryOf(Replication replication) {
+        return Optional.of(others.primaryOf(replication).orElse(ownPrimaryPort));
+    }
+}
