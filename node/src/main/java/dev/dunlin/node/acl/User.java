@@ -36,6 +36,16 @@ public final class User {
         return unrestricted;
     }
 
+    /// {@return whether the key patterns and databases of some selector let it read this key}
+    public boolean mayRead(int database, long key, int keyBytes) {
+        for (Selector selector : rights.selectors()) {
+            if (selector.allowsDatabase(database) && selector.allows(Need.READ, key, keyBytes)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// {@return a name and its rules}
     static List<String> declaration(String name, Rights rights) {
         return Stream.concat(Stream.of(name), rights.rules().stream()).toList();

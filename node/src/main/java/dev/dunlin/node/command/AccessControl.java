@@ -15,6 +15,7 @@ import dev.dunlin.node.acl.Users;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.NativeCopy;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.config.AccessDirectives;
 import dev.dunlin.node.config.NetworkDirectives;
@@ -280,6 +281,13 @@ public final class AccessControl {
         }
         Command command = requireNonNull(ctx.services().commands().find(args));
         return userOf(client).rights().readsAllKeys(call.of(command, args, client.database()));
+    }
+
+    /// {@return whether the client's current user may read a key}
+    public boolean mayRead(Client client, int database, byte[] key) {
+        User user = userOf(client);
+        return user.isUnrestricted()
+                || NativeCopy.with(key, address -> user.mayRead(database, address, key.length));
     }
 
     private boolean isUnrestricted(Client client) {

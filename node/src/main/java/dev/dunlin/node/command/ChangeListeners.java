@@ -93,7 +93,7 @@ public final class ChangeListeners {
         }
         if (!tracking.isEmpty()) {
             Client client = ctx.client();
-            tracking.changed(args.copy(argument), client.tracker(), client.isScript());
+            tracking.changed(db.number(), args.copy(argument), client.tracker(), client.isScript());
         }
         KeyChanges copying = migration;
         if (copying != null) {
@@ -142,7 +142,7 @@ public final class ChangeListeners {
     /// Notifies only the listeners that keep a copy of the key: client-side caches and slot migrations.
     public void invalidateCopies(int database, byte[] key) {
         if (!tracking.isEmpty()) {
-            tracking.changed(key);
+            tracking.changed(database, key);
         }
         KeyChanges copying = migration;
         if (copying != null && copying.concerns(Slot.ofKey(key))) {

@@ -6,6 +6,7 @@ import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,12 @@ public final class Tracker {
         boolean isSubscribed();
 
         boolean isGone();
+    }
+
+    /// Decides which keys a broadcast may name to the client. The name of a key can be a secret.
+    @FunctionalInterface
+    public interface Access {
+        boolean mayRead(int database, byte[] key);
     }
 
     /// What the client has asked for.
@@ -61,6 +68,7 @@ public final class Tracker {
     private final HeapAccount heap;
     private final Outlet client;
     private final Options options;
+    private final Access access;
 
     /// Whether CLIENT CACHING was sent for the next command.
     private boolean chosen;
@@ -77,7 +85,8 @@ public final class Tracker {
     private boolean overflowed;
 
     /// @param heap the client's account, to which its prefixes and waiting messages are charged
-    public Tracker(Outlet client, Options options, HeapAccount heap) {
+    public Tracker(Outlet client, Options options, Access access, HeapAccount heap) {
+        this.access = access;
         this.heap = heap;
         this.client = client;
         this.options = options;
@@ -108,6 +117,16 @@ public final class Tracker {
     /// {@return whether the keys of the running command are to be remembered}
     public boolean remembers() {
         return !options.broadcast && !(options.optIn && !chosen) && !(options.optOut && chosen);
+    }
+
+    /// {@return whether the client may read the key in any of these databases}
+    boolean mayRead(Set<Integer> databases, Bytes key) {
+        for (int database : databases) {
+            if (access.mayRead(database, key.array())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     Reader reader() {

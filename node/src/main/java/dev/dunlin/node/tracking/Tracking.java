@@ -35,7 +35,7 @@ public final class Tracking {
     private static final int ITEM_BYTES = 24;
 
     /// Same, for a changed key of a broadcast.
-    private static final int CHANGE_BYTES = 100;
+    private static final int CHANGE_BYTES = 130;
 
     private final Executor afterBatch;
 
@@ -65,14 +65,34 @@ public final class Tracking {
     /// Clients with an interest in the same beginning, and the keys that have changed in this turn with the client that has changed them.
     private static final class Broadcast {
         final Set<Tracker> members = new LinkedHashSet<>();
-        final Map<Bytes, Author> changed = new TreeMap<>();
+        final Map<Bytes, Change> changed = new TreeMap<>();
 
         /// Whether `changed` is incomplete for lack of memory.
         boolean overflowed;
     }
 
-    /// @param tracker null when the client does not use tracking, or no client has changed the key
-    private record Author(@Nullable Tracker tracker) {}
+    /// What has happened to the keys of one name in this turn.
+    private static final class Change {
+        /// The last client to change one; null when it does not use tracking, or no client has changed the key.
+        @Nullable Tracker author;
+
+        Set<Integer> databases = Set.of();
+
+        /// {@return whether the database is new} Nearly always there is one, which needs no hash table.
+        boolean add(int database) {
+            if (databases.isEmpty()) {
+                databases = Set.of(database);
+                return true;
+            }
+            if (databases.contains(database)) {
+                return false;
+            }
+            if (databases.size() == 1) {
+                databases = new HashSet<>(databases);
+            }
+            return databases.add(database);
+        }
+    }
 
     /// @param afterBatch runs a task on the loop when the running batch of commands has ended
     public Tracking(Executor afterBatch, HeapAccount node) {
@@ -175,7 +195,7 @@ public final class Tracking {
     ///
     /// @param author the client that has changed it, if it uses tracking
     /// @param inScript whether a script of that client has changed it, which in Redis counts as another client for broadcasts
-    public void changed(byte[] key, @Nullable Tracker author, boolean inScript) {
+    public void changed(int database, byte[] key, @Nullable Tracker author, boolean inScript) {
         Bytes name = Bytes.wrap(key);
         tellReaders(name, author);
         // Each prefix of the key sorts at or before it, so the search goes backwards through ever
@@ -185,7 +205,7 @@ public final class Tracking {
             Bytes prefix = entry.getKey();
             int common = Arrays.mismatch(key, prefix.array());
             if (common < 0 || common == prefix.length()) {
-                note(prefix, entry.getValue(), name, new Author(inScript ? null : author));
+                note(prefix, entry.getValue(), database, name, inScript ? null : author);
                 entry = broadcasts.lowerEntry(prefix);
             } else {
                 entry = broadcasts.floorEntry(Bytes.wrap(Arrays.copyOf(key, common)));
@@ -193,10 +213,15 @@ public final class Tracking {
         }
     }
 
-    private void note(Bytes prefix, Broadcast broadcast, Bytes key, Author author) {
+    private void note(
+            Bytes prefix, Broadcast broadcast, int database, Bytes key, @Nullable Tracker author) {
         broadcast.overflowed |= changesHeap.shouldShrink();
-        if (!broadcast.overflowed && broadcast.changed.put(key, author) == null) {
-            changesHeap.charge(CHANGE_BYTES + key.length());
+        if (!broadcast.overflowed) {
+            Change change = broadcast.changed.computeIfAbsent(key, _ -> new Change());
+            change.author = author;
+            if (change.add(database)) {
+                changesHeap.charge(CHANGE_BYTES + key.length());
+            }
         }
         changedBroadcasts.put(prefix, broadcast);
         schedule();
@@ -208,8 +233,8 @@ public final class Tracking {
     }
 
     /// Called when a key has changed without a command, or is gone.
-    public void changed(byte[] key) {
-        changed(key, null, false);
+    public void changed(int database, byte[] key) {
+        changed(database, key, null, false);
     }
 
     private void tellReaders(Bytes key, @Nullable Tracker author) {
@@ -273,8 +298,9 @@ public final class Tracking {
     private void addChanges(Tracker member, Broadcast broadcast) {
         List<Bytes> keys = new ArrayList<>();
         if (!broadcast.overflowed) {
-            broadcast.changed.forEach((key, author) -> {
-                if (!(member.options().noLoop() && author.tracker == member)) {
+            broadcast.changed.forEach((key, change) -> {
+                if (!(member.options().noLoop() && change.author == member)
+                        && member.mayRead(change.databases, key)) {
                     keys.add(key);
                 }
             });

@@ -46,6 +46,40 @@ class InvalidationTest {
     }
 
     @Test
+    void givenARestrictedUser_whenItTracksByBroadcast_thenItHearsOnlyOfKeysThatItMayRead()
+            throws IOException {
+        ask(
+                node,
+                "ACL",
+                "SETUSER",
+                "app",
+                "on",
+                "nopass",
+                "+@all",
+                "~own:*",
+                "%W~drop:*",
+                "(%R~in1:* db=1 +get)");
+        cache.call("CLIENT", "TRACKING", "OFF");
+        cache.call("CLIENT", "TRACKING", "ON", "BCAST");
+        cache.call("AUTH", "app", "any");
+
+        ask(node, "SET", "session:1", "1");
+        ask(node, "MSET", "drop:1", "1", "in1:a", "1", "own:1", "1", "session:2", "1");
+        assertThat(cache.read().elements().getLast().strings()).containsExactly("own:1");
+
+        ask(
+                node,
+                "EVAL",
+                "for db = 0, 2 do redis.call('select', db) redis.call('set', 'in1:b', 1) end",
+                "0");
+        assertThat(nextInvalidatedKey()).isEqualTo("in1:b");
+
+        ask(node, "ACL", "SETUSER", "app", "resetkeys", "~session:*");
+        ask(node, "DEL", "own:1", "session:1");
+        assertThat(cache.read().elements().getLast().strings()).containsExactly("session:1");
+    }
+
+    @Test
     void givenTrackedKeys_whenTheLimitIsLowered_thenTheOldestAreInvalidated() throws IOException {
         cache.call("MGET", "k1", "k2", "k3");
 

@@ -177,6 +177,7 @@ final class ClientTrackingCommands {
                                 optIn,
                                 optOut,
                                 noLoop),
+                        (database, key) -> ctx.access().mayRead(client, database, key),
                         client.heap());
         client.tracker(tracker);
         ctx.services().tracking().start(tracker);
