@@ -93,7 +93,7 @@ def parse_word(word):
     name, _, kind = rest.partition(":")
     argument = {"name": name, "type": kind or ("key" if name == "key" else "string"), "display_text": name}
     if argument["type"] == "key":
-        argument["key_spec_index"] = 0
+        argument["key_spec_index"] = 1 if name == "target" else 0
     if token:
         argument["token"] = token
     return argument

@@ -32,6 +32,22 @@ class CompatibilityTest {
 
             INFO, HELLO and scripts report Redis 7.4.2 by default. From version 8 on, libraries also expect JSON, search and time series, which Dunlin lacks.
             Some libraries use newer commands, such as `SET IFEQ`, only if the version has them. For those, start the nodes with `redis-version 8.8.0`.
+            By its source, Redis Insight needs that too before it offers to create arrays and vector sets.
+
+            ## Commands of Redis 8.10
+
+            These follow the descriptions of Redis 8.10. They were [not compared](from-redis.md#newer-servers) with it.
+
+            | command | note |
+            |---|---|
+            | `LMOVEM`, `BLMOVEM` | Replicas and files get `LPUSH` or `RPUSH`, and `LPOP` or `RPOP`, as a transaction. |
+            | `SUNIONCARD`, `SDIFFCARD` | The count is exact, also with `APPROX`. |
+            | `MAXCOUNT`, `MAXSIZE` of `XREAD` and `XREADGROUP` | `COMMAND DOCS` does not list them. |
+
+            A reply exceeds `MAXSIZE` only if its first entry does. With either option, `XREADGROUP` skips a stream that
+            it names again, once it has delivered new entries of that stream, or any entries with `CLAIM`.
+
+            `SET` accepts `IFEQ` together with `XX`, as Redis 8.8 does. Redis 8.10 refuses that.
 
             ## The Sentinel port
 

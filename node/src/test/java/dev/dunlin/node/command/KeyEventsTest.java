@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KeyEventsTest {
     /// Their handlers name the event, because it depends on the arguments.
     private static final String NAMED_BY_HANDLER =
-            "increx|b?[lr]m?pop|b?lmove|b?rpoplpush|smove|bzpopm..|b?zmpop|rename(nx)?|move|restore-asking|migrate"
+            "increx|b?[lr]m?pop|b?lmovem?|b?rpoplpush|smove|bzpopm..|b?zmpop|rename(nx)?|move|restore-asking|migrate"
                     + "|hp?expire(at)?|hgetex|hgetdel|xgroup\\|.*|xreadgroup|x(auto)?claim";
 
     /// Redis has no event for them either.

@@ -52,6 +52,7 @@ final class WriteCases {
             HSETEX h EX 100 FIELDS 1 a 1; HSETEX h EX 200 FIELDS 2 a 2 b 2; HSETEX h KEEPTTL FIELDS 2 a 3 c 3; HINCRBYFLOAT h a 0.5
             RPUSH l a b c d e f g h i j k l m n; LPUSH l x; LPUSHX l y; RPUSHX l z; LINSERT l BEFORE a w; LSET l 0 v; LREM l 1 w; LTRIM l 0 -2; LPOP l; RPOP l
             RPUSH l a b c d e f g h i j; LMOVE l m LEFT LEFT; RPOPLPUSH l m; BLMOVE l m LEFT LEFT 1; BRPOPLPUSH l m 1; BLPOP l 1; BRPOP l 1; LMPOP 1 l LEFT; BLMPOP 1 1 l LEFT
+            RPUSH l a b c d e; LMOVEM l m LEFT LEFT COUNT 2 BULK; BLMOVEM l l RIGHT RIGHT 1 EXACTLY 3 OBO
             SADD s a b c d e f; SREM s a; SMOVE s t b; SUNIONSTORE u s t; SINTERSTORE i s u; SDIFFSTORE d u t; SPOP s; SPOP u 2
             ZADD z 1 a 2 b 3 c 4 d 5 e; ZINCRBY z 1 e; ZUNIONSTORE u 1 z; ZINTERSTORE i 1 z; ZDIFFSTORE d 1 z; ZRANGESTORE r z 0 1; ZREM z a
             ZADD z 0 a 0 b 0 c 1 d; ZREMRANGEBYSCORE z 1 1; ZREMRANGEBYLEX z [a [a; ZREMRANGEBYRANK z 0 0

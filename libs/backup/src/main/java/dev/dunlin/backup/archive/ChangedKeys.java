@@ -24,7 +24,8 @@ final class ChangedKeys {
             case "MSET", "MSETNX" -> IntStream.range(0, words.size() / 2).map(pair -> 1 + 2 * pair);
             case "MSETEX" -> IntStream.range(0, count(words)).map(pair -> 2 + 2 * pair);
             case "LMPOP", "ZMPOP" -> IntStream.range(2, 2 + count(words));
-            case "RENAME", "RENAMENX", "LMOVE", "RPOPLPUSH", "SMOVE" -> IntStream.of(1, 2);
+            case "RENAME", "RENAMENX", "LMOVE", "LMOVEM", "RPOPLPUSH", "SMOVE" ->
+                    IntStream.of(1, 2);
             case "COPY", "BITOP", "XGROUP", "PFDEBUG" -> IntStream.of(2);
             case "SORT", "GEORADIUS", "GEORADIUSBYMEMBER" ->
                     IntStream.range(3, words.size())

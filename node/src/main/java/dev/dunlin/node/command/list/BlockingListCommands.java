@@ -38,6 +38,7 @@ public final class BlockingListCommands {
                                                                                     BlockingListCommands::blmove,      "list", WRITE, DENYOOM, BLOCKING),
         command("brpoplpush",   4,   List.of(KeySpec.first("RW", "access", "delete"), KeySpec.range(2, 0, 1, "RW", "insert")),
                                                                                     BlockingListCommands::brpoplpush,  "list", WRITE, DENYOOM, BLOCKING),
+        command("blmovem",     -6,   ListMove.KEYS, ListMove::blmovem, "list", WRITE, DENYOOM, BLOCKING),
         command("blmpop",      -5,   KeySpec.numbered(2, "RW", "access", "delete"), BlockingListCommands::blmpop,      "list", WRITE, BLOCKING, MOVABLEKEYS)); }
     // spotless:on
 

@@ -24,7 +24,7 @@ import java.util.List;
 public final class ListCommands {
     private static final RespError KEY_NUMBER =
             RespError.of("ERR numkeys should be greater than 0");
-    private static final RespError POP_COUNT = RespError.of("ERR count should be greater than 0");
+    static final RespError POP_COUNT = RespError.of("ERR count should be greater than 0");
 
     /// {@return the family's rows, fresh for each node because a row counts its calls}
     // spotless:off
@@ -48,6 +48,7 @@ public final class ListCommands {
                                                                               ListCommands::lmove,     "list", WRITE, DENYOOM),
         command("rpoplpush",  3,    List.of(KeySpec.first("RW", "access", "delete"), KeySpec.range(2, 0, 1, "RW", "insert")),
                                                                               ListCommands::rpoplpush, "list", WRITE, DENYOOM),
+        command("lmovem",    -5,    ListMove.KEYS, ListMove::lmovem, "list", WRITE, DENYOOM),
         command("lmpop",     -4,    KeySpec.numbered(1, "RW", "access", "delete"), ListCommands::lmpop, "list", WRITE, MOVABLEKEYS)); }
     // spotless:on
 

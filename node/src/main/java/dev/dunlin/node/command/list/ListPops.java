@@ -137,7 +137,7 @@ final class ListPops {
         return true;
     }
 
-    private static ListValue target(CommandContext ctx, Args args, int target, int ref) {
+    static ListValue target(CommandContext ctx, Args args, int target, int ref) {
         return ref != CommandContext.MISSING
                 ? Lists.open(ctx, args, target, ref)
                 : Lists.create(ctx, args, target);

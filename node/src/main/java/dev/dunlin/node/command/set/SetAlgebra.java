@@ -71,6 +71,14 @@ final class SetAlgebra {
         return refs;
     }
 
+    /// {@return the sets that exist, each once, in the order in which they were named}
+    static int[] distinct(int[] refs) {
+        return Arrays.stream(refs)
+                .filter(ref -> ref != CommandContext.MISSING)
+                .distinct()
+                .toArray();
+    }
+
     static boolean anyMissing(int[] refs) {
         return Arrays.stream(refs).anyMatch(ref -> ref == CommandContext.MISSING);
     }

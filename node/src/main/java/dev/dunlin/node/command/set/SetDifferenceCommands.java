@@ -8,7 +8,7 @@ import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.value.collection.SetMember;
 import dev.dunlin.store.value.collection.SetValue;
 
-/// SDIFF and SDIFFSTORE: the members of the first set that are in none of the others.
+/// SDIFF, SDIFFSTORE and SDIFFCARD: the members of the first set that are in none of the others.
 ///
 /// There are two ways, and as in Redis the cheaper one is used. The first looks up each member of the first set in the others
 /// until one has it. It is good if the first set is small, or shares many members with the others. The second copies the first
@@ -67,6 +67,30 @@ final class SetDifferenceCommands {
             takeOut(first, refs, result);
         }
         SetAlgebra.store(ctx, args, result, reply);
+    }
+
+    static void sdiffcard(CommandContext ctx, Args args, ReplyWriter reply) {
+        var request = SetCount.parse(args, false);
+        int[] named = request.sources(ctx, args);
+        if (isEmpty(named)) {
+            reply.integer(0);
+            return;
+        }
+        int[] refs = SetAlgebra.distinct(named);
+        SetValue first = ctx.values().sets();
+        if (isLookingCheaper(ctx, refs)) {
+            SetAlgebra.sortBySize(ctx, refs, 1, false);
+            SetValue others = ctx.values().otherSets();
+            reply.integer(
+                    request.count(
+                            first.open(refs[0]), 0, member -> !isInAny(member, others, refs)));
+            return;
+        }
+        SetValue result = ctx.values().setDrafts().draft(ValueKind.SET_TABLE);
+        takeOut(first, refs, result);
+        long count = Math.min(result.count(), request.limit());
+        result.discard();
+        reply.integer(count);
     }
 
     /// {@return whether the result must be empty: the first set does not exist, or is also one of the others}

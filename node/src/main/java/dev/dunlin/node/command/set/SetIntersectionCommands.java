@@ -3,32 +3,15 @@ package dev.dunlin.node.command.set;
 
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
-import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.value.collection.SetMember;
 import dev.dunlin.store.value.collection.SetValue;
-import java.util.List;
 
 /// SINTER, SINTERSTORE and SINTERCARD: each member of the smallest set is looked up in the others, smaller sets first.
 ///
 /// Thread: handlers run on the node's loop and never block.
 final class SetIntersectionCommands {
-    /// `numkeys key ...`
-    static final KeySpec NUMBERED =
-            new KeySpec(
-                    List.of("RO", "access"),
-                    new KeySpec.Begin.Index(1),
-                    new KeySpec.Find.KeyNumber(0, 1, 1));
-
-    private static final RespError NUMBER_OF_KEYS =
-            RespError.of("ERR numkeys should be greater than 0");
-    private static final RespError TOO_MANY_KEYS =
-            RespError.of("ERR Number of keys can't be greater than number of args");
-    private static final RespError NEGATIVE_LIMIT = RespError.of("ERR LIMIT can't be negative");
-
     private SetIntersectionCommands() {}
 
     static void sinter(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -90,51 +73,14 @@ final class SetIntersectionCommands {
     }
 
     static void sintercard(CommandContext ctx, Args args, ReplyWriter reply) {
-        long keys = args.longAt(1, NUMBER_OF_KEYS);
-        if (keys < 1) {
-            throw new CommandException(NUMBER_OF_KEYS);
-        }
-        if (keys > args.count() - 2) {
-            throw new CommandException(TOO_MANY_KEYS);
-        }
-        long limit = limit(args, 2 + (int) keys);
-        int[] refs = SetAlgebra.sources(ctx, args, 2, (int) keys);
+        var request = SetCount.parse(args, false);
+        int[] refs = request.sources(ctx, args);
         if (SetAlgebra.anyMissing(refs)) {
             reply.integer(0);
             return;
         }
         SetValue smallest = smallest(ctx, refs);
         SetValue others = ctx.values().otherSets();
-        long[] count = {0};
-        SetValue.MemberVisitor counter =
-                member -> {
-                    if ((limit == 0 || count[0] < limit) && isInOthers(member, others, refs)) {
-                        count[0]++;
-                    }
-                };
-        if (limit == 0) {
-            smallest.forEach(counter);
-        } else {
-            long cursor = 0;
-            do {
-                cursor = smallest.scan(cursor, counter);
-            } while (cursor != 0 && count[0] < limit);
-        }
-        reply.integer(count[0]);
-    }
-
-    /// {@return LIMIT, 0 for none}
-    private static long limit(Args args, int from) {
-        long limit = 0;
-        for (int i = from; i < args.count(); i += 2) {
-            if (!args.is(i, "limit") || i + 1 == args.count()) {
-                throw new CommandException(RespError.SYNTAX);
-            }
-            limit = args.longAt(i + 1, NEGATIVE_LIMIT);
-            if (limit < 0) {
-                throw new CommandException(NEGATIVE_LIMIT);
-            }
-        }
-        return limit;
+        reply.integer(request.count(smallest, 0, member -> isInOthers(member, others, refs)));
     }
 }

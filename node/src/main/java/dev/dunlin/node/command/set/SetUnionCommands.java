@@ -8,14 +8,14 @@ import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.value.collection.SetValue;
 import java.util.Arrays;
 
-/// SUNION and SUNIONSTORE: the members of all sets are copied into one.
+/// SUNION, SUNIONSTORE and SUNIONCARD: the members of all sets are copied into one.
 ///
 /// Thread: handlers run on the node's loop and never block.
 final class SetUnionCommands {
     private SetUnionCommands() {}
 
     static void sunion(CommandContext ctx, Args args, ReplyWriter reply) {
-        int[] refs = distinct(SetAlgebra.sources(ctx, args, 1, args.count() - 1));
+        int[] refs = SetAlgebra.distinct(SetAlgebra.sources(ctx, args, 1, args.count() - 1));
         SetValue set = ctx.values().sets();
         if (refs.length <= 1) {
             SetCommands.replyAll(refs.length == 0 ? null : set.open(refs[0]), reply);
@@ -33,17 +33,32 @@ final class SetUnionCommands {
     }
 
     static void sunionstore(CommandContext ctx, Args args, ReplyWriter reply) {
-        int[] refs = distinct(SetAlgebra.sources(ctx, args, 2, args.count() - 2));
+        int[] refs = SetAlgebra.distinct(SetAlgebra.sources(ctx, args, 2, args.count() - 2));
         SetValue result = ctx.values().setDrafts().draft(ValueKind.SET_INTSET);
         addAll(ctx.values().sets(), refs, result);
         SetAlgebra.store(ctx, args, result, reply);
     }
 
-    private static int[] distinct(int[] refs) {
-        return Arrays.stream(refs)
-                .filter(ref -> ref != CommandContext.MISSING)
-                .distinct()
-                .toArray();
+    /// Copies only the members that the largest set lacks.
+    static void sunioncard(CommandContext ctx, Args args, ReplyWriter reply) {
+        var request = SetCount.parse(args, true);
+        int[] refs = SetAlgebra.distinct(request.sources(ctx, args));
+        if (refs.length == 0) {
+            reply.integer(0);
+            return;
+        }
+        SetAlgebra.sortBySize(ctx, refs, 0, false);
+        SetValue largest = ctx.values().otherSets().open(refs[0]);
+        SetValue further = ctx.values().setDrafts().draft(ValueKind.SET_TABLE);
+        long count = Math.min(largest.count(), request.limit());
+        for (int i = 1; i < refs.length && count < request.limit(); i++) {
+            SetValue set = ctx.values().sets().open(refs[i]);
+            count =
+                    request.count(
+                            set, count, member -> !largest.contains(member) && further.add(member));
+        }
+        further.discard();
+        reply.integer(count);
     }
 
     private static void addAll(SetValue set, int[] refs, SetValue result) {

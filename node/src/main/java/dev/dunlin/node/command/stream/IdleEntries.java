@@ -3,9 +3,11 @@ package dev.dunlin.node.command.stream;
 
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.store.value.stream.IdleOrder;
+import dev.dunlin.store.value.stream.StreamCursor;
 import dev.dunlin.store.value.stream.StreamGroups;
 import dev.dunlin.store.value.stream.StreamId;
 import dev.dunlin.store.value.stream.StreamValue;
+import java.util.function.Predicate;
 
 /// The pending entries of a group that XREADGROUP CLAIM may take: those that are released, or idle for long enough. Entries that were deleted from
 /// the stream are passed over, and stay pending.
@@ -50,6 +52,17 @@ final class IdleEntries {
             found += stream.contains(id.ms(), id.seq()) ? 1 : 0;
         }
         return found;
+    }
+
+    /// Shows them in the order of [#takeNext], while the visitor returns true.
+    void visit(Predicate<StreamCursor> visitor) {
+        StreamCursor cursor = stream.cursor();
+        for (long at = order.at(group, 0); isIdle(at); at = order.next(at)) {
+            order.id(at, id);
+            if (stream.find(cursor, id.ms(), id.seq()) && !visitor.test(cursor)) {
+                return;
+            }
+        }
     }
 
     /// {@return how long it is until another pending entry is idle, from 1 to [#WAIT_MS_MAX]}

@@ -28,6 +28,9 @@ final class StreamRead {
     /// The value of `timeoutMs` for a client that does not want to wait.
     static final long NO_BLOCK = -1;
 
+    /// Stands for a MAXCOUNT or MAXSIZE that was not given.
+    static final long NO_LIMIT = Long.MAX_VALUE;
+
     private static final int NO_GROUP = 0;
     private static final long NO_CLAIM = -1;
     private static final RespError XREAD_WITH_CLAIM =
@@ -38,8 +41,17 @@ final class StreamRead {
     private static final RespError NEGATIVE_MIN_IDLE =
             RespError.of("ERR min-idle-time must be a positive integer");
 
+    private static final RespError BAD_MAX_COUNT =
+            RespError.of("ERR MAXCOUNT must be a positive integer");
+    private static final RespError BAD_MAX_SIZE =
+            RespError.of("ERR MAXSIZE must be a positive integer");
+    private static final RespError MAX_COUNT_BELOW_COUNT =
+            RespError.of("ERR MAXCOUNT must be greater than or equal to COUNT");
+
     private boolean ofGroup;
     private long count;
+    private long entriesMax = NO_LIMIT;
+    private long replyBytesMax = NO_LIMIT;
     private long timeoutMs = NO_BLOCK;
     private boolean noAck;
     private long minIdleMs = NO_CLAIM;
@@ -85,6 +97,12 @@ final class StreamRead {
                 timeoutMs = KeyWait.timeoutOfMillis(ctx, args, ++i);
             } else if (args.is(i, "count") && more > 0) {
                 count = Math.max(0, args.longAt(++i));
+            } else if (args.is(i, "maxcount") && more > 0) {
+                entriesMax = args.longAt(++i, BAD_MAX_COUNT);
+                CommandException.check(entriesMax > 0, BAD_MAX_COUNT);
+            } else if (args.is(i, "maxsize") && more > 0) {
+                replyBytesMax = args.longAt(++i, BAD_MAX_SIZE);
+                CommandException.check(replyBytesMax > 0, BAD_MAX_SIZE);
             } else if (args.is(i, "streams") && more > 0) {
                 firstKey = i + 1;
                 streams = more / 2;
@@ -117,6 +135,7 @@ final class StreamRead {
         if (ofGroup && group == NO_GROUP) {
             throw new CommandException(RespError.XREADGROUP_WITHOUT_GROUP);
         }
+        CommandException.check(entriesMax >= count, MAX_COUNT_BELOW_COUNT);
         ids = new long[2 * streams];
     }
 
@@ -127,6 +146,20 @@ final class StreamRead {
     /// {@return the most entries to read from each stream, 0 for all}
     long count() {
         return count;
+    }
+
+    /// {@return MAXCOUNT: the most entries of all streams together}
+    long entriesMax() {
+        return entriesMax;
+    }
+
+    /// {@return MAXSIZE}
+    long replyBytesMax() {
+        return replyBytesMax;
+    }
+
+    boolean limitsWholeReply() {
+        return entriesMax != NO_LIMIT || replyBytesMax != NO_LIMIT;
     }
 
     /// {@return how long to wait when there is nothing: 0 for ever, [#NO_BLOCK] not at all}

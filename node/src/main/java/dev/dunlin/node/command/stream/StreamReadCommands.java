@@ -16,6 +16,7 @@ import dev.dunlin.store.value.stream.StreamGroups;
 import dev.dunlin.store.value.stream.StreamId;
 import dev.dunlin.store.value.stream.StreamValue;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -69,7 +70,8 @@ public final class StreamReadCommands {
             keyBytes = Math.max(keyBytes, args.bytes(request.key(i)));
         }
         ctx.requireRoomToLog(
-                entries, keyBytes + args.bytes(request.group()) + args.bytes(request.group() + 1));
+                Math.min(entries, request.entriesMax()),
+                keyBytes + args.bytes(request.group()) + args.bytes(request.group() + 1));
     }
 
     /// Blocks the client until there are entries. A client that reads for a group is also woken when the stream or the group
@@ -132,7 +134,7 @@ public final class StreamReadCommands {
         return waitMs;
     }
 
-    private static IdleEntries idleEntries(
+    static IdleEntries idleEntries(
             CommandContext ctx, StreamValue stream, Args args, StreamRead request) {
         return new IdleEntries(
                 stream, findGroup(stream, args, request), request.minIdleMs(), ctx.unixMs());
@@ -193,7 +195,7 @@ public final class StreamReadCommands {
                         RespError.quoted(args.copy(group), Integer.MAX_VALUE)));
     }
 
-    private static int findGroup(@Nullable StreamValue stream, Args args, StreamRead request) {
+    static int findGroup(@Nullable StreamValue stream, Args args, StreamRead request) {
         return stream == null
                 ? StreamGroups.MISSING
                 : stream.groups().find(args.address(request.group()), args.bytes(request.group()));
@@ -204,15 +206,14 @@ public final class StreamReadCommands {
     /// @return false when there are no entries; then nothing was written
     static boolean serve(CommandContext ctx, Args args, StreamRead request, ReplyWriter reply) {
         var behind = new StreamId();
-        int ready = 0;
-        for (int i = 0; i < request.streams(); i++) {
-            StreamValue stream = Streams.read(ctx, args, request.key(i));
-            if (isReady(ctx, stream, args, request, i, behind)
-                    && (!request.ofGroup()
-                            || leavesSomething(ctx, stream, args, request, i, behind))) {
-                ready++;
-            }
-        }
+        long[] counts =
+                request.limitsWholeReply() ? new ReadBudget(ctx, args, request).divide() : null;
+        long ready =
+                counts == null
+                        ? countReady(ctx, args, request, behind)
+                        : Arrays.stream(counts)
+                                .filter(count -> count != ReadBudget.LEFT_OUT)
+                                .count();
         if (ready > 0) {
             if (reply.resp3()) {
                 reply.map(ready);
@@ -222,7 +223,9 @@ public final class StreamReadCommands {
         }
         for (int i = 0; i < request.streams(); i++) {
             StreamValue stream = Streams.read(ctx, args, request.key(i));
-            boolean serves = isReady(ctx, stream, args, request, i, behind);
+            long count = counts == null ? request.count() : counts[i];
+            boolean serves =
+                    count != ReadBudget.LEFT_OUT && isReady(ctx, stream, args, request, i, behind);
             if (serves) {
                 if (!reply.resp3()) {
                     reply.array(2);
@@ -230,42 +233,65 @@ public final class StreamReadCommands {
                 reply.bulk(args.address(request.key(i)), args.bytes(request.key(i)));
             }
             if (stream != null && request.ofGroup()) {
-                serveGroup(ctx, stream, args, request, i, serves, reply);
+                serveGroup(
+                        ctx, stream, args, request, i, serves ? count : ReadBudget.LEFT_OUT, reply);
             } else if (stream != null && serves) {
                 behind.increment();
                 Streams.replyRange(
                         stream,
                         stream.cursor().forward(stream.address(), behind, new StreamId().setMax()),
-                        request.count(),
+                        count,
                         reply);
             }
         }
         return ready > 0;
     }
 
+    private static int countReady(
+            CommandContext ctx, Args args, StreamRead request, StreamId behind) {
+        int ready = 0;
+        for (int i = 0; i < request.streams(); i++) {
+            StreamValue stream = Streams.read(ctx, args, request.key(i));
+            if (isReady(ctx, stream, args, request, i, behind)
+                    && (!request.ofGroup()
+                            || leavesSomething(ctx, stream, args, request, i, behind))) {
+                ready++;
+            }
+        }
+        return ready;
+    }
+
+    /// @param count the most entries, 0 for all; with [ReadBudget#LEFT_OUT], the consumer is only marked as seen
     private static void serveGroup(
             CommandContext ctx,
             StreamValue stream,
             Args args,
             StreamRead request,
             int number,
-            boolean serves,
+            long count,
             ReplyWriter reply) {
         int group = findGroup(stream, args, request);
         if (group == StreamGroups.MISSING) {
             return;
         }
         int consumer = consumer(ctx, stream, args, request, number);
-        if (!serves) {
+        if (count == ReadBudget.LEFT_OUT) {
             return;
         }
         StreamId behind = request.behind(number, new StreamId());
         if (behind.isMax()) {
-            deliver(ctx, stream, args, request, number, consumer, reply);
+            deliver(
+                    ctx,
+                    stream,
+                    args,
+                    request,
+                    number,
+                    consumer,
+                    count == 0 ? Long.MAX_VALUE : count,
+                    reply);
         } else {
             behind.increment();
-            List<byte[]> ids =
-                    history(ctx, stream, group, consumer, behind, request.count(), reply);
+            List<byte[]> ids = history(ctx, stream, group, consumer, behind, count, reply);
             StreamEffects.deliveredAgain(
                     ctx, args, request.key(number), request.group(), request.consumer(), ids);
         }
@@ -275,7 +301,7 @@ public final class StreamReadCommands {
     /// was asked for, even an empty one}
     ///
     /// @param behind is set to the id after which the entries begin
-    private static boolean isReady(
+    static boolean isReady(
             CommandContext ctx,
             @Nullable StreamValue stream,
             Args args,
@@ -330,7 +356,7 @@ public final class StreamReadCommands {
     }
 
     /// {@return the cursor before the entries after an id}
-    private static StreamCursor newEntries(StreamValue stream, StreamId after) {
+    static StreamCursor newEntries(StreamValue stream, StreamId after) {
         var start = new StreamId().set(after);
         var end = new StreamId();
         // No entry comes after the highest id, and none has the lowest.
@@ -366,10 +392,10 @@ public final class StreamReadCommands {
             StreamRead request,
             int number,
             int consumer,
+            long count,
             ReplyWriter reply) {
         StreamGroups groups = stream.groups();
         int group = findGroup(stream, args, request);
-        long count = request.count() == 0 ? Long.MAX_VALUE : request.count();
         StreamId id = groups.lastId(group, new StreamId());
         long claimed = claimable(ctx, stream, args, request, count);
         StreamCursor cursor = newEntries(stream, id);

@@ -130,7 +130,7 @@ final class CommandShapes {
             xinfo|stream K [ FULL [ COUNT I ] ]
             xpending K group [ - + I ]
             xrange K - + [ COUNT I ]
-            xreadgroup GROUP group S [ COUNT I ] [ BLOCK I ] [ NOACK ] STREAMS { K } { >|>|0 }
+            xreadgroup GROUP group S [ COUNT I ] [ MAXCOUNT|MAXSIZE I ] [ BLOCK I ] [ NOACK ] STREAMS { K } { >|>|0 }
             xrevrange K + - [ COUNT I ]
             xtrim K MAXLEN|MINID [ ~ ] I [ DELREF|ACKED ]
             zrange K 0|I -1|I [ REV ] [ WITHSCORES ]

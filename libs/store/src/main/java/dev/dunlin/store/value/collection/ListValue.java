@@ -286,6 +286,11 @@ public final class ListValue extends OpenValue<ListValue> {
 
     /// Adds elements at the end.
     public void pushAll(Iterable<Blob> texts) {
+        pushAll(false, texts);
+    }
+
+    /// Adds elements at one end, one after the other.
+    public void pushAll(boolean first, Iterable<Blob> texts) {
         long bytes = 0;
         long entries = 0;
         long elements = 0;
@@ -296,7 +301,7 @@ public final class ListValue extends OpenValue<ListValue> {
         }
         makeRoom(bytes, entries, elements);
         for (Blob text : texts) {
-            push(false, pushed.of(text));
+            push(first, pushed.of(text));
         }
     }
 

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command.stream;
+
+import dev.dunlin.formats.number.Decimal;
+import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.store.value.stream.StreamCursor;
+import dev.dunlin.store.value.stream.StreamGroups;
+import dev.dunlin.store.value.stream.StreamId;
+import dev.dunlin.store.value.stream.StreamValue;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
+
+/// Divides MAXCOUNT and MAXSIZE among the streams of a read, in the order in which they are named.
+///
+/// This comes before any delivery, because a reply begins with its lengths. The reply ends before the first entry that
+/// does not fit. Its very first entry always fits, so that a reader makes progress.
+///
+/// Thread: the node's loop; one object per command.
+final class ReadBudget {
+    /// In place of the count of a stream that the reply leaves out.
+    static final long LEFT_OUT = -1;
+
+    /// The idle time and the number of deliveries that CLAIM adds to an entry, at their longest.
+    private static final long CLAIM_BYTES = 2 * lineBytes(Long.MIN_VALUE);
+
+    private final CommandContext ctx;
+    private final Args args;
+    private final StreamRead request;
+    private long entries;
+    private long bytes;
+    private boolean spent;
+
+    /// The part of `entries` that is from the current stream.
+    private long ofStream;
+
+    ReadBudget(CommandContext ctx, Args args, StreamRead request) {
+        this.ctx = ctx;
+        this.args = args;
+        this.request = request;
+        this.bytes = lineBytes(request.streams());
+    }
+
+    /// {@return for each stream the number of entries, or [#LEFT_OUT]} Only an empty history has 0.
+    long[] divide() {
+        long[] counts = new long[request.streams()];
+        Arrays.fill(counts, LEFT_OUT);
+        // Deliveries change what a second mention of their stream finds, so that is left out.
+        Set<Long> changed = new HashSet<>();
+        var behind = new StreamId();
+        for (int i = 0; i < counts.length && !spent; i++) {
+            StreamValue stream = Streams.read(ctx, args, request.key(i));
+            if (stream == null
+                    || changed.contains(stream.address())
+                    || !StreamReadCommands.isReady(ctx, stream, args, request, i, behind)) {
+                continue;
+            }
+            ofStream = 0;
+            bytes += lineBytes(2) + bulkBytes(args.bytes(request.key(i))) + lineBytes(0);
+            boolean history = request.ofGroup() && !request.behind(i, new StreamId()).isMax();
+            if (history) {
+                takeHistory(stream, behind);
+            } else {
+                takeNew(stream, behind);
+            }
+            if (ofStream > 0 || (!spent && fits())) {
+                counts[i] = ofStream;
+            }
+            if (request.ofGroup() && ofStream > 0 && (!history || request.claims())) {
+                changed.add(stream.address());
+            }
+            spent |= entries == request.entriesMax();
+        }
+        return counts;
+    }
+
+    private void takeNew(StreamValue stream, StreamId behind) {
+        long extraBytes = request.claims() ? CLAIM_BYTES : 0;
+        if (request.claims()) {
+            StreamReadCommands.idleEntries(ctx, stream, args, request)
+                    .visit(entry -> {
+                        take(entryBytes(stream, entry) + extraBytes);
+                        return wantsMore();
+                    });
+        }
+        StreamCursor cursor = StreamReadCommands.newEntries(stream, behind);
+        while (wantsMore() && cursor.next()) {
+            take(entryBytes(stream, cursor) + extraBytes);
+        }
+    }
+
+    private void takeHistory(StreamValue stream, StreamId behind) {
+        StreamGroups groups = stream.groups();
+        int group = StreamReadCommands.findGroup(stream, args, request);
+        int name = request.consumer();
+        int consumer = groups.findConsumer(group, args.address(name), args.bytes(name));
+        if (consumer == StreamGroups.MISSING) {
+            return;
+        }
+        behind.increment();
+        StreamCursor cursor = stream.cursor();
+        for (long at = groups.seekConsumer(consumer, behind.ms(), behind.seq());
+                at != StreamGroups.NONE && wantsMore();
+                at = groups.next(at)) {
+            long ms = groups.ms(at);
+            long seq = groups.seq(at);
+            // A deleted entry has nil in place of its fields.
+            take(
+                    stream.find(cursor, ms, seq)
+                            ? entryBytes(stream, cursor)
+                            : idBytes(stream, ms, seq) + lineBytes(-1));
+        }
+    }
+
+    private boolean wantsMore() {
+        return !spent
+                && entries < request.entriesMax()
+                && (request.count() == 0 || ofStream < request.count());
+    }
+
+    private boolean fits() {
+        return entries == 0 || bytes <= request.replyBytesMax();
+    }
+
+    private void take(long entryBytes) {
+        bytes += entryBytes + lineBytes(ofStream + 1) - lineBytes(ofStream);
+        if (fits()) {
+            entries++;
+            ofStream++;
+        } else {
+            spent = true;
+        }
+    }
+
+    private static long entryBytes(StreamValue stream, StreamCursor entry) {
+        long fields = entry.fieldCount();
+        long sum = idBytes(stream, entry.ms(), entry.seq()) + lineBytes(2 * fields);
+        for (long i = 0; i < fields; i++) {
+            entry.nextField();
+            sum += bulkBytes(entry.fieldBytes()) + bulkBytes(entry.valueBytes());
+        }
+        return sum;
+    }
+
+    private static long idBytes(StreamValue stream, long ms, long seq) {
+        return lineBytes(2) + bulkBytes(stream.idText().write(ms, seq).bytes());
+    }
+
+    private static long bulkBytes(long textBytes) {
+        return lineBytes(textBytes) + textBytes + 2;
+    }
+
+    /// {@return the size of a type byte, a number and a line end}
+    private static long lineBytes(long number) {
+        return Decimal.length(number) + 3L;
+    }
+}
