@@ -17,6 +17,7 @@ library's guarantee, for example that no job is lost or that a lock never has tw
   The program must continue before the killed node is restarted.
 
 `stuck` means that the program stops making progress, for the reason in the notes. `-` means that the setup was not run.
+Only the listed versions were run. Version 6 of BullMQ, ioredis and node-redis is not among them.
 
 | Library | Version | Tested as | One node | Cluster | Failover and reshard | Primary killed | Notes |
 |---|---|---|---|---|---|---|---|
