@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.node.server;
+package dev.dunlin.node.server.persistence;
 
 import static dev.dunlin.node.server.RawConnection.once;
 import static dev.dunlin.node.server.TestNodes.ask;
@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.formats.codec.Crc64;
 import dev.dunlin.node.command.RespConnection;
+import dev.dunlin.node.server.Node;
+import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Judge;
 import java.nio.ByteBuffer;

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.node.server;
+package dev.dunlin.node.server.sentinel;
 
 import static dev.dunlin.node.server.RawConnection.once;
 import static dev.dunlin.node.server.TestNodes.line;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.server.RawConnection;
+import dev.dunlin.node.server.TestShard;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Judge;
 import java.nio.file.Files;
