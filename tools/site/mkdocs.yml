@@ -57,6 +57,7 @@ nav:
       - One shard: docs/one-shard.md
       - Libraries: docs/clients.md
       - docs/recipes.md
+      - docs/json.md
       - docs/testing.md
   - Operate:
       - Identity: docs/identity.md

@@ -11,10 +11,10 @@ import java.util.regex.Pattern;
 ///
 /// Thread: filled before the node starts, then only read.
 public final class Catalog {
-    /// The categories and commands of JSON, search and time series, which come with Redis 8.
+    /// The categories and commands of search and time series, which come with Redis 8, and later commands of JSON.
     private static final Pattern OF_MISSING_MODULES =
             Pattern.compile(
-                    "@(json|search|timeseries)|(json|_?ft|search|ts|timeseries)\\.[a-z0-9_.|-]+");
+                    "@(search|timeseries)|(json|_?ft|search|ts|timeseries)\\.[a-z0-9_.|-]+");
 
     /// The commands of Redis 8.10 and Valkey 9.2 that a node lacks.
     private static final Pattern OF_NEWER_SERVERS =

@@ -98,6 +98,10 @@ public final class Users {
         return Rights.everything(catalog);
     }
 
+    Catalog catalog() {
+        return catalog;
+    }
+
     /// Refuses a total size of all users that is over the limit. Users may take half of the node's
     /// account, because ACL LOAD and ACL LIST copy them.
     void requireRoom(long bytes) throws RuleException {

@@ -220,7 +220,8 @@ public final class Command {
 
     /// {@return the error for a call that does not fit the arity} Redis names the commands of vector sets in upper case.
     RespError wrongArity() {
-        return RespError.wrongArity(has(Flag.MODULE) ? name.toUpperCase(Locale.ROOT) : name);
+        boolean ofVectorSet = has(Flag.MODULE) && !name.contains(".");
+        return RespError.wrongArity(ofVectorSet ? name.toUpperCase(Locale.ROOT) : name);
     }
 
     public List<KeySpec> keySpecs() {

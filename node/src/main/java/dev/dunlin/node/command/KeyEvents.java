@@ -52,6 +52,9 @@ final class KeyEvents {
         classOf('t', "xadd xdel xtrim xsetid xgroup-create xgroup-setid xgroup-destroy");
         classOf('t', "xgroup-createconsumer xgroup-delconsumer");
         classOf('a', "arset armset arinsert arring ardel ardelrange arseek");
+        classOf('d', "json.set json.mset json.merge json.del json.clear json.toggle");
+        classOf('d', "json.numincrby json.nummultby json.numpowby json.strappend");
+        classOf('d', "json.arrappend json.arrinsert json.arrpop json.arrtrim");
         CLASSES.put(EXPIRED, 'x');
         CLASSES.put(EVICTED, 'e');
         CLASSES.put(MISSED, 'm');
@@ -60,6 +63,7 @@ final class KeyEvents {
         CLASSES.put(TYPE_CHANGED, 'c');
 
         // All others have the event of their own name.
+        commands("json.del", "json.forget");
         commands("xdel", "xdelex xackdel");
         commands("set", "msetex setnx setex psetex getset mset msetnx bitop");
         commands("incrby", "incr decr decrby");

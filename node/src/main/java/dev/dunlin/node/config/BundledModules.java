@@ -6,7 +6,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The lines of a redis.conf about the four modules that come with Redis 8. Dunlin has RedisBloom built in, and lacks the others.
+/// The lines of a redis.conf about the four modules that come with Redis 8.
+/// Dunlin has the commands of RedisBloom and RedisJSON built in, and lacks the others.
 final class BundledModules {
     /// @param file the name of its library, without the ending
     /// @param prefix what its directives begin with
@@ -18,7 +19,6 @@ final class BundledModules {
 
     private static final List<Missing> MISSING =
             List.of(
-                    new Missing("rejson", "json-", "JSON"),
                     new Missing("redisearch", "search-", "search"),
                     new Missing("redistimeseries", "ts-", "time series"));
 
@@ -39,6 +39,9 @@ final class BundledModules {
         String file = path.substring(path.lastIndexOf('/') + 1).toLowerCase(Locale.ROOT);
         if (file.matches("(lib)?redisbloom\\b.*")) {
             configureBloom(words.subList(1, words.size()), settings);
+            return;
+        }
+        if (file.matches("(lib)?rejson\\b.*")) {
             return;
         }
         for (Missing module : MISSING) {
@@ -62,9 +65,12 @@ final class BundledModules {
         }
     }
 
-    /// {@return why a directive has no effect, if it belongs to a module that Dunlin lacks; else null} Each release of a module adds
+    /// {@return why a directive has no effect, if it belongs to one of these modules; else null} Each release of a module adds
     /// some, so only the prefix is checked.
     static @Nullable String reasonToIgnore(String directive) {
+        if (directive.startsWith("json-")) {
+            return "Dunlin's JSON type has no directives";
+        }
         return MISSING.stream()
                 .filter(module -> directive.startsWith(module.prefix))
                 .map(Missing::reason)

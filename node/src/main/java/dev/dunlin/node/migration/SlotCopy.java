@@ -328,7 +328,7 @@ final class SlotCopy {
         boolean readable =
                 switch (ValueType.of(Entry.kind(entry))) {
                     case STRING, HASH, LIST, SET, SORTED_SET, STREAM -> true;
-                    case ARRAY, SKETCH, VECTOR_SET -> false;
+                    case ARRAY, SKETCH, VECTOR_SET, JSON -> false;
                 };
         if (!readable) {
             rules.fail(

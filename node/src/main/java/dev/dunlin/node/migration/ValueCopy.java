@@ -77,7 +77,7 @@ abstract sealed class ValueCopy implements ValueObserver
             case ARRAY -> new ArrayCopy(context, budget);
             case STREAM ->
                     StreamCopy.ofStream(context, budget, context.values().streams().open(ref));
-            case SKETCH, VECTOR_SET -> null;
+            case SKETCH, VECTOR_SET, JSON -> null;
         };
     }
 
@@ -93,7 +93,7 @@ abstract sealed class ValueCopy implements ValueObserver
             case LIST -> values.lists().open(ref).count();
             case ARRAY -> values.arrays().open(ref).count();
             case STREAM -> values.streams().open(ref).length();
-            case SKETCH, VECTOR_SET -> -1;
+            case SKETCH, VECTOR_SET, JSON -> -1;
         };
     }
 

@@ -7,7 +7,9 @@ import java.util.regex.Pattern;
 public enum BuiltInModule {
     /// The version is that of RedisBloom 2.8.2, against which the commands are tested.
     BLOOM("bf", 20802, "(bf|cf|cms|topk|tdigest)\\..*"),
-    VECTOR_SET("vectorset", 1, "v[a-z]*");
+    VECTOR_SET("vectorset", 1, "v[a-z]*"),
+    /// The version is that of Redis 8.8, whose replies the commands have.
+    JSON("ReJSON", 80800, "json\\..*");
 
     private final String moduleName;
     private final int version;

@@ -21,6 +21,7 @@ import dev.dunlin.node.command.generic.SortCommands;
 import dev.dunlin.node.command.generic.StoredConfigCommands;
 import dev.dunlin.node.command.hash.HashCommands;
 import dev.dunlin.node.command.hash.HashExpiryCommands;
+import dev.dunlin.node.command.json.JsonCommands;
 import dev.dunlin.node.command.list.BlockingListCommands;
 import dev.dunlin.node.command.list.ListCommands;
 import dev.dunlin.node.command.pubsub.PubSubCommands;
@@ -86,6 +87,7 @@ public final class Families {
                 CuckooFilterCommands.table(),
                 TDigestCommands.table(),
                 VectorSetCommands.table(),
+                JsonCommands.table(),
                 KeyCommands.table(),
                 ExpiryCommands.table(),
                 ScanCommands.table(),

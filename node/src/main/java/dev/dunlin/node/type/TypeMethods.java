@@ -28,6 +28,7 @@ public interface TypeMethods {
             case STREAM -> StreamMethods.INSTANCE;
             case ARRAY -> ArrayMethods.INSTANCE;
             case VECTOR_SET -> VectorSetMethods.INSTANCE;
+            case JSON -> JsonMethods.INSTANCE;
             case SKETCH -> SketchMethods.INSTANCE;
         };
     }

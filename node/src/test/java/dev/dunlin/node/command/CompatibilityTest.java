@@ -30,7 +30,7 @@ class CompatibilityTest {
 
             ## The reported version
 
-            INFO, HELLO and scripts report Redis 7.4.2 by default. From version 8 on, libraries also expect JSON, search and time series, which Dunlin lacks.
+            INFO, HELLO and scripts report Redis 7.4.2 by default. From version 8 on, libraries also expect search and time series, which Dunlin lacks.
             Some libraries use newer commands, such as `SET IFEQ`, only if the version has them. For those, start the nodes with `redis-version 8.8.0`.
             By its source, Redis Insight needs that too before it offers to create arrays and vector sets.
 
@@ -176,7 +176,9 @@ class CompatibilityTest {
                     Map.entry(
                             "delex",
                             "a missing key causes no `keymiss` event; the same holds for `XACKDEL`"),
-                    Map.entry("module|list", "lists the built-in features `bf` and `vectorset`"),
+                    Map.entry(
+                            "module|list",
+                            "lists the built-in features `bf`, `vectorset` and `ReJSON`"),
                     Map.entry(
                             "function|load",
                             "the top level of a library may use Lua's standard libraries and read any field of `redis`, which Redis refuses, so that libraries and backups from earlier releases still load"),
@@ -247,7 +249,8 @@ class CompatibilityTest {
                 .forEach((command, note) -> lines.add("| " + shown(command) + " | " + note + " |"));
         lines.add("");
         lines.add(
-                "A node also has these commands of RedisBloom, whose files and `DUMP` payloads work here too: "
+                "A node also has these commands of RedisBloom and [RedisJSON](json.md),"
+                        + " whose files and `DUMP` payloads work here too: "
                         + shown(
                                 ours.stream()
                                         .filter(name ->

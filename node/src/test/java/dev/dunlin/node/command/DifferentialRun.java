@@ -262,6 +262,7 @@ final class DifferentialRun {
             case "zset" -> List.of("ZRANGE", key, "0", "-1", "WITHSCORES");
             case "stream" -> List.of("XINFO", "STREAM", key, "FULL", "COUNT", "0");
             case "array" -> List.of("ARSCAN", key, "0", "18446744073709551614");
+            case "ReJSON-RL" -> List.of("JSON.GET", key);
             default -> List.of("GET", key);
         };
     }

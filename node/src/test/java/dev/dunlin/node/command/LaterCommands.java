@@ -341,6 +341,12 @@ enum LaterCommands {
         List<String> any(Random r) {
             return SketchGenerator.tDigest(r);
         }
+    },
+    JSON(peer -> peer.has("json.merge")) {
+        @Override
+        List<String> any(Random r) {
+            return JsonGenerator.next(r);
+        }
     };
 
     @SuppressWarnings("ImmutableEnumChecker") // It only asks what the server has.

@@ -29,6 +29,8 @@ class RecordedRepliesTest {
                 "redis-8.2.txt",
                 "redis-8.2-vectors.txt",
                 "redis-8.8-stream-lag.txt",
+                "redis-8.8-json.txt",
+                "redisjson-2.8.txt",
                 "valkey-9.1.txt",
                 "redisbloom-bf.txt",
                 "redisbloom-cms.txt",

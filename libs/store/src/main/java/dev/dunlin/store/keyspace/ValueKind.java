@@ -61,6 +61,9 @@ public final class ValueKind {
     /// An array: [ArrayLayout].
     public static final int ARRAY = 16;
 
+    /// A JSON document, the entry's value.
+    public static final int JSON = 17;
+
     private ValueKind() {}
 
     public static boolean isString(int kind) {

@@ -2,6 +2,7 @@
 package dev.dunlin.store.keyspace;
 
 import dev.dunlin.formats.number.Decimal;
+import dev.dunlin.formats.rdb.JsonRecord;
 import dev.dunlin.formats.sketch.SketchType;
 import dev.dunlin.store.offheap.Entry;
 import java.util.List;
@@ -36,6 +37,7 @@ public enum ValueType {
     STREAM("stream", new Encoding(ValueKind.STREAM, "stream", ValueParts.STREAM)),
     ARRAY("array", new Encoding(ValueKind.ARRAY, "sliced-array", ValueParts.ARRAY)),
     VECTOR_SET("vectorset", new Encoding(ValueKind.VECTOR_SET, "raw", ValueParts.VECTOR_TABLE)),
+    JSON(JsonRecord.TYPE_NAME, inline(ValueKind.JSON, "raw")),
 
     /// Each [SketchType] has its own name.
     SKETCH("", inline(ValueKind.SKETCH, "raw"));

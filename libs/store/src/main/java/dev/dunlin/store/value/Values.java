@@ -2,6 +2,7 @@
 package dev.dunlin.store.value;
 
 import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.offheap.ScratchRegion;
 import dev.dunlin.store.value.array.ArrayValue;
 import dev.dunlin.store.value.collection.HashValue;
 import dev.dunlin.store.value.collection.ListValue;
@@ -10,6 +11,7 @@ import dev.dunlin.store.value.collection.SetMember;
 import dev.dunlin.store.value.collection.SetValue;
 import dev.dunlin.store.value.collection.SortedSetValue;
 import dev.dunlin.store.value.json.JsonParser;
+import dev.dunlin.store.value.json.JsonPrinter;
 import dev.dunlin.store.value.json.JsonValue;
 import dev.dunlin.store.value.sketch.BloomFilter;
 import dev.dunlin.store.value.sketch.CountMinSketch;
@@ -47,6 +49,7 @@ public final class Values {
     private final VectorSetBuilder vectorSetBuilder;
     private final JsonValue documents;
     private final JsonParser jsonParser = new JsonParser();
+    private final JsonPrinter jsonPrinter;
 
     public Values(Keyspace keyspace) {
         this.hashes = new HashValue(keyspace);
@@ -70,6 +73,9 @@ public final class Values {
         this.vectorSetBuilder = new VectorSetBuilder(keyspace);
         this.documents = new JsonValue(keyspace);
         keyspace.onClose(jsonParser::close);
+        var text = new ScratchRegion(JsonPrinter.REGION_BYTES);
+        keyspace.onClose(text::close);
+        this.jsonPrinter = new JsonPrinter(text);
     }
 
     public HashValue hashes() {
@@ -143,6 +149,10 @@ public final class Values {
 
     public JsonParser jsonParser() {
         return jsonParser;
+    }
+
+    public JsonPrinter jsonPrinter() {
+        return jsonPrinter;
     }
 
     public BloomFilter bloomFilters() {

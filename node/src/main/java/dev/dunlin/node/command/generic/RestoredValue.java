@@ -22,6 +22,9 @@ import dev.dunlin.store.value.collection.HashValue;
 import dev.dunlin.store.value.collection.ListValue;
 import dev.dunlin.store.value.collection.OpenValue;
 import dev.dunlin.store.value.collection.SortedSetValue;
+import dev.dunlin.store.value.json.JsonDocument;
+import dev.dunlin.store.value.json.JsonException;
+import dev.dunlin.store.value.json.JsonParser;
 import dev.dunlin.store.value.stream.StreamValue;
 import dev.dunlin.store.value.vector.VectorSetValue;
 import java.io.IOException;
@@ -109,8 +112,7 @@ final class RestoredValue {
             // Not counted, and so in one slice: the builder knows one set at a time.
             case VectorElements elements ->
                     fill(ctx.values().vectorSets(), elements, made -> addVector(made, elements));
-            case RdbValue.Json _ ->
-                    throw Restoration.unsupported(Unsupported.module("ReJSON-RL").message(null));
+            case RdbValue.Json(Blob text) -> document(text);
             case RdbValue.Opaque(String module) ->
                     throw Restoration.unsupported(Unsupported.module(module).message(null));
         };
@@ -208,6 +210,20 @@ final class RestoredValue {
         insert(kind, bytes.bytes());
         bytes.copyTo(Entry.value(ctx.entry(ref)));
         return true;
+    }
+
+    private boolean document(Blob text) {
+        JsonParser parser = ctx.values().jsonParser();
+        try {
+            JsonDocument document = parser.parse(text);
+            insert(ValueKind.JSON, document.usedBytes());
+            document.copyTo(Entry.value(ctx.entry(ref)));
+            return true;
+        } catch (JsonException invalid) {
+            throw Restoration.unsupported(invalid.reason());
+        } finally {
+            parser.release();
+        }
     }
 
     private boolean string(LongString pieces) throws IOException {

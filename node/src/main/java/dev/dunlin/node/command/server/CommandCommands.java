@@ -128,7 +128,7 @@ public final class CommandCommands {
         String value = args.text(4).toLowerCase(Locale.ROOT);
         if (args.is(3, "module")) {
             for (BuiltInModule module : BuiltInModule.values()) {
-                if (module.moduleName().equals(value)) {
+                if (module.moduleName().equalsIgnoreCase(value)) {
                     return command -> command.has(Flag.MODULE) && module.hasCommand(command.name());
                 }
             }

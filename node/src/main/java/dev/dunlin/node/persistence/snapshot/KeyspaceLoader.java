@@ -30,6 +30,9 @@ import dev.dunlin.store.value.collection.OpenValue;
 import dev.dunlin.store.value.collection.SetValue;
 import dev.dunlin.store.value.collection.SortedSetValue;
 import dev.dunlin.store.value.encoding.Pack;
+import dev.dunlin.store.value.json.JsonDocument;
+import dev.dunlin.store.value.json.JsonException;
+import dev.dunlin.store.value.json.JsonParser;
 import dev.dunlin.store.value.stream.StreamValue;
 import java.util.List;
 import java.util.Optional;
@@ -199,8 +202,8 @@ public final class KeyspaceLoader {
             case LoadStep.PutElements elements -> put(elements);
             case LoadStep.PutStream(LoadStep.Key key, StreamPart part, boolean first) ->
                     put(key, first, values.streams(), stream -> addPart(stream, part));
-            case LoadStep.PutJson(LoadStep.Key key, Blob _) -> {
-                return Unsupported.module("ReJSON-RL").message(key.name());
+            case LoadStep.PutJson(LoadStep.Key key, Blob text) -> {
+                return putDocument(key, text);
             }
             case LoadStep.ModuleValue(LoadStep.Key key, String module) -> {
                 return Unsupported.module(module).message(key.name());
@@ -280,6 +283,23 @@ public final class KeyspaceLoader {
                     long value = Entry.value(keyspace.allocator().address(ref));
                     Memory.copyIn(step.piece(), 0, value + step.position(), step.piece().length);
                 });
+    }
+
+    /// {@return why the text cannot be loaded, or null}
+    private @Nullable String putDocument(LoadStep.Key key, Blob text) {
+        JsonParser parser = values.jsonParser();
+        try {
+            JsonDocument document = parser.parse(text);
+            put(key, ValueKind.JSON, document.usedBytes(), document::copyTo);
+            return null;
+        } catch (JsonException invalid) {
+            return new Unsupported(
+                            "has invalid or oversized JSON (" + invalid.reason() + ")",
+                            "change or delete the key on the source")
+                    .message(key.name());
+        } finally {
+            parser.release();
+        }
     }
 
     private void putHash(LoadStep.Key key, byte[] listpack) {

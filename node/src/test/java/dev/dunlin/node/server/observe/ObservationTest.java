@@ -305,7 +305,8 @@ class ObservationTest {
     @Test
     void givenBuiltInModules_whenAToolLooksForThem_thenTheyHaveTheNamesOfRedis() {
         String modules =
-                "[[$name $bf $ver :20802 $path $ $args []] [$name $vectorset $ver :1 $path $ $args []]]";
+                "[[$name $bf $ver :20802 $path $ $args []] [$name $vectorset $ver :1 $path $ $args []]"
+                        + " [$name $ReJSON $ver :80800 $path $ $args []]]";
         assertThat(c.call("MODULE", "LIST")).isEqualTo(modules);
         assertThat(c.call("HELLO", "2")).endsWith("$modules " + modules + "]");
         assertThat(c.call("INFO", "modules"))
@@ -318,6 +319,7 @@ class ObservationTest {
                                 .toLowerCase(Locale.ROOT))
                 .contains("$vadd")
                 .doesNotContain("$bf.add");
+        assertThat(c.call("COMMAND", "LIST", "FILTERBY", "MODULE", "ReJSON")).contains("$json.get");
     }
 
     @Test

@@ -75,11 +75,11 @@ class Redis8Test {
             throws Exception {
         assertThat(checkConfig(0, CONFIGURATION))
                 .contains(
-                        "loadmodule rejson has no effect",
+                        "loadmodule redisearch has no effect",
                         "search-timeout has no effect",
                         "watchdog-period has no effect",
-                        "-@json -@search -@timeseries -ft.dropindex of the user app")
-                .doesNotContain("bloom", "cf-bucket-size");
+                        "-@search -@timeseries -ft.dropindex of the user app")
+                .doesNotContain("bloom", "rejson", "@json", "cf-bucket-size");
 
         Path file = dir.resolve("redis.conf");
         Settings settings =

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 /// [ a b ] optional    { a b } repeated    a|b one of them    # the number of repetitions
 /// K key    S string    I integer    D number    ID stream id    P pattern    LEX bound of a range    VEC vector    LUA script    LIB library
+/// PATH path in a document    JSON JSON text
 /// ```
 final class CommandShapes {
     /// A part of a command's arguments.
@@ -96,6 +97,20 @@ final class CommandShapes {
             hpersist,httl,hpttl,hexpiretime,hpexpiretime,hgetdel K FIELDS # { S }
             hsetex K [ EX|PX I ] FIELDS # { S S }
             increx K [ BYINT I ] [ LBOUND I ] [ UBOUND I ] [ SATURATE ] [ EX I ]
+            json.arrappend K PATH { JSON }
+            json.arrindex K PATH JSON [ I I ]
+            json.arrinsert K PATH 0|I { JSON }
+            json.arrlen,json.clear,json.del,json.forget,json.objkeys,json.objlen K PATH
+            json.arrpop K PATH I
+            json.arrtrim K PATH I I
+            json.debug MEMORY K PATH
+            json.get K [ INDENT S ] { PATH }
+            json.merge,json.strappend K PATH JSON
+            json.mget { K } PATH
+            json.mset { K $ JSON }
+            json.numincrby,json.nummultby,json.numpowby K PATH I|D
+            json.resp,json.strlen,json.toggle,json.type K PATH
+            json.set K PATH JSON [ EX I ]
             migrate 127.0.0.1 PEER EMPTY 0 1000 COPY KEYS { K }
             msetex # { K S } [ EX I ]
             script|load LUA

@@ -26,7 +26,8 @@ final class HugeRequests {
     static final List<String> TYPES =
             List.of(
                     Words.of(
-                            "string hash list set sortedset geo stream array hyperloglog bf cf cms topk tdigest vector"));
+                            "string hash list set sortedset geo stream array hyperloglog bf cf cms topk tdigest"
+                                    + " vector json"));
 
     private static final List<String> INTEGERS =
             List.of(
@@ -171,6 +172,18 @@ final class HugeRequests {
                             ".a == 1"
                                     + pick(List.of(" or .a == 2", " + 1"))
                                             .repeat(string("").length() / 10);
+                    case "PATH" ->
+                            many
+                                    ? "$.m" + repetition
+                                    : pick(
+                                            List.of(
+                                                    "$",
+                                                    ".",
+                                                    "$.*",
+                                                    "$..*",
+                                                    "$[0]",
+                                                    "$." + string("m")));
+                    case "JSON" -> pick(List.of("\"%s\"", "{\"%s\":[1]}")).formatted(string(""));
                     case "PEER" -> Integer.toString(peerPort);
                     case "EMPTY" -> "";
                     default -> text;

@@ -374,6 +374,9 @@ class HugeRequestsTest {
         fill(c, "small", 1, 10, "");
         fill(c, "many", ELEMENTS / 1000, 1000, "");
         fill(c, "long", 6, 1, wide);
+        c.add(List.of("JSON.SET", "json:small", "$", "{\"a\":[1,true,\"s\"]}"));
+        c.add(List.of("JSON.SET", "json:many", "$", "[" + "[1],".repeat(ELEMENTS / 2) + "true]"));
+        c.add(List.of("JSON.SET", "json:long", "$", "[\"" + wide + "\"]"));
         c.add(
                 List.of(
                         "FUNCTION",

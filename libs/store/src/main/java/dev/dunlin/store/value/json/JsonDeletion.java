@@ -60,21 +60,44 @@ public final class JsonDeletion {
             editor.removeElements(parent, children);
             return;
         }
-        // The order of removal decides the order of the remaining members. Redis goes by name.
-        Long[] names = new Long[children.length];
-        Arrays.setAll(names, i -> document.body(children[i] - JsonLayout.WORD_BYTES));
-        Arrays.sort(names, JsonDeletion::compareStrings);
-        for (long name : names) {
-            editor.removeMember(
-                    parent,
-                    document.member(
-                            parent, JsonLayout.stringAddress(name), JsonLayout.stringBytes(name)));
+        Name[] names = new Name[children.length];
+        Arrays.setAll(names, i -> Name.of(document, children[i] - JsonLayout.WORD_BYTES));
+        Arrays.sort(names);
+        for (Name name : names) {
+            editor.removeMember(parent, document.member(parent, name.address, name.bytes));
         }
     }
 
-    private static int compareStrings(long left, long right) {
-        return Memory.compare(
-                JsonLayout.stringAddress(left), JsonLayout.stringBytes(left),
-                JsonLayout.stringAddress(right), JsonLayout.stringBytes(right));
+    /// The order of removal decides the order of the remaining members. Redis removes names in ascending order, and
+    /// then those that are unsigned integers in descending order.
+    private record Name(long address, int bytes, boolean numeric, long number)
+            implements Comparable<Name> {
+        static Name of(JsonDocument document, int node) {
+            long address = document.stringAddress(node);
+            int bytes = document.stringBytes(node);
+            boolean numeric = bytes > 0;
+            long number = 0;
+            for (int i = 0; i < bytes && numeric; i++) {
+                int digit = Memory.getByte(address + i) - '0';
+                numeric =
+                        digit >= 0
+                                && digit <= 9
+                                && Long.compareUnsigned(
+                                                number, Long.divideUnsigned(-1L - digit, 10))
+                                        <= 0;
+                number = number * 10 + digit;
+            }
+            return new Name(address, bytes, numeric, number);
+        }
+
+        @Override
+        public int compareTo(Name other) {
+            if (numeric != other.numeric) {
+                return numeric ? 1 : -1;
+            }
+            return numeric
+                    ? Long.compareUnsigned(other.number, number)
+                    : Memory.compare(address, bytes, other.address, other.bytes);
+        }
     }
 }

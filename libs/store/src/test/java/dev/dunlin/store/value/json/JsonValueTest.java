@@ -47,7 +47,7 @@ class JsonValueTest {
         value.open(
                 database,
                 0,
-                database.insert(0, key, 1, hash, ValueKind.STRING_RAW, 0, Database.NO_EXPIRY),
+                database.insert(0, key, 1, hash, ValueKind.JSON, 0, Database.NO_EXPIRY),
                 hash);
     }
 
