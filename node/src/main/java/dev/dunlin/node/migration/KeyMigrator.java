@@ -3,6 +3,7 @@ package dev.dunlin.node.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.node.cluster.PeerCall;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.MigrateRequest;
 import dev.dunlin.node.command.Migrator;
@@ -11,13 +12,10 @@ import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.resp.ReplyLines;
 import dev.dunlin.node.resp.RespError;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -107,21 +105,9 @@ public final class KeyMigrator implements Migrator {
     }
 
     private void connect(Transfer transfer, MigrateRequest request) {
-        new Bootstrap()
-                .group(loop.eventLoop())
-                .channelFactory(sockets)
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(
-                        ChannelOption.CONNECT_TIMEOUT_MILLIS,
-                        (int) Math.min(request.timeoutMs(), Integer.MAX_VALUE))
-                .handler(
-                        new ChannelInitializer<>() {
-                            @Override
-                            protected void initChannel(Channel channel) {
-                                channel.pipeline().addLast(transfer);
-                            }
-                        })
-                .connect(request.session().host(), request.session().port())
+        var target = request.session();
+        int timeoutMs = (int) Math.min(request.timeoutMs(), Integer.MAX_VALUE);
+        PeerCall.connect(loop, sockets, target.host(), target.port(), timeoutMs, transfer)
                 .addListener(connected -> {
                     if (!connected.isSuccess()) {
                         transfer.connectFailed();

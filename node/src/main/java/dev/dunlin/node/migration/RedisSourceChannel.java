@@ -7,6 +7,7 @@ import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.formats.replication.ProtocolViolation;
 import dev.dunlin.formats.replication.ReplicaStreamParser;
 import dev.dunlin.formats.replication.ReplicatedCommand;
+import dev.dunlin.node.cluster.PeerCall;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.resp.ReplyLines;
 import io.netty.buffer.ByteBuf;
@@ -66,7 +67,13 @@ final class RedisSourceChannel extends ChannelInboundHandlerAdapter
 
     void connect(ChannelFactory<Channel> sockets, NodeAddress address) {
         ChannelFuture connecting =
-                TargetLink.connect(loop, sockets, address.ip(), address.port(), this);
+                PeerCall.connect(
+                        loop,
+                        sockets,
+                        address.ip(),
+                        address.port(),
+                        TargetLink.CONNECT_TIMEOUT_MS,
+                        this);
         channel = connecting.channel();
         connecting.addListener(connected -> {
             if (!connected.isSuccess()) {

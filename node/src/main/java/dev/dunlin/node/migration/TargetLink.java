@@ -1,17 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
+import dev.dunlin.node.cluster.PeerCall;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.resp.ReplyLines;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: the node's loop.
 final class TargetLink extends SimpleChannelInboundHandler<ByteBuf> implements MigrationLink {
-    private static final int CONNECT_TIMEOUT_MS = 5000;
+    static final int CONNECT_TIMEOUT_MS = 5000;
 
     /// The longest reply line from the target, in bytes.
     static final int LINE_BYTES_MAX = 64 * 1024;
@@ -61,7 +57,7 @@ final class TargetLink extends SimpleChannelInboundHandler<ByteBuf> implements M
             int port,
             Listener listener) {
         var link = new TargetLink(loop, listener);
-        connect(loop, sockets, host, port, link)
+        PeerCall.connect(loop, sockets, host, port, CONNECT_TIMEOUT_MS, link)
                 .addListener(connected -> {
                     if (!connected.isSuccess()) {
                         String reason = String.valueOf(connected.cause().getMessage());
@@ -69,27 +65,6 @@ final class TargetLink extends SimpleChannelInboundHandler<ByteBuf> implements M
                     }
                 });
         return link;
-    }
-
-    static ChannelFuture connect(
-            NodeLoop loop,
-            ChannelFactory<Channel> sockets,
-            String host,
-            int port,
-            ChannelHandler handler) {
-        return new Bootstrap()
-                .group(loop.eventLoop())
-                .channelFactory(sockets)
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
-                .handler(
-                        new ChannelInitializer<>() {
-                            @Override
-                            protected void initChannel(Channel opened) {
-                                opened.pipeline().addLast(handler);
-                            }
-                        })
-                .connect(host, port);
     }
 
     private void tell(Runnable news) {

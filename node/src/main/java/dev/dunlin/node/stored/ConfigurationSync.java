@@ -7,6 +7,7 @@ import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.acl.UserSources;
 import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.cluster.PeerCall;
 import dev.dunlin.node.cluster.PeerCredentials;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
@@ -15,6 +16,7 @@ import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.network.Network;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +26,7 @@ import org.slf4j.LoggerFactory;
 /// Thread: owned by the node's loop; the bus loop calls [#announced].
 public final class ConfigurationSync {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationSync.class);
+    private static final int CALL_TIMEOUT_MS = 5000;
 
     /// The pause after a failure doubles up to this. The node retries for as long as a member is ahead, because it cannot serve otherwise.
     private static final long PAUSE_MS_MAX = 5000;
@@ -189,12 +192,14 @@ public final class ConfigurationSync {
         boolean busHasTls = settings.get(NetworkDirectives.TLS_CLUSTER);
         boolean tls = busHasTls || settings.get(NetworkDirectives.TLS_REPLICATION);
         asking = true;
-        new ConfigurationRequest(
+        new PeerCall(
                         source.id(),
                         PeerCredentials.of(settings),
-                        words,
+                        Stream.concat(Stream.of("STOREDCONFIG"), words.stream()).toList(),
+                        CALL_TIMEOUT_MS,
                         reply -> ended(joined, () -> onReply.accept(reply)),
-                        reason -> ended(joined, () -> failed(source, reason)))
+                        reason ->
+                                ended(joined, () -> failed(source, reason.replaceFirst("^-", ""))))
                 .send(
                         loop,
                         busHasTls ? network::toPeer : network::toPrimary,

@@ -94,6 +94,14 @@ class FailoverRequestTest {
     }
 
     @Test
+    void givenANodeThatHasNoPasswordYet_whenAskedWithOne_thenTheRequestIsHeard() throws Exception {
+        try (Node node = TestNodes.clustered(dir)) {
+            assertThat(ask(node.port(), TestNodes.id(node), "secret"))
+                    .isEqualTo("-ERR You should send CLUSTER FAILOVER to a replica");
+        }
+    }
+
+    @Test
     void givenNobodyWhoAnswers_whenAsked_thenThatIsKnownSoon() throws Exception {
         assertThat(ask(Ports.free(), NOBODY)).startsWith("no connection: ");
         try (var silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.node.stored;
+package dev.dunlin.node.cluster;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -12,7 +12,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
 import java.util.ArrayDeque;
@@ -22,20 +25,18 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Sends one STOREDCONFIG command to another member, on a connection of its own.
+/// Sends one command to another member, which may be a redis-server, on a connection of its own.
 ///
-/// It logs in and asks for the node's id first, because a node of another cluster may have the address by now.
+/// It logs in and asks for the node's id first, because another node may have the address by now.
 ///
 /// Thread: the node's loop.
-final class ConfigurationRequest extends SimpleChannelInboundHandler<ByteBuf> {
-    /// Limits the time to connect, and then again the time until the last answer.
-    private static final int TIMEOUT_MS = 5000;
-
+public final class PeerCall extends SimpleChannelInboundHandler<ByteBuf> {
     private static final int LINE_BYTES_MAX = 4096;
     private static final Pattern BULK = Pattern.compile("\\$\\d{1,9}");
     private static final List<String> MY_ID = List.of("CLUSTER", "MYID");
 
     private final NodeId id;
+    private final int timeoutMs;
     private final Consumer<String> onReply;
     private final Consumer<String> onFailure;
 
@@ -48,14 +49,17 @@ final class ConfigurationRequest extends SimpleChannelInboundHandler<ByteBuf> {
     /// One of the two consumers is called, once.
     ///
     /// @param credentials the arguments of AUTH; empty when none are needed
-    /// @param words the arguments of STOREDCONFIG
-    ConfigurationRequest(
+    /// @param timeoutMs limits the time to connect, and then again the time until the last answer
+    /// @param onFailure gets the reason; an error reply keeps its `-`
+    public PeerCall(
             NodeId id,
             List<String> credentials,
-            List<String> words,
+            List<String> command,
+            int timeoutMs,
             Consumer<String> onReply,
             Consumer<String> onFailure) {
         this.id = id;
+        this.timeoutMs = timeoutMs;
         this.onReply = onReply;
         this.onFailure = onFailure;
         if (!credentials.isEmpty()) {
@@ -65,22 +69,39 @@ final class ConfigurationRequest extends SimpleChannelInboundHandler<ByteBuf> {
                             .toList());
         }
         commands.add(MY_ID);
-        commands.add(Stream.concat(Stream.of("STOREDCONFIG"), words.stream()).toList());
+        commands.add(command);
     }
 
-    void send(NodeLoop loop, ChannelFactory<Channel> sockets, String ip, int port) {
-        new Bootstrap()
-                .group(loop.eventLoop())
-                .channelFactory(sockets)
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, TIMEOUT_MS)
-                .handler(this)
-                .connect(ip, port)
+    public void send(NodeLoop loop, ChannelFactory<Channel> sockets, String ip, int port) {
+        connect(loop, sockets, ip, port, timeoutMs, this)
                 .addListener(connected -> {
                     if (!connected.isSuccess()) {
                         finish(onFailure, "no connection: " + connected.cause().getMessage());
                     }
                 });
+    }
+
+    /// Opens a connection to another node. Migrations use it for the links that they keep.
+    public static ChannelFuture connect(
+            NodeLoop loop,
+            ChannelFactory<Channel> sockets,
+            String host,
+            int port,
+            int timeoutMs,
+            ChannelHandler handler) {
+        return new Bootstrap()
+                .group(loop.eventLoop())
+                .channelFactory(sockets)
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMs)
+                .handler(
+                        new ChannelInitializer<>() {
+                            @Override
+                            protected void initChannel(Channel opened) {
+                                opened.pipeline().addLast(handler);
+                            }
+                        })
+                .connect(host, port);
     }
 
     @Override
@@ -92,7 +113,7 @@ final class ConfigurationRequest extends SimpleChannelInboundHandler<ByteBuf> {
                                     finish(onFailure, "no answer");
                                     context.close();
                                 },
-                                TIMEOUT_MS,
+                                timeoutMs,
                                 TimeUnit.MILLISECONDS);
         context.channel().closeFuture().addListener(_ -> timeout.cancel(false));
         sendFirst(context);
@@ -134,7 +155,7 @@ final class ConfigurationRequest extends SimpleChannelInboundHandler<ByteBuf> {
             } else if (line.startsWith("+") || isAuthWithoutNeed(line)) {
                 answered(context, line.substring(1));
             } else {
-                finish(onFailure, line.replaceFirst("^-", ""));
+                finish(onFailure, line);
             }
         }
     }
@@ -147,7 +168,7 @@ final class ConfigurationRequest extends SimpleChannelInboundHandler<ByteBuf> {
     private void answered(ChannelHandlerContext context, String reply) {
         received.setLength(0);
         if (commands.remove().equals(MY_ID) && !reply.equals(id.value())) {
-            finish(onFailure, "another node is at its address");
+            finish(onFailure, "another node is at its address: %.40s".formatted(reply));
         } else if (commands.isEmpty()) {
             finish(onReply, reply);
         } else {
