@@ -187,6 +187,17 @@ class ArchitectureTest {
                     .because("what puts the parts together must not be one of them");
 
     @ArchTest
+    static final ArchRule ONLY_THE_WIRING_GETS_ALL_PARTS =
+            noClasses()
+                    .that()
+                    .haveNameNotMatching(
+                            ".*\\.(Node|NodeParts|NodeDuties|NodePolicy|RoleListener|WiredServices)")
+                    .should()
+                    .dependOnClassesThat()
+                    .haveSimpleName("NodeParts")
+                    .because("a class that needs a few parts names them in its constructor");
+
+    @ArchTest
     static final ArchRule ONLY_THE_PROGRAM_CHANGES_THE_PROCESS =
             noClasses()
                     .that()

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.node.client.ClientRegistry;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.PortKind;
+import dev.dunlin.node.sentinel.Sentinel;
 import java.util.List;
 
 /// Closes the connections that belong in the other region, when the node's cluster stops being the active one.
@@ -11,26 +13,32 @@ import java.util.List;
 ///
 /// Thread: owned by the node's loop.
 final class Demotions {
-    private final NodeParts parts;
+    private final NodePolicy policy;
+    private final Sentinel sentinel;
+    private final ClientRegistry clients;
+    private final Runnable checkBlocked;
 
     /// False at first, so that the start of a standby is no demotion.
     private boolean wasActive;
 
-    Demotions(NodeParts parts) {
-        this.parts = parts;
+    Demotions(NodePolicy policy, Sentinel sentinel, ClientRegistry clients, Runnable checkBlocked) {
+        this.policy = policy;
+        this.sentinel = sentinel;
+        this.clients = clients;
+        this.checkBlocked = checkBlocked;
     }
 
     void tick() {
         // The data set has no role while it is being replaced.
-        if (parts.policy.isLoading()) {
+        if (policy.isLoading()) {
             return;
         }
-        boolean active = !parts.policy.isStandby();
-        parts.sentinel.active(active);
+        boolean active = !policy.isStandby();
+        sentinel.active(active);
         if (wasActive && !active) {
             // Clients that wait for keys get READONLY first.
-            NodeDuties.checkBlocked(parts);
-            List.copyOf(parts.clients.all()).stream()
+            checkBlocked.run();
+            List.copyOf(clients.all()).stream()
                     .filter(Demotions::mustMove)
                     .forEach(Client::dismiss);
         }

@@ -2,31 +2,41 @@
 package dev.dunlin.node.server;
 
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.feed.ChangeFeed;
+import java.time.InstantSource;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What the change feed asks its node.
 ///
 /// Thread: called on the node's loop.
-record FeedHost(NodeParts parts) implements ChangeFeed.Host {
+record FeedHost(
+        Supplier<@Nullable ClusterMember> cluster,
+        NodePolicy policy,
+        CommandRunner runner,
+        HeldSlots held,
+        InstantSource wallClock)
+        implements ChangeFeed.Host {
     @Override
     public @Nullable ClusterMember member() {
-        return parts.membership.member();
+        return cluster.get();
     }
 
     @Override
     public boolean mayChange() {
-        return parts.policy.mayChangeByItself() && parts.runner.logIsComplete();
+        return policy.mayChangeByItself() && runner.logIsComplete();
     }
 
     @Override
     public SlotSet heldSlots() {
-        return parts.heldSlots.current().slots();
+        return held.current().slots();
     }
 
     @Override
     public long unixMs() {
-        return parts.wallClock.millis();
+        return wallClock.millis();
     }
 }

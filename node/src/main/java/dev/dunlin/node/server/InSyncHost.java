@@ -4,75 +4,99 @@ package dev.dunlin.node.server;
 import dev.dunlin.clusterbus.engine.DiskWatch;
 import dev.dunlin.clusterbus.engine.InSyncStatus;
 import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.lossless.UncommittedKeys;
+import dev.dunlin.node.migration.SlotMigrator;
+import dev.dunlin.node.persistence.AppendOnlyFile;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Connects lossless mode to the other parts of the node.
 ///
 /// Thread: called on the node's loop.
 final class InSyncHost implements InSyncMember.Host {
-    private final NodeParts parts;
+    private final Executor loop;
+    private final Settings settings;
+    private final CommandContext context;
+    private final SlotMigrator slotMigrator;
+    private final AppendOnlyFile appendOnly;
+    private final Retries retries;
+    private final Supplier<@Nullable ClusterMember> cluster;
     private boolean retryScheduled;
 
-    InSyncHost(NodeParts parts) {
-        this.parts = parts;
+    InSyncHost(
+            Executor loop,
+            Settings settings,
+            CommandContext context,
+            SlotMigrator slotMigrator,
+            AppendOnlyFile appendOnly,
+            Retries retries,
+            Supplier<@Nullable ClusterMember> cluster) {
+        this.loop = loop;
+        this.settings = settings;
+        this.context = context;
+        this.slotMigrator = slotMigrator;
+        this.appendOnly = appendOnly;
+        this.retries = retries;
+        this.cluster = cluster;
     }
 
     @Override
     public void retrySoon() {
         if (!retryScheduled) {
             retryScheduled = true;
-            parts.offer(() -> {
+            loop.execute(() -> {
                 retryScheduled = false;
-                parts.retries.run();
+                retries.run();
             });
         }
     }
 
     @Override
     public void termLost() {
-        parts.slotMigrator.roleChanged();
+        slotMigrator.roleChanged();
     }
 
     @Override
     public boolean isMigratingSlots() {
-        return !parts.slotMigrator.leaving().isEmpty() || !parts.slotMigrator.coming().isEmpty();
+        return !slotMigrator.leaving().isEmpty() || !slotMigrator.coming().isEmpty();
     }
 
     @Override
     public boolean isInCommand() {
-        return parts.runner.isRunning() || parts.context.busyScript().isRunning();
+        return context.runner().isRunning() || context.busyScript().isRunning();
     }
 
     @Override
     public DiskWatch.State diskState() {
-        if (parts.appendOnly.isFailing()) {
+        if (appendOnly.isFailing()) {
             return DiskWatch.State.FAILING;
         }
-        return parts.appendOnly.holdsWrites()
-                ? DiskWatch.State.BACKLOGGED
-                : DiskWatch.State.WORKING;
+        return appendOnly.holdsWrites() ? DiskWatch.State.BACKLOGGED : DiskWatch.State.WORKING;
     }
 
     @Override
     public long syncedOffset() {
-        return parts.appendOnly.syncedOffset();
+        return appendOnly.syncedOffset();
     }
 
     @Override
     public long nodeTimeoutMs() {
-        return parts.settings.get(Directives.CLUSTER_NODE_TIMEOUT);
+        return settings.get(Directives.CLUSTER_NODE_TIMEOUT);
     }
 
     @Override
     public UncommittedKeys uncommittedKeys() {
-        return parts.context.listeners().uncommittedKeys();
+        return context.listeners().uncommittedKeys();
     }
 
     @Override
     public void report(InSyncStatus status, boolean urgent) {
-        ClusterMember member = parts.membership.member();
+        ClusterMember member = cluster.get();
         if (member != null) {
             member.report(status);
             if (urgent) {

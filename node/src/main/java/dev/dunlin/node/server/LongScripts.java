@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.node.client.ClientRegistry;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.cluster.ScriptLimitRules;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.loop.NodeLoop;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,33 +21,43 @@ import org.slf4j.LoggerFactory;
 final class LongScripts {
     private static final Logger LOG = LoggerFactory.getLogger(LongScripts.class);
 
-    private final NodeParts parts;
+    private final NodeLoop loop;
+    private final Settings settings;
+    private final ClientRegistry clients;
+    private final Supplier<@Nullable ClusterMember> cluster;
     private volatile long stalledMs;
     private long limitMs;
     private boolean gaveUp;
 
-    LongScripts(NodeParts parts) {
-        this.parts = parts;
+    LongScripts(
+            NodeLoop loop,
+            Settings settings,
+            ClientRegistry clients,
+            Supplier<@Nullable ClusterMember> cluster) {
+        this.loop = loop;
+        this.settings = settings;
+        this.clients = clients;
+        this.cluster = cluster;
     }
 
     /// {@return for how long the node has served no client, because of a script or of anything else}
     long stalledMs() {
-        return Math.max(parts.loop.idleMs(), stalledMs);
+        return Math.max(loop.idleMs(), stalledMs);
     }
 
     /// Called periodically by the running script. {@return whether the script is over the limit}
     boolean check(long runningMs, boolean hasWritten) {
-        ClusterMember member = parts.membership.member();
+        ClusterMember member = cluster.get();
         if (member == null) {
             return false;
         }
-        long nodeTimeoutMs = parts.settings.get(Directives.CLUSTER_NODE_TIMEOUT);
+        long nodeTimeoutMs = settings.get(Directives.CLUSTER_NODE_TIMEOUT);
         // A node that has given up is silent on the bus, and soon takes its replicas for failed.
         if (!gaveUp) {
             limitMs =
                     ScriptLimitRules.limitMs(
                             member.bus().view(),
-                            parts.settings.get(Directives.CLUSTER_SCRIPT_TIMEOUT),
+                            settings.get(Directives.CLUSTER_SCRIPT_TIMEOUT),
                             nodeTimeoutMs);
         }
         if (hasWritten) {
@@ -62,7 +77,7 @@ final class LongScripts {
         if (!gaveUp) {
             return;
         }
-        for (Client client : List.copyOf(parts.clients.all())) {
+        for (Client client : List.copyOf(clients.all())) {
             if (client.seesStandalone()
                     || (client.port() == PortKind.SENTINEL && client.isSubscribed())) {
                 client.link().close();

@@ -23,6 +23,9 @@ final class NodeDuties {
 
     /// {@return what has to be done at each tick, in this order}
     Duties create() {
+        var demotions =
+                new Demotions(
+                        parts.policy, parts.sentinel, parts.clients, () -> checkBlocked(parts));
         var idleClients = new IdleClients(parts.settings, parts.clients, parts.context.monitors());
         return new Duties()
                 .add("observation", this::observe)
@@ -38,7 +41,7 @@ final class NodeDuties {
                 .add("moves of keys", parts.migrator::tick)
                 .add("slot migrations", parts.slotMigrator::checkProgress)
                 .add("the change feed", parts.changeFeed::tick)
-                .add("demotions", new Demotions(parts)::tick)
+                .add("demotions", demotions::tick)
                 .add("shutdown", () -> parts.shutdown.check(parts.loop.steadyMs()))
                 .add("the stored configuration", parts.configurationSync::tick)
                 .add("held commands", parts.retries)

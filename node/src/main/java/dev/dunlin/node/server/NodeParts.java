@@ -115,7 +115,7 @@ final class NodeParts {
     // Keys and commands
     final NodeServices services = new WiredServices(this);
     final NodePolicy policy = new NodePolicy(this);
-    final LongScripts longScripts = new LongScripts(this);
+    final LongScripts longScripts;
     final KeyspaceStats stats = new KeyspaceStats();
     final HeapAccount heap = HeapAccount.ofNode();
     final CommandTable commands = new CommandTable(Families.all());
@@ -224,6 +224,7 @@ final class NodeParts {
         tracking = newTracking();
         context = CommandContext.create(keyspace, services);
         clients = new ClientRegistry(this::clientGone, heap);
+        longScripts = new LongScripts(loop, settings, clients, services::cluster);
         clients.onCertified(context.access()::logInCertified);
         clients.onHandshakeFailed(context.audit()::handshakeFailed);
         new SecretFiles(loop, settings, background).start(context.access().sources());
@@ -261,7 +262,8 @@ final class NodeParts {
         settings.onChange(
                 () -> replication.configure(replicationConfig()), ReplicationSettings.ALL);
         context.access().users().onChange(changed -> Revocation.enforce(context, changed));
-        changeFeed = new ChangeFeed(keyspace, replication, settings, new FeedHost(this), random);
+        var feedHost = new FeedHost(services::cluster, policy, runner, heldSlots, wallClock);
+        changeFeed = new ChangeFeed(keyspace, replication, settings, feedHost, random);
         writeLog.beforeWrite(changeFeed::beforeWrite);
         ArrivedKeys arrivedKeys = newArrivedKeys();
         migrator = new KeyMigrator(loop, network::toPeer, arrivedKeys);
@@ -285,7 +287,7 @@ final class NodeParts {
                         background,
                         random,
                         this::incarnationChanged);
-        inSync = new InSyncMember(loop, replication, incarnation, new InSyncHost(this));
+        inSync = new InSyncMember(loop, replication, incarnation, newInSyncHost());
         retries.add(inSync::advance);
         libraryWriter = newLibraryWriter();
         retries.add(libraryWriter::writeBetweenCommands);
@@ -388,6 +390,27 @@ final class NodeParts {
         return new Args(keyspace.index(), clustered);
     }
 
+    private InSyncHost newInSyncHost() {
+        return new InSyncHost(
+                this::offer,
+                settings,
+                context,
+                slotMigrator,
+                appendOnly,
+                retries,
+                services::cluster);
+    }
+
+    private SetAsideHost newSetAsideHost() {
+        return new SetAsideHost(
+                services::cluster,
+                () -> clusterOrders,
+                () -> replication,
+                context,
+                dataTime,
+                wallClock);
+    }
+
     private SetAside newSetAside() {
         return new SetAside(
                 loop,
@@ -396,7 +419,7 @@ final class NodeParts {
                 snapshots,
                 loadProgress,
                 setAsideFiles,
-                new SetAsideHost(this),
+                newSetAsideHost(),
                 background);
     }
 
@@ -416,7 +439,7 @@ final class NodeParts {
                         loadProgress.files(),
                         setAside,
                         setAsideFiles,
-                        new SetAsideHost(this)),
+                        newSetAsideHost()),
                 new RoleListener(this));
     }
 

@@ -3,51 +3,64 @@ package dev.dunlin.node.server;
 
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.ShardRecord;
+import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.persistence.SetAside;
+import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.ReplicationId;
+import java.time.InstantSource;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The node, as [SetAside] sees it.
 ///
 /// Thread: called on the node's loop.
-record SetAsideHost(NodeParts parts) implements SetAside.Host {
+record SetAsideHost(
+        Supplier<@Nullable ClusterMember> cluster,
+        Supplier<ClusterOrders> orders,
+        Supplier<Replication> replication,
+        CommandContext context,
+        DataTime dataTime,
+        InstantSource wallClock)
+        implements SetAside.Host {
     @Override
     public boolean isLost() {
-        ClusterMember member = parts.membership.member();
+        ClusterMember member = cluster.get();
         return member != null && member.isLost();
     }
 
     @Override
     public boolean keepsAcknowledgedWrites() {
-        ClusterMember member = parts.membership.member();
+        ClusterMember member = cluster.get();
         ShardRecord record = member == null ? null : member.view().inSync().record();
         return record != null && record.lossless() && record.lossesAccepted() == 0;
     }
 
     @Override
     public boolean hasOwnWrites() {
-        return parts.clusterOrders.hasOwnWrites();
+        return orders.get().hasOwnWrites();
     }
 
     @Override
     public SlotSet shardSlots() {
-        ClusterMember member = parts.membership.member();
+        ClusterMember member = cluster.get();
         return member == null ? SlotSet.EMPTY : member.view().myShardSlots();
     }
 
     @Override
     public ReplicationId history() {
-        return parts.replication.historyId();
+        return replication.get().historyId();
     }
 
     @Override
     public long changes() {
-        return parts.context.dirty();
+        return context.dirty();
     }
 
     @Override
     public long dataMs() {
-        long knownMs = parts.dataTime.age().timeMs();
-        return knownMs > 0 ? knownMs : parts.wallClock.millis();
+        long knownMs = dataTime.age().timeMs();
+        return knownMs > 0 ? knownMs : wallClock.millis();
     }
 }
