@@ -246,7 +246,7 @@ final class AdminCommands {
         NodeAddress address = announced.withIp(ip);
         if (!address.equals(myself.address)
                 || !java.util.Objects.equals(
-                        config.humanNodename(), myself.details.humanNodename())) {
+                        config.humanNodename(), myself.details.humanNodename)) {
             myself.address = address;
             myself.details.name(config.humanNodename());
             core.outbox.save();

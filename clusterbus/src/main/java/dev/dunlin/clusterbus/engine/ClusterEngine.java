@@ -99,7 +99,7 @@ public final class ClusterEngine {
         lease = new WriteLease(core);
         var grants = new LeaseGrants(core);
         manualFailover = new ManualFailover(core, heartbeats, headers, lease);
-        var roles = new Roles(core, heartbeats, lease, manualFailover);
+        var roles = new Roles(core, heartbeats, lease, manualFailover::reset);
         epochs = new Epochs(core, lease, heartbeats);
         strayKeys = new StrayKeys(core);
         imports = new UnfinishedImports(core, epochs, heartbeats);
@@ -107,7 +107,7 @@ public final class ClusterEngine {
         restartCheck = new RestartCheck(core, headers, heartbeats, lease, lossless.terms);
         var ownership =
                 new SlotOwnership(
-                        core, headers, roles, epochs, lease, strayKeys, lossless.exchange);
+                        core, headers, roles, epochs, lease, strayKeys, lossless.exchange::tell);
         failures = new FailureDetection(core, links, heartbeats, headers, lease);
         losses = new Losses(core, links, heartbeats, membership, failures, lease);
         identity = new IdentityRules(core, this.state, heartbeats);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
-import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
@@ -110,8 +109,8 @@ public record EngineConfig(
 
     /// How long another primary may serve on an answer of ours. Older versions take half a node
     /// timeout, so that is assumed of every node that does not say otherwise.
-    public long leaseMsOf(Node primary) {
-        return primary.header.shortLease() ? leaseMs : Math.max(leaseMs, nodeTimeoutMs / 2);
+    public long leaseMsOf(boolean shortLease) {
+        return shortLease ? leaseMs : Math.max(leaseMs, nodeTimeoutMs / 2);
     }
 
     /// How long an answered ping lets a primary serve if it has no replica: until the silent nodes

@@ -51,12 +51,12 @@ final class StateFile {
                     new PersistedNode(
                             node.id(),
                             node.address,
-                            node.details.humanNodename(),
+                            node.details.humanNodename,
                             node.shardId(),
                             NodeFlags.of(node.flags() & ~VOLATILE),
                             node.primary == null ? null : node.primary.id(),
-                            node.pings.pingSentMs(),
-                            node.pings.pongReceivedMs(),
+                            node.pings.pingSentMs,
+                            node.pings.pongReceivedMs,
                             node.claimEpoch(),
                             node.isMyself() || node.linked(),
                             node.slots()));

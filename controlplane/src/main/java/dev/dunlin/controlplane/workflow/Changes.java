@@ -37,6 +37,7 @@ import dev.dunlin.controlplane.workflow.plan.SlotChanges;
 import dev.dunlin.controlplane.workflow.plan.Step;
 import dev.dunlin.controlplane.workflow.plan.Strength;
 import dev.dunlin.controlplane.workflow.plan.SwitchDurability;
+import dev.dunlin.controlplane.workflow.plan.Target;
 import dev.dunlin.controlplane.workflow.plan.Undo;
 import dev.dunlin.controlplane.workflow.plan.VoterPlans;
 import dev.dunlin.controlplane.workflow.run.Pacer;
@@ -93,7 +94,7 @@ public final class Changes {
             return known.snapshot();
         } catch (NodeException e) {
             if (e.reason() == NodeException.Reason.DENIED) {
-                throw denied(e);
+                throw Refused.denied(e);
             }
             throw new Refused(
                     Refused.Code.UNREACHABLE,
@@ -105,13 +106,6 @@ public final class Changes {
     /// {@return the configuration of each member that answers}
     public Map<HostPort, NodeConfiguration> configurations(ClusterSnapshot snapshot) {
         return known.configurations(snapshot.answering(_ -> true));
-    }
-
-    public static Refused denied(NodeException e) {
-        return new Refused(
-                Refused.Code.DENIED,
-                "a node refuses the control plane: " + e.text(),
-                e.adviceOr("clusterctl check"));
     }
 
     /// {@return the cluster as it is now; throws [Refused] while a workflow is changing it}
@@ -204,7 +198,7 @@ public final class Changes {
                     new AddNode.Role.Replica(
                             primary.isEmpty()
                                     ? Optional.empty()
-                                    : Optional.of(require(topology, primary)));
+                                    : Optional.of(Target.node(topology, primary)));
         } else {
             role = new AddNode.Role.Primary(rebalance, THRESHOLD_DEFAULT);
         }
@@ -286,7 +280,8 @@ public final class Changes {
         Topology topology = snapshot.topology();
         AddNode.Role role =
                 primary.isPresent()
-                        ? new AddNode.Role.Replica(Optional.of(require(topology, primary.get())))
+                        ? new AddNode.Role.Replica(
+                                Optional.of(Target.node(topology, primary.get().value())))
                         : new AddNode.Role.Primary(false, THRESHOLD_DEFAULT);
         NodeProbe probe = NodeProbe.of(client, place);
         // The platform gives a node its settings and users, which may be newer than those of the
@@ -309,7 +304,10 @@ public final class Changes {
     public Plan takeOver(HostPort place, NodeId lost) throws Refused {
         Topology topology = settled().topology();
         return keep(
-                FillPlace.takeOver(topology, NodeProbe.of(client, place), require(topology, lost)));
+                FillPlace.takeOver(
+                        topology,
+                        NodeProbe.of(client, place),
+                        Target.node(topology, lost.value())));
     }
 
     /// Plans to make a member a replica of another one.
@@ -317,13 +315,16 @@ public final class Changes {
         var snapshot = settled();
         Topology topology = snapshot.topology();
         return checked(
-                FillPlace.attach(topology, require(topology, replica), require(topology, primary)),
+                FillPlace.attach(
+                        topology,
+                        Target.node(topology, replica.value()),
+                        Target.node(topology, primary.value())),
                 snapshot);
     }
 
     public Plan removeNode(String name) throws Refused {
         var snapshot = settled();
-        ClusterNode node = require(snapshot.topology(), name);
+        ClusterNode node = Target.node(snapshot.topology(), name);
 
         LosslessPlans.requireDispensable(snapshot, node);
         return checked(RemoveNode.plan(snapshot, node), snapshot);
@@ -354,7 +355,7 @@ public final class Changes {
         Topology topology = snapshot.topology();
         var byId = new HashMap<>(RebalanceSlots.withoutDrained(topology, drained(snapshot)));
         for (var weight : weights.entrySet()) {
-            ClusterNode node = SlotChanges.requirePrimary(require(topology, weight.getKey()));
+            ClusterNode node = SlotChanges.requirePrimary(Target.node(topology, weight.getKey()));
             if (!(weight.getValue() >= 0) || weight.getValue().isInfinite()) {
                 throw new Refused(
                         Refused.Code.INVALID,
@@ -376,26 +377,29 @@ public final class Changes {
         Topology topology = snapshot.topology();
         var from = new ArrayList<ClusterNode>();
         for (String source : sources) {
-            from.add(require(topology, source));
+            from.add(Target.node(topology, source));
         }
         var amount =
                 slots.isEmpty()
                         ? new Reshard.Amount.Count(count)
                         : new Reshard.Amount.Exactly(slots);
-        return checked(Reshard.plan(topology, from, require(topology, target), amount), snapshot);
+        return checked(
+                Reshard.plan(topology, from, Target.node(topology, target), amount), snapshot);
     }
 
     /// Plans to move back the slots that this workflow has moved.
     public Plan undo(String workflowId) throws Refused {
         Workflow workflow = runner.require(workflowId);
         var snapshot = settled();
-        return checked(Undo.plan(snapshot.topology(), workflow.status()), snapshot);
+        return checked(
+                Undo.plan(snapshot.topology(), workflow.status().id(), workflow.status().plan()),
+                snapshot);
     }
 
     public Plan failover(String name, boolean force) throws Refused {
         var snapshot = settled();
         return checked(
-                Failover.plan(snapshot, require(snapshot.topology(), name), force), snapshot);
+                Failover.plan(snapshot, Target.node(snapshot.topology(), name), force), snapshot);
     }
 
     /// Plans to make every shard lossless.
@@ -430,7 +434,8 @@ public final class Changes {
     /// Plans to start a stopped lossless shard from this node of it.
     public Plan acceptLoss(String name, boolean olderCopy) throws Refused {
         var snapshot = settled();
-        return keep(AcceptLoss.fromMember(snapshot, require(snapshot.topology(), name), olderCopy));
+        return keep(
+                AcceptLoss.fromMember(snapshot, Target.node(snapshot.topology(), name), olderCopy));
     }
 
     /// Plans to start the stopped lossless shard of `lost` on the blank node at `place`.
@@ -438,7 +443,9 @@ public final class Changes {
         var snapshot = settled();
         return keep(
                 AcceptLoss.fromBlankNode(
-                        snapshot, NodeProbe.of(client, place), require(snapshot.topology(), lost)));
+                        snapshot,
+                        NodeProbe.of(client, place),
+                        Target.node(snapshot.topology(), lost)));
     }
 
     /// {@return the plan with this id}
@@ -525,34 +532,6 @@ public final class Changes {
                             + ")",
                     "run the command again to plan for the cluster as it is now");
         }
-    }
-
-    private static ClusterNode require(Topology topology, NodeId id) throws Refused {
-        return require(topology, id.value());
-    }
-
-    public static ClusterNode require(Topology topology, String name) throws Refused {
-        return topology.find(name)
-                .orElseThrow(() ->
-                        new Refused(
-                                Refused.Code.NOT_FOUND,
-                                "no node (or more than one) is called "
-                                        + name
-                                        + "; give HOST:PORT, an id, or the first"
-                                        + " characters of one"
-                                        + withSamePort(topology, name),
-                                "clusterctl status"));
-    }
-
-    /// {@return a suggestion if `name` ends with the port of exactly one node}
-    private static String withSamePort(Topology topology, String name) {
-        String port = name.substring(name.lastIndexOf(':') + 1);
-        List<String> found =
-                topology.nodes().stream()
-                        .map(ClusterNode::name)
-                        .filter(address -> address.endsWith(":" + port))
-                        .toList();
-        return found.size() == 1 ? ". Did you mean " + found.getFirst() + "?" : "";
     }
 
     /// Checks that the nodes can take what a plan sends them, and keeps the plan. {@return it with

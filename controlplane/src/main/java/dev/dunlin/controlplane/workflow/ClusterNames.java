@@ -46,7 +46,7 @@ public final class ClusterNames {
         if (failures.size() == nodes.size()) {
             NodeException failure = failures.getFirst();
             throw failure.reason() == NodeException.Reason.DENIED
-                    ? Changes.denied(failure)
+                    ? Refused.denied(failure)
                     : new Refused(
                             Refused.Code.UNREACHABLE,
                             "no node has confirmed the name: " + failure.text(),

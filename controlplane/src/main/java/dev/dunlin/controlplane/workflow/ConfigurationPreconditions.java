@@ -166,7 +166,7 @@ public record ConfigurationPreconditions(
 
     static Refused refusal(NodeException e) {
         if (e.reason() == NodeException.Reason.DENIED) {
-            return Changes.denied(e);
+            return Refused.denied(e);
         }
         return e.isTransient()
                 ? new Refused(

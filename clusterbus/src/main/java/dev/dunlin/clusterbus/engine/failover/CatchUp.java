@@ -24,8 +24,8 @@ final class CatchUp {
         }
         if (status.link() != HostStatus.Link.DOWN) {
             behind = status.link() == HostStatus.Link.NEVER_SYNCED;
-        } else if (primary.header.offsetReceivedMs() != 0
-                && status.offset() >= primary.header.offset()) {
+        } else if (primary.header.offsetReceivedMs != 0
+                && status.offset() >= primary.header.offset) {
             // The link may have been up only between two steps.
             behind = false;
         }
@@ -38,13 +38,13 @@ final class CatchUp {
     }
 
     private boolean hasCaughtUp(HostStatus status, Node primary, long nodeTimeoutMs) {
-        if (primary.header.offsetReceivedMs() == 0) {
+        if (primary.header.offsetReceivedMs == 0) {
             // The bus has not heard from the primary. A stream that has flowed for a node timeout
             // counts instead.
             upSinceMs = upSinceMs == NONE ? status.sinceMs() : upSinceMs;
             return status.sinceMs() - upSinceMs >= nodeTimeoutMs;
         }
-        targetOffset = Math.min(targetOffset, primary.header.offset());
+        targetOffset = Math.min(targetOffset, primary.header.offset);
         return status.offset() >= targetOffset;
     }
 }

@@ -252,12 +252,12 @@ public final class FailoverElection {
             // A member has every committed write, however old its data is.
             return primary.isFailed()
                     && !core.myself().has(NodeFlags.NO_FAILOVER)
-                    && (primary.header.nominatedUs() || !isJustBack());
+                    && (primary.header.nominatedUs || !isJustBack());
         }
         return primary.isFailed()
                 && !core.myself().has(NodeFlags.NO_FAILOVER)
                 && core.position().hasHistory()
-                && (primary.header.nominatedUs() || (dataIsFresh(primary) && !isJustBack()));
+                && (primary.header.nominatedUs || (dataIsFresh(primary) && !isJustBack()));
     }
 
     /// Notes when replication from a failed primary resumes, or starts for the first time. A
@@ -327,7 +327,7 @@ public final class FailoverElection {
     }
 
     private Standing standing(Node primary) {
-        if (primary.header.nominatedUs()) {
+        if (primary.header.nominatedUs) {
             return new Standing(0, true);
         }
         Node myself = core.myself();
@@ -336,13 +336,13 @@ public final class FailoverElection {
         for (Node sibling : primary.replicas) {
             if (sibling.isMyself()
                     || sibling.has(NodeFlags.NO_FAILOVER | NodeFlags.FAIL)
-                    || (core.records.isLossless() && !sibling.header.isInSync())) {
+                    || (core.records.isLossless() && !sibling.header.isInSync)) {
                 continue;
             }
             if (asksBefore(sibling, myself)) {
                 ahead++;
             }
-            proven &= sibling.header.offsetReceivedMs() >= primary.failure.downSinceMs;
+            proven &= sibling.header.offsetReceivedMs >= primary.failure.downSinceMs;
         }
         return new Standing(ahead, proven && ahead == 0);
     }
@@ -355,7 +355,7 @@ public final class FailoverElection {
     private Candidate candidate(Node node, boolean byPriority) {
         return new Candidate(
                 node.isMyself() ? core.position() : node.position(),
-                byPriority ? node.details.endpoints().offerOrUsual().priority() : 0,
+                byPriority ? node.details.endpoints.offerOrUsual().priority() : 0,
                 node.id());
     }
 
@@ -365,7 +365,7 @@ public final class FailoverElection {
         return primary != null
                 && primary.replicas.stream()
                         .allMatch(node ->
-                                node.details.endpoints().offer() != null
+                                node.details.endpoints.offer() != null
                                         || node.has(NodeFlags.PFAIL | NodeFlags.FAIL));
     }
 
@@ -427,8 +427,7 @@ public final class FailoverElection {
     private void notifySiblingsAhead(Node primary) {
         for (Node sibling : primary.replicas) {
             if (!sibling.isMyself() && sibling.position().isAheadOf(core.position())) {
-                core.outbox.send(
-                        sibling.links.outbound(), new Fail(headers.header(), primary.id()));
+                core.outbox.send(sibling.links.outbound, new Fail(headers.header(), primary.id()));
             }
         }
     }

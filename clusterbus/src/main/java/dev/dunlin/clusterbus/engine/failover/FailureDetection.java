@@ -96,9 +96,9 @@ public final class FailureDetection {
     /// New links begin with new pings.
     public void askAgain() {
         for (Node node : core.table.nodes()) {
-            if (node.links.outbound() != null
+            if (node.links.outbound != null
                     && (node.pings.pingSentMs != 0
-                            || !node.links.outbound().pingsInFlight.isEmpty())) {
+                            || !node.links.outbound.pingsInFlight.isEmpty())) {
                 links.dropOutbound(node);
             }
             node.pings.pingSentMs = 0;
@@ -129,7 +129,7 @@ public final class FailureDetection {
     }
 
     private void dropStuckLink(Node node) {
-        Link link = node.links.outbound();
+        Link link = node.links.outbound;
         long halfMs = core.config.nodeTimeoutMs() / 2;
         if (link != null
                 && node.pings.pingSentMs != 0
@@ -212,14 +212,14 @@ public final class FailureDetection {
     }
 
     private boolean isDeadProcess(Node node) {
-        long leaseMs = core.config.leaseMsOf(node);
+        long leaseMs = core.config.leaseMsOf(node.header.shortLease);
         boolean refuses =
-                node.links.refusedConnects() >= REFUSED_CONNECTS_MIN
-                        && core.nowMs - node.links.lastRefusedMs() <= REFUSED_RECENTLY_MS
-                        && node.links.linksEndedByPeer();
+                node.links.refusedConnects >= REFUSED_CONNECTS_MIN
+                        && core.nowMs - node.links.lastRefusedMs <= REFUSED_RECENTLY_MS
+                        && node.links.linksEndedByPeer;
         return (refuses || node.has(NodeFlags.NOADDR))
                 && !node.linked()
-                && node.links.inbound() == null
+                && node.links.inbound == null
                 && core.nowMs - node.pings.dataReceivedMs >= leaseMs
                 && core.nowMs - node.grant.lastConfirmedMs >= leaseMs
                 && core.config.fastFailover()
@@ -238,9 +238,9 @@ public final class FailureDetection {
             }
             boolean current =
                     replica.isMyself()
-                            || replica.header.offsetReceivedMs() >= primary.pings.dataReceivedMs;
-            long offset = replica.isMyself() ? core.position().offset() : replica.header.offset();
-            if (current && offset >= primary.header.settledOffset()) {
+                            || replica.header.offsetReceivedMs >= primary.pings.dataReceivedMs;
+            long offset = replica.isMyself() ? core.position().offset() : replica.header.offset;
+            if (current && offset >= primary.header.settledOffset) {
                 return true;
             }
         }
@@ -396,7 +396,7 @@ public final class FailureDetection {
         if (node.isReplica() || node.slotCount() == 0) {
             return true;
         }
-        boolean stepsDown = node.grant.leaseReleased && node.header.recoveringSinceMs() != 0;
+        boolean stepsDown = node.grant.leaseReleased && node.header.recoveringSinceMs != 0;
         long sinceMs = stepsDown ? node.failure.declaredFailedMs : node.failure.failedAtMs;
         return core.nowMs - sinceMs > 2 * core.config.nodeTimeoutMs();
     }

@@ -53,7 +53,7 @@ public final class LeaseGrants {
         // Promises from before a restart are forgotten, so assume the worst.
         long promisedMs = Math.max(primary.grant.lastConfirmedMs, core.startedMs);
         return !primary.grant.leaseReleased
-                && core.nowMs < promisedMs + core.config.leaseMsOf(primary);
+                && core.nowMs < promisedMs + core.config.leaseMsOf(primary.header.shortLease);
     }
 
     private boolean claimsWhatOthersOwn(Node asker, BusHeader header) {

@@ -69,7 +69,7 @@ public final class ManualFailover {
     /// CLUSTER FAILOVER on a replica.
     public void ask(Node primary) {
         begin(Phase.ASKED);
-        core.outbox.send(primary.links.outbound(), new MfStart(headers.header()));
+        core.outbox.send(primary.links.outbound, new MfStart(headers.header()));
         core.info("manual failover requested primary=" + primary.id());
     }
 

@@ -7,19 +7,19 @@ import java.util.TreeMap;
 
 /// What [FailureDetection] has decided about one node, and what others report about it.
 public final class PeerFailure {
-    long failedAtMs;
+    public long failedAtMs;
 
     /// Since when it has been PFAIL or FAIL for us without a break, 0 if it is not.
-    long downSinceMs;
+    public long downSinceMs;
 
     /// When we last cleared its PFAIL or FAIL.
-    long recoveredAtMs;
+    public long recoveredAtMs;
 
     /// When it last declared itself failed.
-    long declaredFailedMs;
+    public long declaredFailedMs;
 
     /// Failure reports of other primaries, by reporter, with the time of the last report.
-    final TreeMap<NodeId, Long> failureReports = new TreeMap<>();
+    public final TreeMap<NodeId, Long> failureReports = new TreeMap<>();
 
     /// For a node that enters the table as suspected or failed.
     public void startTimers(Node node, long nowMs) {
@@ -42,13 +42,5 @@ public final class PeerFailure {
     /// {@return whether there was one}
     public boolean forgetReportOf(NodeId reporter) {
         return failureReports.remove(reporter) != null;
-    }
-
-    public long failedAtMs() {
-        return failedAtMs;
-    }
-
-    public long recoveredAtMs() {
-        return recoveredAtMs;
     }
 }

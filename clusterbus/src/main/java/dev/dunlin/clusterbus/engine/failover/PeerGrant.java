@@ -4,10 +4,10 @@ package dev.dunlin.clusterbus.engine.failover;
 /// What [LeaseGrants] has promised one primary.
 public final class PeerGrant {
     /// When we last answered its ping with an answer that confirms its lease.
-    long lastConfirmedMs;
+    public long lastConfirmedMs;
 
     /// Whether it has declared itself failed since we last confirmed its lease.
-    boolean leaseReleased;
+    public boolean leaseReleased;
 
     public void release() {
         leaseReleased = true;

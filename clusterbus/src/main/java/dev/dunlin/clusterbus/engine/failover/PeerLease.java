@@ -4,12 +4,8 @@ package dev.dunlin.clusterbus.engine.failover;
 /// What one node has confirmed of our [WriteLease].
 public final class PeerLease {
     /// Send time of the newest ping whose answer confirmed our lease.
-    long confirmedSentMs;
+    public long confirmedSentMs;
 
     /// Send time of the newest ping that it answered without saying that we have failed.
-    long answeredSentMs;
-
-    public long answeredSentMs() {
-        return answeredSentMs;
-    }
+    public long answeredSentMs;
 }

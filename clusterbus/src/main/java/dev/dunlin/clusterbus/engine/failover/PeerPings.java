@@ -5,18 +5,18 @@ package dev.dunlin.clusterbus.engine.failover;
 public final class PeerPings {
     /// When we sent the ping that is still unanswered, 0 when there is none. Kept across
     /// reconnects.
-    long pingSentMs;
+    public long pingSentMs;
 
-    long pongReceivedMs;
+    public long pongReceivedMs;
 
     /// When its last message of any kind arrived.
-    long dataReceivedMs;
+    public long dataReceivedMs;
 
     /// When we last sent it a PING.
-    long lastPingMs;
+    public long lastPingMs;
 
     /// When it last answered a ping of ours, 0 if it has not since we started.
-    long answeredMs;
+    public long answeredMs;
 
     public void sent(long nowMs) {
         lastPingMs = nowMs;
@@ -44,21 +44,5 @@ public final class PeerPings {
     /// Gossip or nodes.conf tells of a PONG.
     public void answeredOthers(long pongMs) {
         pongReceivedMs = Math.max(pongReceivedMs, pongMs);
-    }
-
-    public long pingSentMs() {
-        return pingSentMs;
-    }
-
-    public long pongReceivedMs() {
-        return pongReceivedMs;
-    }
-
-    public long dataReceivedMs() {
-        return dataReceivedMs;
-    }
-
-    public long answeredMs() {
-        return answeredMs;
     }
 }

@@ -8,32 +8,20 @@ import org.jspecify.annotations.Nullable;
 public final class PeerVote {
     /// When we last voted for a replica of this primary, not counting repeated votes, and for which
     /// one. 0 and null when there is no such vote, or it is settled.
-    long votedAtMs;
+    public long votedAtMs;
 
-    @Nullable NodeId votedFor;
+    public @Nullable NodeId votedFor;
 
     /// The epoch of that vote, or of its last repetition.
-    long votedEpoch;
+    public long votedEpoch;
 
     /// Until when that vote can still win an election.
-    long voteMayWinUntilMs;
+    public long voteMayWinUntilMs;
 
     /// Forgets our vote for a replica of this primary, because it can no longer matter.
     public void settle() {
         votedFor = null;
         votedAtMs = 0;
         voteMayWinUntilMs = 0;
-    }
-
-    public @Nullable NodeId votedFor() {
-        return votedFor;
-    }
-
-    public long votedEpoch() {
-        return votedEpoch;
-    }
-
-    public long voteMayWinUntilMs() {
-        return voteMayWinUntilMs;
     }
 }

@@ -162,7 +162,7 @@ public final class RestartCheck {
         if (record != null && record.lossless()) {
             peers.removeIf(peer ->
                     !record.hasMember(peer.id())
-                            || (peer.pings.answeredMs != 0 && !peer.header.isInSync()));
+                            || (peer.pings.answeredMs != 0 && !peer.header.isInSync));
         }
         return peers;
     }
@@ -171,8 +171,8 @@ public final class RestartCheck {
     /// former primary that still claims slots will follow us as soon as it hears who has them.
     private boolean hasAnswered(Node member) {
         return member.pings.answeredMs != 0
-                && (member.primary == core.myself() || !member.header.claimsSlots())
-                && (member.details.history() == null || !member.details.history().linkUp());
+                && (member.primary == core.myself() || !member.header.claimsSlots)
+                && (member.details.history == null || !member.details.history.linkUp());
     }
 
     private boolean isAhead(Node member) {
@@ -191,7 +191,7 @@ public final class RestartCheck {
     /// A Dunlin replica that is ahead is waited for as long as it answers. Other servers do not
     /// support nominations, and may never run for election.
     private boolean isGivenUp(Node member) {
-        boolean willStand = isAhead(member) && member.details.history() != null;
+        boolean willStand = isAhead(member) && member.details.history != null;
         long sinceMs = willStand ? member.pings.answeredMs : core.startedMs;
         return core.nowMs - sinceMs
                 > core.config.nodeTimeoutMs()
@@ -215,7 +215,7 @@ public final class RestartCheck {
             if (!node.has(NodeFlags.MYSELF | NodeFlags.HANDSHAKE)
                     && (declared || node.primary != core.myself())) {
                 core.outbox.send(
-                        node.links.outbound(),
+                        node.links.outbound,
                         new Fail(
                                 nominate && node == newest ? nomination : header,
                                 core.myself().id()));

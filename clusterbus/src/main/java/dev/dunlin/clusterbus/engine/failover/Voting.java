@@ -48,7 +48,7 @@ public final class Voting {
     /// @param outranked whether we are a better candidate for the same shard
     public void requested(Node candidate, BusHeader header, boolean outranked) {
         if (vote(candidate, header, outranked)) {
-            core.outbox.send(candidate.links.outbound(), new FailoverAuthAck(headers.header()));
+            core.outbox.send(candidate.links.outbound, new FailoverAuthAck(headers.header()));
         }
     }
 
@@ -64,7 +64,7 @@ public final class Voting {
         if (primary != null
                 && core.records.losslessOf(primary) != null
                 && !candidate.isMyself()
-                && !candidate.header.isInSync()) {
+                && !candidate.header.isInSync) {
             // It may not know that its shard is lossless, or we may have missed that the mode was
             // switched off.
             core.debug("failover vote denied candidate=" + candidate.id() + " reason=NOT_IN_SYNC");
@@ -118,7 +118,7 @@ public final class Voting {
         return core.myself().leadsSlots()
                 || (request.messageFlags().has(MessageFlags.ALL_VOTE)
                         && primary != null
-                        && primary.header.voterSet() != VoterSet.PRIMARIES);
+                        && primary.header.voterSet != VoterSet.PRIMARIES);
     }
 
     /// Settles our vote for a replacement of `sender` once `sender` itself says that it follows the

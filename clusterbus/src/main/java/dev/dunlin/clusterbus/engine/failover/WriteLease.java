@@ -150,8 +150,8 @@ public final class WriteLease {
         for (Node node : core.table.nodes()) {
             node.lease.confirmedSentMs = 0;
             node.lease.answeredSentMs = 0;
-            if (node.links.outbound() != null) {
-                node.links.outbound().voidPings();
+            if (node.links.outbound != null) {
+                node.links.outbound.voidPings();
             }
         }
     }
@@ -306,7 +306,7 @@ public final class WriteLease {
         int count = 0;
         for (Node node : core.table.nodes()) {
             if (core.voters.contains(node)
-                    && node.header.shortLease()
+                    && node.header.shortLease
                     && node.lease.answeredSentMs + core.config.leaseMs() > core.nowMs) {
                 count++;
             }

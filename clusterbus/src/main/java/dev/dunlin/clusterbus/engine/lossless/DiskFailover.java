@@ -72,7 +72,7 @@ public final class DiskFailover {
         return isCandidate(member)
                 && node != null
                 && node.primary == core.myself()
-                && node.header.isInSync()
+                && node.header.isInSync
                 && !node.has(NodeFlags.PFAIL | NodeFlags.FAIL | NodeFlags.NO_FAILOVER);
     }
 }

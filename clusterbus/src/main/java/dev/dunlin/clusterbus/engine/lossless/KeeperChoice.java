@@ -121,7 +121,7 @@ final class KeeperChoice {
     private boolean isFit(Node node) {
         return !departures.contains(node.id())
                 && (node.isMyself()
-                        || (node.header.isKeeperCapable()
+                        || (node.header.isKeeperCapable
                                 && node.linked()
                                 && !node.has(
                                         NodeFlags.PFAIL | NodeFlags.FAIL | NodeFlags.HANDSHAKE)));
@@ -136,10 +136,10 @@ final class KeeperChoice {
             boolean lost =
                     node == null
                             || (node.isFailed()
-                                    && core.nowMs - node.failure.failedAtMs()
+                                    && core.nowMs - node.failure.failedAtMs
                                             > FAILED_TIMEOUTS * core.config.nodeTimeoutMs());
             if (node != null && !lost && !departures.contains(id)) {
-                int zone = node.details.location().zone();
+                int zone = node.details.location.zone();
                 score +=
                         USABLE_WEIGHT
                                 + (zone != 0 && zones.add(zone) ? PLACE_WEIGHT : 0)
@@ -159,7 +159,7 @@ final class KeeperChoice {
 
     /// A node that does not name its machine is taken to share it with the nodes of the same zone and IP address.
     private static Location machineOf(Node node) {
-        Location named = node.details.location();
+        Location named = node.details.location;
         return named.machine() != 0
                 ? named
                 : new Location(named.zone(), node.address.ip().hashCode());

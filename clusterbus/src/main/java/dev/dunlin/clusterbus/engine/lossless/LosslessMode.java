@@ -86,7 +86,7 @@ public final class LosslessMode {
         if (named != null
                 && named.isPrimary()
                 && !named.isFailed()
-                && named.header.recoveringSinceMs() == 0
+                && named.header.recoveringSinceMs == 0
                 && named.configEpoch > myself.head().configEpoch
                 && named.shardId().equals(myself.shardId())) {
             roles.replicate(named, false);
@@ -125,7 +125,7 @@ public final class LosslessMode {
         boolean hasKeepers = KeeperChoice.areReachable(record, core.table);
         Node primary = core.myself().primary;
         boolean isLed =
-                primary != null && !primary.isFailed() && primary.header.recoveringSinceMs() == 0;
+                primary != null && !primary.isFailed() && primary.header.recoveringSinceMs == 0;
         if (isLed || (terms.held() != null && hasKeepers)) {
             return CommandResult.error(
                     "This shard has a working primary, so there is no loss to accept");

@@ -64,7 +64,7 @@ public final class LosslessRefusals {
 
     private static boolean isOwned(int slot, Core core) {
         Node owner = core.table.owner(slot);
-        return (owner != null && owner.header.isInSync()) || isOwned(SlotSet.of(slot), core);
+        return (owner != null && owner.header.isInSync) || isOwned(SlotSet.of(slot), core);
     }
 
     private static boolean isOwned(SlotSet slots, Core core) {

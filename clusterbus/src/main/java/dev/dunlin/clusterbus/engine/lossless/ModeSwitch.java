@@ -77,9 +77,9 @@ public final class ModeSwitch {
     private @Nullable String obstacle(int keepersFound) {
         for (Node node : core.table.nodes()) {
             if (!node.isMyself()
-                    && node.pings.answeredMs() != 0
+                    && node.pings.answeredMs != 0
                     && !node.inHandshake()
-                    && !node.header.isKeeperCapable()) {
+                    && !node.header.isKeeperCapable) {
                 return "node "
                         + node.id()
                         + " is a redis-server or an older Dunlin. Replace or upgrade it";

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 /// How far [RecordExchange] has brought one node.
 public final class PeerRecord {
     /// What we last sent it about the record of our shard, and what it has answered since we connected.
-    @Nullable KeptRecord sentRecord;
+    public @Nullable KeptRecord sentRecord;
 
-    @Nullable KeptRecord confirmedRecord;
+    public @Nullable KeptRecord confirmedRecord;
 
     public void reconnected() {
         confirmedRecord = null;

@@ -74,9 +74,9 @@ public final class RecordExchange {
 
     /// Sends what we store about `shard`. The answer tells us what `node` stores.
     public void tell(@Nullable Node node, ShardId shard) {
-        if (node != null && node.header.isKeeperCapable()) {
+        if (node != null && node.header.isKeeperCapable) {
             core.outbox.send(
-                    node.links.outbound(),
+                    node.links.outbound,
                     new KeeperMessage(
                             headers.header(), KeeperMessage.Kind.STORE, core.records.of(shard), 0));
         }
@@ -121,7 +121,7 @@ public final class RecordExchange {
             Node primary = node.primary;
             if (primary != null
                     && primary.isFailed()
-                    && !node.header.isInSync()
+                    && !node.header.isInSync
                     && core.records.losslessOf(primary) != null) {
                 tell(node, primary.shardId());
             }

@@ -11,21 +11,13 @@ import dev.dunlin.clusterbus.model.SlotTransfer;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the slots that this primary claims in gossip agree with its written record. In lossless mode, gossip only routes clients.
-public final class RecordSlots {
+final class RecordSlots {
     private final Core core;
     private final Epochs epochs;
 
     RecordSlots(Core core, Epochs epochs) {
         this.core = core;
         this.epochs = epochs;
-    }
-
-    /// {@return the slots that a replica takes when it replaces `failed` under `record`} Clients of slots that are being given away wait here until the target claims them.
-    public static SlotSet inherited(ShardRecord record, @Nullable Node failed) {
-        SlotSet given = record.slotsIn(SlotTransfer.Stage.GIVEN);
-        return failed == null
-                ? record.slots()
-                : record.slots().union(given.intersect(failed.slots()));
     }
 
     /// Call this right after `record` was written. Only then is it certain that no other node has moved these slots on.

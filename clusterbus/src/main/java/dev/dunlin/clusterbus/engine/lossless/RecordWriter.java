@@ -152,7 +152,7 @@ final class RecordWriter {
                 }
                 answered(id, core.records.of(asked), core.records.nonce(asked));
             } else if (keeper != null) {
-                core.outbox.send(keeper.links.outbound(), request(asked));
+                core.outbox.send(keeper.links.outbound, request(asked));
             }
         }
     }

@@ -86,12 +86,12 @@ public final class GossipRules {
                 && down
                 && !entry.flags().isFailed()
                 && node.isFailed()
-                && core.nowMs - node.failure.failedAtMs() > core.config.heartbeatIntervalMs()) {
+                && core.nowMs - node.failure.failedAtMs > core.config.heartbeatIntervalMs()) {
             // It has missed the FAIL message, and random gossip would hardly ever bring it enough
             // reports.
             sender.gossip.missedFailures.add(node);
         }
-        if (!down && node.pings.pingSentMs() == 0 && failures.reports(node) == 0) {
+        if (!down && node.pings.pingSentMs == 0 && failures.reports(node) == 0) {
             adoptPongTime(node, entry.pongReceivedSeconds() * 1000);
         }
         NodeAddress address = Membership.addressOf(entry);

@@ -214,8 +214,8 @@ public final class Heartbeats {
         }
         return node.isSuspected()
                 || needsIntroduction(node)
-                || (node.failure.recoveredAtMs() != 0
-                        && core.nowMs - node.failure.recoveredAtMs() < core.config.nodeTimeoutMs());
+                || (node.failure.recoveredAtMs != 0
+                        && core.nowMs - node.failure.recoveredAtMs < core.config.nodeTimeoutMs());
     }
 
     private void pickMany(SortedSet<Node> chosen, Node receiver) {
@@ -261,8 +261,8 @@ public final class Heartbeats {
         NodeAddress address = node.address;
         return new GossipEntry(
                 node.id(),
-                node.pings.pingSentMs() / 1000,
-                node.pings.pongReceivedMs() / 1000,
+                node.pings.pingSentMs / 1000,
+                node.pings.pongReceivedMs / 1000,
                 address.ip(),
                 address.port(),
                 address.secondaryPort(),

@@ -105,7 +105,7 @@ public final class Links {
         }
         node.links.refusedConnects = 0;
         node.record.reconnected();
-        long outstandingMs = node.pings.pingSentMs();
+        long outstandingMs = node.pings.pingSentMs;
         heartbeats.ping(node);
         if (outstandingMs != 0) {
             node.pings.unansweredSince(outstandingMs);

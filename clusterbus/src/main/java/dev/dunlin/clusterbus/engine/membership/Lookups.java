@@ -82,10 +82,10 @@ public final class Lookups {
             return true;
         }
         // A ping counts as outstanding even while there is no link.
-        long unansweredMs = node.pings.pingSentMs() == 0 ? 0 : core.nowMs - node.pings.pingSentMs();
+        long unansweredMs = node.pings.pingSentMs == 0 ? 0 : core.nowMs - node.pings.pingSentMs;
         return node.linked()
                 ? unansweredMs >= intervalMs()
-                        && core.nowMs - node.pings.dataReceivedMs() >= intervalMs()
+                        && core.nowMs - node.pings.dataReceivedMs >= intervalMs()
                 : unansweredMs >= Math.min(UNANSWERED_MS_MAX, intervalMs());
     }
 

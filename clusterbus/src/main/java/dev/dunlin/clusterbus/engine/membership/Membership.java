@@ -5,6 +5,7 @@ import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.clusterbus.engine.VoterSet;
+import dev.dunlin.clusterbus.engine.state.ClusterTable;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Link;
 import dev.dunlin.clusterbus.engine.state.Node;
@@ -22,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// `handshake -> unknown` after a node timeout, `member -> unknown` by CLUSTER FORGET, by a
 /// forgotten-node extension, or by RESET.
 public final class Membership {
-    /// The table never gets larger than this, whatever gossip and MEET bring.
-    public static final int NODES_MAX = 4096;
-
     private static final long NEW_MEMBER_MS = 3000;
 
     private final Core core;
@@ -222,7 +220,7 @@ public final class Membership {
     }
 
     private @Nullable Node add(NodeId id, int flags, NodeAddress address) {
-        if (core.table.size() >= NODES_MAX) {
+        if (core.table.size() >= ClusterTable.NODES_MAX) {
             core.warn("node table is full node=" + id);
             return null;
         }

@@ -12,31 +12,31 @@ import org.jspecify.annotations.Nullable;
 
 /// What the extensions of its heartbeats say about one node; see [GossipRules]. For this node, what it announces.
 public final class PeerDetails {
-    @Nullable String humanNodename;
+    public @Nullable String humanNodename;
 
     /// What a Redis 8 node has announced last; never saved.
-    @Nullable InternalSecret internalSecret;
+    public @Nullable InternalSecret internalSecret;
 
     /// What its last heartbeat said about that offset; null unless it is a Dunlin replica of our
     /// shard.
-    @Nullable HistoryExt history;
+    public @Nullable HistoryExt history;
 
     /// What its last heartbeat said about its zone and machine. It is not stored.
-    Location location = Location.UNKNOWN;
+    public Location location = Location.UNKNOWN;
 
     /// What its last heartbeat said about its further ports. It is not stored.
-    ClientEndpoints endpoints = ClientEndpoints.NONE;
+    public ClientEndpoints endpoints = ClientEndpoints.NONE;
 
     /// What its last heartbeat said about its stored configuration, and when. They are not stored.
-    @Nullable ConfigurationStamp configuration;
+    public @Nullable ConfigurationStamp configuration;
 
-    long announcedMs;
+    public long announcedMs;
 
     /// Whether its last heartbeat showed that it can draw and keep the cluster's id. It is not stored.
-    boolean announcesIdentity;
+    public boolean announcesIdentity;
 
     /// It stays when the node no longer serves, for a recovery. It is not stored.
-    @Nullable AnnouncedSize size;
+    public @Nullable AnnouncedSize size;
 
     public void name(@Nullable String name) {
         humanNodename = name;
@@ -53,39 +53,7 @@ public final class PeerDetails {
         configuration = stamp;
     }
 
-    public @Nullable String humanNodename() {
-        return humanNodename;
-    }
-
-    public @Nullable InternalSecret internalSecret() {
-        return internalSecret;
-    }
-
-    public @Nullable HistoryExt history() {
-        return history;
-    }
-
     public boolean replicates() {
         return history != null && history.linkUp();
-    }
-
-    public Location location() {
-        return location;
-    }
-
-    public ClientEndpoints endpoints() {
-        return endpoints;
-    }
-
-    public @Nullable ConfigurationStamp configuration() {
-        return configuration;
-    }
-
-    public @Nullable AnnouncedSize size() {
-        return size;
-    }
-
-    public long announcedMs() {
-        return announcedMs;
     }
 }

@@ -12,37 +12,37 @@ public final class PeerHeader {
     private static final long SETTLED_MS = 100;
 
     /// What it has written, or processed if it is a replica, as its last message said.
-    long offset;
+    public long offset;
 
-    long offsetReceivedMs;
+    public long offsetReceivedMs;
 
     /// The offset of a message that came at least [#SETTLED_MS] before the last one. A replica that
     /// is in sync has this much.
-    long settledOffset;
+    public long settledOffset;
 
     private long laterOffset;
     private long laterMs;
 
     /// Whether its last heartbeat named any slots, as its own or as those of its primary.
-    boolean claimsSlots;
+    public boolean claimsSlots;
 
     /// Since when its headers say that it has restarted and does not serve yet, 0 if they do not.
-    long recoveringSinceMs;
+    public long recoveringSinceMs;
 
     /// Whether it is our primary and has named us as the replica with the newest data.
-    boolean nominatedUs;
+    public boolean nominatedUs;
 
     /// Whether its last message said that it has the short lease; see [dev.dunlin.clusterbus.engine.EngineConfig#leaseMsOf].
-    boolean shortLease;
+    public boolean shortLease;
 
     /// The voters that its last message as a primary named; null if there was none.
-    @Nullable VoterSet voterSet;
+    public @Nullable VoterSet voterSet;
 
     /// Whether its last message said that it can be a keeper.
-    boolean isKeeperCapable;
+    public boolean isKeeperCapable;
 
     /// Whether its last message said that it is in the in-sync set of its shard.
-    boolean isInSync;
+    public boolean isInSync;
 
     public void received(BusHeader header, long nowMs) {
         MessageFlags flags = header.messageFlags();
@@ -81,45 +81,5 @@ public final class PeerHeader {
     /// Only for this node.
     public void ownOffset(long own) {
         offset = own;
-    }
-
-    public long offset() {
-        return offset;
-    }
-
-    public long offsetReceivedMs() {
-        return offsetReceivedMs;
-    }
-
-    public long settledOffset() {
-        return settledOffset;
-    }
-
-    public boolean claimsSlots() {
-        return claimsSlots;
-    }
-
-    public long recoveringSinceMs() {
-        return recoveringSinceMs;
-    }
-
-    public boolean nominatedUs() {
-        return nominatedUs;
-    }
-
-    public boolean shortLease() {
-        return shortLease;
-    }
-
-    public @Nullable VoterSet voterSet() {
-        return voterSet;
-    }
-
-    public boolean isKeeperCapable() {
-        return isKeeperCapable;
-    }
-
-    public boolean isInSync() {
-        return isInSync;
     }
 }

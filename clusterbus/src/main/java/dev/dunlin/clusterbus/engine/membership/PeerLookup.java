@@ -7,20 +7,16 @@ import org.jspecify.annotations.Nullable;
 public final class PeerLookup {
     /// The address behind the name that this node announces in place of one. Null until the name is
     /// resolved, and for a node that announces an address.
-    @Nullable String resolvedIp;
+    public @Nullable String resolvedIp;
 
     /// When its name was last looked up, 0 for never, and whether the answer is outstanding.
-    long lookedUpMs;
+    public long lookedUpMs;
 
-    boolean lookupPending;
+    public boolean lookupPending;
 
     /// Whether the last look-up found no address, so that this is logged only once.
-    boolean lookupFailed;
+    public boolean lookupFailed;
 
     /// How many addresses were tried, from which the next one is chosen.
-    int lookups;
-
-    public @Nullable String resolvedIp() {
-        return resolvedIp;
-    }
+    public int lookups;
 }

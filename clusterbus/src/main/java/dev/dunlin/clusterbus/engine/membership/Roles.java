@@ -2,15 +2,15 @@
 package dev.dunlin.clusterbus.engine.membership;
 
 import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.HostStatus;
-import dev.dunlin.clusterbus.engine.failover.ManualFailover;
 import dev.dunlin.clusterbus.engine.failover.WriteLease;
-import dev.dunlin.clusterbus.engine.lossless.RecordSlots;
 import dev.dunlin.clusterbus.engine.state.ClusterTable;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.ShardRecord;
+import dev.dunlin.clusterbus.model.SlotTransfer;
 import dev.dunlin.clusterbus.wire.BusHeader;
 import org.jspecify.annotations.Nullable;
 
@@ -24,14 +24,13 @@ public final class Roles {
     private final Core core;
     private final Heartbeats heartbeats;
     private final WriteLease lease;
-    private final ManualFailover manualFailover;
+    private final Runnable endManualFailover;
 
-    public Roles(
-            Core core, Heartbeats heartbeats, WriteLease lease, ManualFailover manualFailover) {
+    public Roles(Core core, Heartbeats heartbeats, WriteLease lease, Runnable endManualFailover) {
         this.core = core;
         this.heartbeats = heartbeats;
         this.lease = lease;
-        this.manualFailover = manualFailover;
+        this.endManualFailover = endManualFailover;
     }
 
     /// Takes the place of our primary: role, slots and epoch. All this is on disk before other
@@ -47,14 +46,14 @@ public final class Roles {
         // or we could not have been elected.
         myself.vote.settle();
         if (record != null && record.lossless()) {
-            core.table.bind(RecordSlots.inherited(record, failed), myself);
+            core.table.bind(inherited(record, failed), myself);
         } else if (failed != null) {
             core.table.bind(failed.slots(), myself);
         }
         core.outbox.host(new Effect.PromoteSelf(core.newStamp()));
         core.outbox.saveAndSync();
         core.topologyChanged();
-        manualFailover.reset();
+        endManualFailover.run();
         lease.underNewEpoch();
         heartbeats.announceToAll();
         // Each voter gets our claims first, on the same link;
@@ -93,7 +92,7 @@ public final class Roles {
         core.table.unbindAll(myself);
         core.table.setPrimary(myself, primary);
         myself.shardId(primary.shardId());
-        manualFailover.reset();
+        endManualFailover.run();
         core.outbox.host(follow(primary, fullSync));
         // A replica shows the epoch of its primary, which must not go back after a power cut.
         core.outbox.saveAndSync();
@@ -194,5 +193,14 @@ public final class Roles {
                 && (!core.records.bindsUs() || grandPrimary.shardId().equals(myself.shardId()))) {
             replicate(grandPrimary);
         }
+    }
+
+    /// {@return the slots that a replica takes when it replaces `failed` under `record`}
+    /// Clients of slots that are being given away wait here until the target claims them.
+    private static SlotSet inherited(ShardRecord record, @Nullable Node failed) {
+        SlotSet given = record.slotsIn(SlotTransfer.Stage.GIVEN);
+        return failed == null
+                ? record.slots()
+                : record.slots().union(given.intersect(failed.slots()));
     }
 }

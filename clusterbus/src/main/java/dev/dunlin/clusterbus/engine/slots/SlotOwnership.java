@@ -2,11 +2,11 @@
 package dev.dunlin.clusterbus.engine.slots;
 
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.failover.WriteLease;
-import dev.dunlin.clusterbus.engine.lossless.RecordExchange;
 import dev.dunlin.clusterbus.engine.membership.HeaderComposer;
 import dev.dunlin.clusterbus.engine.membership.Roles;
 import dev.dunlin.clusterbus.engine.state.ClusterTable;
@@ -18,6 +18,7 @@ import dev.dunlin.clusterbus.wire.Update;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which slots belong to which node, by epochs alone (cluster spec, "Hash slots
@@ -40,7 +41,7 @@ public final class SlotOwnership {
     private final Epochs epochs;
     private final WriteLease lease;
     private final StrayKeys strayKeys;
-    private final RecordExchange exchange;
+    private final BiConsumer<Node, ShardId> sendRecord;
 
     public SlotOwnership(
             Core core,
@@ -49,10 +50,10 @@ public final class SlotOwnership {
             Epochs epochs,
             WriteLease lease,
             StrayKeys strayKeys,
-            RecordExchange exchange) {
+            BiConsumer<Node, ShardId> sendRecord) {
         this.core = core;
         this.strayKeys = strayKeys;
-        this.exchange = exchange;
+        this.sendRecord = sendRecord;
         this.headers = headers;
         this.roles = roles;
         this.epochs = epochs;
@@ -98,7 +99,7 @@ public final class SlotOwnership {
             others = withoutLosslessSlots(claimant, others, epoch);
         }
         if (!others.isEmpty()
-                && (table.isReplaced(claimant) || claimant.header.recoveringSinceMs() != 0)) {
+                && (table.isReplaced(claimant) || claimant.header.recoveringSinceMs != 0)) {
             others = withoutLateClaims(claimant, others, epoch);
         }
         for (SlotRange run : table.runsOf(others)) {
@@ -143,7 +144,7 @@ public final class SlotOwnership {
         SlotSet left = slots;
         for (ShardRecord record : core.records.owning(slots)) {
             left = left.minus(record.keptSlots());
-            exchange.tell(claimant, record.shard());
+            sendRecord.accept(claimant, record.shard());
             if (record.slots().intersects(slots) && record.primary().equals(core.myself().id())) {
                 core.refusedClaimEpoch = Math.max(core.refusedClaimEpoch, epoch);
             }
@@ -270,7 +271,7 @@ public final class SlotOwnership {
 
     public void sendUpdate(Node to, Node owner) {
         core.outbox.send(
-                to.links.outbound(),
+                to.links.outbound,
                 new Update(
                         headers.header(),
                         owner.id(),

@@ -59,9 +59,9 @@ public final class UnfinishedImports {
                     node.leadsSlots()
                             || (node.isPrimary()
                                     && !node.has(NodeFlags.FAIL | NodeFlags.HANDSHAKE));
-            if (matters && !node.isMyself() && node.lease.answeredSentMs() < sinceMs) {
+            if (matters && !node.isMyself() && node.lease.answeredSentMs < sinceMs) {
                 all = false;
-                if (node.pings.pingSentMs() == 0) {
+                if (node.pings.pingSentMs == 0) {
                     heartbeats.ping(node);
                 }
             }

@@ -96,8 +96,8 @@ public final class ClusterState {
     /// for its answer for ever.
     private boolean ignoresUs(Node node) {
         return !node.isMyself()
-                && node.pings.pingSentMs() != 0
-                && core.nowMs - node.pings.pingSentMs() > 2 * core.config.nodeTimeoutMs();
+                && node.pings.pingSentMs != 0
+                && core.nowMs - node.pings.pingSentMs > 2 * core.config.nodeTimeoutMs();
     }
 
     private boolean isRejoining() {
@@ -121,7 +121,7 @@ public final class ClusterState {
                 continue;
             }
             assigned += slots;
-            core.othersRecover |= node.header.recoveringSinceMs() != 0;
+            core.othersRecover |= node.header.recoveringSinceMs != 0;
             if (node.isFailed() || cannotServe(node)) {
                 fail += slots;
             } else if (node.isSuspected()) {
@@ -138,8 +138,8 @@ public final class ClusterState {
     /// {@return whether a primary that has not failed is still unusable for clients}
     private boolean cannotServe(Node node) {
         return node.has(NodeFlags.NOADDR)
-                || (node.header.recoveringSinceMs() != 0
-                        && core.nowMs - node.header.recoveringSinceMs()
+                || (node.header.recoveringSinceMs != 0
+                        && core.nowMs - node.header.recoveringSinceMs
                                 > core.config.nodeTimeoutMs());
     }
 

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// What this node knows: nodes, slot bindings, open slots and epochs. It has no rules of the
 /// cluster; it only keeps both ends of each relation consistent.
 public final class ClusterTable {
+    /// The table never gets larger than this, whatever gossip and MEET bring.
+    public static final int NODES_MAX = 4096;
+
     private final HashMap<NodeId, Node> byId = new HashMap<>();
 
     /// The same nodes, ascending by id. All loops go over this list, so that their order is always
@@ -388,8 +391,7 @@ public final class ClusterTable {
             return false;
         }
         // Its own replicas accept the claim, so that none is elected without the slot.
-        boolean restarted =
-                claimant.header.recoveringSinceMs() != 0 && !sameShard(myself, claimant);
+        boolean restarted = claimant.header.recoveringSinceMs != 0 && !sameShard(myself, claimant);
         return (restarted && !sameShard(owner, claimant) && !owner.isFailed())
                 || isReplaced(claimant);
     }

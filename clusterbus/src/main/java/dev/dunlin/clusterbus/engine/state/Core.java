@@ -136,10 +136,10 @@ public final class Core {
     /// {@return whether we have voted for a replica of `primary` that may have won without our
     /// knowing}
     public boolean mayBeReplaced(Node primary) {
-        if (primary.vote.votedFor() == null || nowMs >= primary.vote.voteMayWinUntilMs()) {
+        if (primary.vote.votedFor == null || nowMs >= primary.vote.voteMayWinUntilMs) {
             return false;
         }
-        Node candidate = table.find(primary.vote.votedFor());
+        Node candidate = table.find(primary.vote.votedFor);
         return candidate != null && candidate.isReplica();
     }
 
@@ -148,8 +148,8 @@ public final class Core {
     public long epochToBeat(Node owner, Node claimant) {
         boolean contested =
                 mayBeReplaced(owner)
-                        && !claimant.id().equals(owner.vote.votedFor())
+                        && !claimant.id().equals(owner.vote.votedFor)
                         && !ClusterTable.sameShard(owner, claimant);
-        return contested ? Math.max(owner.configEpoch, owner.vote.votedEpoch()) : owner.configEpoch;
+        return contested ? Math.max(owner.configEpoch, owner.vote.votedEpoch) : owner.configEpoch;
     }
 }

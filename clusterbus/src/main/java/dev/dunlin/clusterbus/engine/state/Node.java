@@ -58,8 +58,7 @@ public final class Node implements Comparable<Node> {
     private int slotCount;
     private @Nullable SlotSet slotSet = SlotSet.EMPTY;
 
-    // Each rule has its own state. Outside of its package, only the methods of that state change
-    // it.
+    // Each rule has its own state. ArchitectureTest says which package may assign its fields.
     public final PeerPings pings = new PeerPings();
     public final PeerFailure failure = new PeerFailure();
     public final PeerLease lease = new PeerLease();
@@ -229,16 +228,14 @@ public final class Node implements Comparable<Node> {
 
     public DataPosition position() {
         return new DataPosition(
-                details.history() == null
-                        ? HistoryStamp.UNKNOWN.epoch()
-                        : details.history().epoch(),
-                header.offset());
+                details.history == null ? HistoryStamp.UNKNOWN.epoch() : details.history.epoch(),
+                header.offset);
     }
 
     /// {@return whether its process is known to be gone: nothing listens at its address, or another
     /// node does}
     public boolean isGone() {
-        return links.refusedConnects() > 0 || has(NodeFlags.NOADDR);
+        return links.refusedConnects > 0 || has(NodeFlags.NOADDR);
     }
 
     /// {@return the numeric address to connect to, null when it is not known}
@@ -247,7 +244,7 @@ public final class Node implements Comparable<Node> {
         if (ip.isEmpty()) {
             return null;
         }
-        return NumericAddress.isName(ip) ? lookup.resolvedIp() : ip;
+        return NumericAddress.isName(ip) ? lookup.resolvedIp : ip;
     }
 
     /// {@return the name that leads to this node, null when it announces none}
@@ -260,7 +257,7 @@ public final class Node implements Comparable<Node> {
     }
 
     public boolean linked() {
-        return links.outbound() != null && links.outbound().open;
+        return links.outbound != null && links.outbound.open;
     }
 
     /// {@return replicas that are neither suspected nor failed}
@@ -288,26 +285,26 @@ public final class Node implements Comparable<Node> {
                     new NodeView(
                             id,
                             shownAddress(),
-                            details.humanNodename(),
+                            details.humanNodename,
                             shardId,
                             NodeFlags.of(flags),
                             primary == null ? null : primary.id,
-                            pings.pingSentMs(),
-                            pings.pongReceivedMs(),
+                            pings.pingSentMs,
+                            pings.pongReceivedMs,
                             claimEpoch(),
                             slots(),
-                            header.offset(),
+                            header.offset,
                             failure.reportCount(),
-                            links.outbound() != null && links.outbound().open
-                                    ? links.outbound().createdMs
+                            links.outbound != null && links.outbound.open
+                                    ? links.outbound.createdMs
                                     : 0,
-                            links.inbound() != null ? links.inbound().createdMs : 0,
-                            details.internalSecret(),
-                            details.endpoints(),
-                            details.configuration(),
-                            details.announcedMs(),
+                            links.inbound != null ? links.inbound.createdMs : 0,
+                            details.internalSecret,
+                            details.endpoints,
+                            details.configuration,
+                            details.announcedMs,
                             details.replicates(),
-                            details.size());
+                            details.size);
         }
         return view;
     }

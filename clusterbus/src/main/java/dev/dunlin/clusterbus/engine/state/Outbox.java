@@ -128,7 +128,7 @@ public final class Outbox {
     public void broadcast(ClusterTable table, BusMessage message) {
         for (Node node : table.nodes()) {
             if (!node.has(NodeFlags.MYSELF | NodeFlags.HANDSHAKE)) {
-                send(node.links.outbound(), message);
+                send(node.links.outbound, message);
             }
         }
     }

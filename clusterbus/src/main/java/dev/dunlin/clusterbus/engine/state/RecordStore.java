@@ -4,7 +4,6 @@ package dev.dunlin.clusterbus.engine.state;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.clusterbus.engine.membership.Membership;
 import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import java.util.ArrayList;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// still the proposer's. Nothing is ever removed: a former keeper's record leads a candidate to the present keepers.
 public final class RecordStore {
     /// As many as a cluster can have nodes.
-    private static final int SHARDS_MAX = Membership.NODES_MAX;
+    private static final int SHARDS_MAX = ClusterTable.NODES_MAX;
 
     private final Core core;
     private final TreeMap<ShardId, KeptRecord> kept = new TreeMap<>();
@@ -101,7 +100,7 @@ public final class RecordStore {
 
     /// {@return whether another node is of a lossless shard} Its header shows that before its record has arrived.
     public boolean isLossless(Node node) {
-        return node.header.isInSync() || losslessOf(node) != null;
+        return node.header.isInSync || losslessOf(node) != null;
     }
 
     /// {@return a record that needs `node` as a member or a keeper, or null}

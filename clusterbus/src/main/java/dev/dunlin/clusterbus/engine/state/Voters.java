@@ -20,8 +20,8 @@ public final class Voters {
 
     public VoterSet set() {
         Node primary = core.myself().primary;
-        if (primary != null && primary.header.voterSet() != null) {
-            return primary.header.voterSet();
+        if (primary != null && primary.header.voterSet != null) {
+            return primary.header.voterSet;
         }
         return core.config.voterSet();
     }

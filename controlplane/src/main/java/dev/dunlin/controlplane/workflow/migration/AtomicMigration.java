@@ -4,12 +4,17 @@ package dev.dunlin.controlplane.workflow.migration;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeClient.MigrationStatus;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
+import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.workflow.journal.Failure;
+import dev.dunlin.controlplane.workflow.plan.ShardRef;
+import dev.dunlin.controlplane.workflow.plan.Step;
 import dev.dunlin.controlplane.workflow.run.StepContext;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -197,5 +202,32 @@ final class AtomicMigration {
         } else if (tookNs > 4 * GOAL_NS) {
             slotsAtOnce = Math.max(1, slotsAtOnce / 2);
         }
+    }
+
+    /// Waits until neither end of a failed migration has an unfinished one. Until then the migration may still complete.
+    ///
+    /// @return whether it had to wait
+    static boolean awaitFinalOwners(StepContext context, Step.MigrateSlots step)
+            throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
+        int[] polls = {0};
+        context.await(
+                step.text(),
+                () -> {
+                    polls[0]++;
+                    ClusterSnapshot snapshot = context.snapshot();
+                    for (ShardRef end : List.of(step.source(), step.target())) {
+                        ShardDurability shard = end.durability(snapshot);
+                        if (shard == null
+                                || (shard.isLossless() && !shard.atPrimary().holdsTerm())) {
+                            return "one of the two shards is stopped, so the owner of the slots is not final";
+                        }
+                        if (shard.atPrimary().migrations() > 0) {
+                            return shard.primary().name()
+                                    + " has an unfinished migration, so the owner of the slots is not final";
+                        }
+                    }
+                    return null;
+                });
+        return polls[0] > 1;
     }
 }

@@ -18,7 +18,6 @@ import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
 import dev.dunlin.controlplane.workflow.journal.Failure;
 import dev.dunlin.controlplane.workflow.plan.ShardRef;
 import dev.dunlin.controlplane.workflow.plan.Step;
-import dev.dunlin.controlplane.workflow.run.DurabilitySteps;
 import dev.dunlin.controlplane.workflow.run.StepContext;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -211,7 +210,7 @@ public final class SlotMigration {
                 atomic.migrate(slots.unmoved());
                 return;
             } catch (NodeException e) {
-                boolean waited = DurabilitySteps.awaitFinalOwners(context, step);
+                boolean waited = AtomicMigration.awaitFinalOwners(context, step);
                 SlotSet before = slots.done;
                 slots = sort();
                 context.meter()

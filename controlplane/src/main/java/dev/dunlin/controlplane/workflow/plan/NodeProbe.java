@@ -12,7 +12,6 @@ import dev.dunlin.controlplane.nodeclient.ClusterReader;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.topology.Place;
-import dev.dunlin.controlplane.workflow.Changes;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +65,7 @@ public record NodeProbe(
                         "restart it with cluster-enabled yes");
             }
             if (e.reason() == NodeException.Reason.DENIED) {
-                throw Changes.denied(e);
+                throw Refused.denied(e);
             }
             if (e.reason() == NodeException.Reason.LOADING) {
                 throw new Refused(

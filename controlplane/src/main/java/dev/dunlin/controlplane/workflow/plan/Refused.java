@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import dev.dunlin.controlplane.nodeclient.NodeException;
+
 /// A change was refused before it started. Nothing has happened to the cluster.
 public final class Refused extends Exception {
     /// Why, for programs.
@@ -44,5 +46,12 @@ public final class Refused extends Exception {
     /// {@return the message; never null}
     public String text() {
         return String.valueOf(getMessage());
+    }
+
+    public static Refused denied(NodeException e) {
+        return new Refused(
+                Code.DENIED,
+                "a node refuses the control plane: " + e.text(),
+                e.adviceOr("clusterctl check"));
     }
 }

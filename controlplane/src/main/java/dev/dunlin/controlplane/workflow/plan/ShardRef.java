@@ -4,10 +4,13 @@ package dev.dunlin.controlplane.workflow.plan;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Topology;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// One end of a move: a shard, whichever of its members is the primary when it is looked up.
 ///
@@ -38,5 +41,14 @@ public record ShardRef(NodeId primary, List<NodeId> members) {
                 .min(
                         Comparator.comparing((ClusterNode node) -> node.slots().isEmpty())
                                 .thenComparingInt(node -> members.indexOf(node.id())));
+    }
+
+    /// {@return what the leader says about the shard, or null if no leader answers}
+    /// {@return the shard, or null while it has no primary that answers}
+    public @Nullable ShardDurability durability(ClusterSnapshot snapshot) {
+        return leader(snapshot.topology())
+                .filter(leader -> snapshot.answerOf(leader).isPresent())
+                .map(leader -> ShardDurability.of(snapshot, leader))
+                .orElse(null);
     }
 }

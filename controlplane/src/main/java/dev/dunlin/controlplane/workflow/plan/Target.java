@@ -3,8 +3,8 @@ package dev.dunlin.controlplane.workflow.plan;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.journal.Cordons;
 import java.util.Comparator;
 import java.util.List;
@@ -41,7 +41,32 @@ public record Target(String key, String name, List<ClusterNode> nodes) {
                                     .collect(Collectors.joining(", ")),
                     "clusterctl status");
         }
-        ClusterNode node = Changes.require(snapshot.topology(), text);
+        ClusterNode node = node(snapshot.topology(), text);
         return new Target(node.id().value(), node.name(), List.of(node));
+    }
+
+    /// {@return the one node that has this name}
+    public static ClusterNode node(Topology topology, String name) throws Refused {
+        return topology.find(name)
+                .orElseThrow(() ->
+                        new Refused(
+                                Refused.Code.NOT_FOUND,
+                                "no node (or more than one) is called "
+                                        + name
+                                        + "; give HOST:PORT, an id, or the first"
+                                        + " characters of one"
+                                        + withSamePort(topology, name),
+                                "clusterctl status"));
+    }
+
+    /// {@return a suggestion if `name` ends with the port of exactly one node}
+    private static String withSamePort(Topology topology, String name) {
+        String port = name.substring(name.lastIndexOf(':') + 1);
+        List<String> found =
+                topology.nodes().stream()
+                        .map(ClusterNode::name)
+                        .filter(address -> address.endsWith(":" + port))
+                        .toList();
+        return found.size() == 1 ? ". Did you mean " + found.getFirst() + "?" : "";
     }
 }

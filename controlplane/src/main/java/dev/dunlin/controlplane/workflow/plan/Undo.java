@@ -5,7 +5,6 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.planner.PlannedMigration;
-import dev.dunlin.controlplane.workflow.journal.Workflow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,17 +14,17 @@ public final class Undo {
     private Undo() {}
 
     /// Slots that the workflow never moved, or that have moved on since, stay where they are.
-    public static Plan plan(Topology topology, Workflow.Status workflow) throws Refused {
-        if (workflow.plan().moves().isEmpty()) {
+    public static Plan plan(Topology topology, String workflowId, Plan original) throws Refused {
+        if (original.moves().isEmpty()) {
             throw new Refused(
                     Refused.Code.PRECONDITION,
-                    "workflow " + workflow.id() + " moves no slots, and only that can be undone",
+                    "workflow " + workflowId + " moves no slots, and only that can be undone",
                     "clusterctl workflow list");
         }
         SlotChanges.requireNoOpenSlots(topology);
         var moves = new ArrayList<PlannedMigration>();
         var elsewhere = SlotSet.EMPTY;
-        for (Step.MigrateSlots move : workflow.plan().moves()) {
+        for (Step.MigrateSlots move : original.moves()) {
             Optional<ClusterNode> source = move.source().leader(topology);
             Optional<ClusterNode> target = move.target().leader(topology);
             SlotSet moved = slots(target).intersect(move.slots());

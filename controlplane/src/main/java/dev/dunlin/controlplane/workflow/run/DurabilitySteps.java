@@ -11,7 +11,6 @@ import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.workflow.journal.Failure;
-import dev.dunlin.controlplane.workflow.plan.ShardRef;
 import dev.dunlin.controlplane.workflow.plan.Step;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +70,7 @@ public final class DurabilitySteps {
         context.await(
                 step.text(),
                 () -> {
-                    ShardDurability shard = shard(context.snapshot(), step.shard());
+                    ShardDurability shard = step.shard().durability(context.snapshot());
                     HostPort primary = shard == null ? null : shard.primary().address();
                     if (shard == null || primary == null) {
                         return "the shard has no primary that answers";
@@ -101,7 +100,7 @@ public final class DurabilitySteps {
                 step.text(),
                 () -> {
                     ClusterSnapshot snapshot = context.snapshot();
-                    ShardDurability shard = shard(snapshot, step.shard());
+                    ShardDurability shard = step.shard().durability(snapshot);
                     if (shard == null) {
                         return "the shard has no primary that answers";
                     }
@@ -160,14 +159,6 @@ public final class DurabilitySteps {
         return true;
     }
 
-    /// {@return the shard, or null while it has no primary that answers}
-    private static @Nullable ShardDurability shard(ClusterSnapshot snapshot, ShardRef shard) {
-        return shard.leader(snapshot.topology())
-                .filter(leader -> snapshot.answerOf(leader).isPresent())
-                .map(leader -> ShardDurability.of(snapshot, leader))
-                .orElse(null);
-    }
-
     /// Asks the lossless ones of `shards` to do without `node`. A release expires, so it is repeated until the node has left.
     ///
     /// @return the shard that still needs the node, as text; null when none does
@@ -193,32 +184,5 @@ public final class DurabilitySteps {
             }
         }
         return needed;
-    }
-
-    /// Waits until neither end of a failed migration has an unfinished one. Until then the migration may still complete.
-    ///
-    /// @return whether it had to wait
-    public static boolean awaitFinalOwners(StepContext context, Step.MigrateSlots step)
-            throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
-        int[] polls = {0};
-        context.await(
-                step.text(),
-                () -> {
-                    polls[0]++;
-                    ClusterSnapshot snapshot = context.snapshot();
-                    for (ShardRef end : List.of(step.source(), step.target())) {
-                        ShardDurability shard = shard(snapshot, end);
-                        if (shard == null
-                                || (shard.isLossless() && !shard.atPrimary().holdsTerm())) {
-                            return "one of the two shards is stopped, so the owner of the slots is not final";
-                        }
-                        if (shard.atPrimary().migrations() > 0) {
-                            return shard.primary().name()
-                                    + " has an unfinished migration, so the owner of the slots is not final";
-                        }
-                    }
-                    return null;
-                });
-        return polls[0] > 1;
     }
 }
