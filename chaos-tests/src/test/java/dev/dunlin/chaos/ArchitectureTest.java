@@ -52,7 +52,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule NO_CYCLES =
-            slices().matching("dev.dunlin.chaos.(*)..")
+            slices().matching("dev.dunlin.chaos.(**)")
                     .should()
                     .beFreeOfCycles()
                     .because("cluster, client and history can be used without scenarios");

@@ -1,14 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.util.Map;
 import java.util.UUID;
 
 /// Which package may depend on which. Think hard before you change a rule here: each one keeps something testable.
@@ -82,9 +89,40 @@ class ArchitectureTest {
                     .that()
                     .resideOutsideOfPackage(ENGINE)
                     .should()
-                    .dependOnClassesThat()
-                    .resideInAPackage(ROOT + ".engine.*..")
+                    .dependOnClassesThat(
+                            resideInAPackage(ROOT + ".engine.*..")
+                                    .and(not(simpleName("ClusterEngine"))))
                     .because("they are public only for each other");
+
+    /// The packages whose rules may assign the fields of a peer's state.
+    private static final Map<String, String> WRITERS =
+            Map.of(
+                    "PeerLinks", "links|membership",
+                    "PeerGossip", "links|membership",
+                    "PeerPings", "liveness",
+                    "PeerFailure", "liveness",
+                    "PeerLease", "liveness",
+                    "PeerGrant", "liveness",
+                    "PeerDetails", "membership",
+                    "PeerLookup", "membership",
+                    "PeerRecord", "lossless",
+                    "PeerVote", "failover");
+
+    private static boolean isForeign(JavaFieldAccess write) {
+        JavaClass state = write.getTargetOwner();
+        String writers = ".*[.](" + WRITERS.getOrDefault(state.getSimpleName(), "") + ")";
+        return state.getName().startsWith(ROOT + ".engine.state.Peer")
+                && !write.getOriginOwner().equals(state)
+                && !write.getOriginOwner().getPackageName().matches(writers);
+    }
+
+    @ArchTest
+    static final ArchRule EACH_RULE_WRITES_ITS_OWN_STATE =
+            noClasses()
+                    .should()
+                    .setFieldWhere(
+                            describe("it belongs to another rule", ArchitectureTest::isForeign))
+                    .because("a rule must be understood without the others");
 
     @ArchTest
     static final ArchRule ENGINE_IS_PURE =
@@ -165,7 +203,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule NO_CYCLES =
-            slices().matching(ROOT + ".(*)..")
+            slices().matching(ROOT + ".(**)")
                     .should()
                     .beFreeOfCycles()
                     .because("a reader must be able to start somewhere");

@@ -78,7 +78,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule NO_CYCLES =
-            slices().matching("dev.dunlin.controlplane.(*)..")
+            slices().matching("dev.dunlin.controlplane.(**)")
                     .should()
                     .beFreeOfCycles()
                     .because("each package can be read without the ones above it");

@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Works out how much of a primary's replication log is committed: acknowledged by the primary and by every awaited replica. It also
-/// finds the replicas that should leave or join the in-sync set; [dev.dunlin.clusterbus.engine.lossless.InSyncSet] decides on them.
+/// finds the replicas that should leave or join the in-sync set; `InSyncSet` decides on them.
 ///
 /// With fewer than `min-copies` members, only the log that this leadership has inherited is committed.
 ///

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param leaseMs how long an answered ping of a primary lets it serve, 0 for a third of the node
 ///     timeout; all nodes of a cluster must agree on it
 /// @param fastFailover whether a dead process may count as failed before a node timeout has passed;
-///     see [dev.dunlin.clusterbus.engine.failover.FailureDetection]
+///     see `FailureDetection`
 /// @param voterSet `cluster-voters`
 /// @param replicaValidityFactor 0 lets a replica with data of any age fail over
 /// @param replicaPingPeriodSeconds `repl-ping-replica-period`

@@ -66,7 +66,7 @@ public record HostStatus(
         return new HostStatus(offset, null, Link.NEVER_SYNCED, 0, false, stamp);
     }
 
-    HostStatus withOffset(long newOffset) {
+    public HostStatus withOffset(long newOffset) {
         return new HostStatus(newOffset, primary, link, sinceMs, movingSlots, stamp, keys);
     }
 

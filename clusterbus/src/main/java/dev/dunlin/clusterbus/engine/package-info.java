@@ -6,8 +6,9 @@
 /// Each file states one rule. The rules are those of the Redis cluster specification; where Valkey
 /// 8 improves on them in a compatible way, Dunlin follows Valkey.
 ///
-/// Read [ClusterEngine] first, which passes each [Event] to its rules; then [Inbox], which does so for the parts of a message. The rules
-/// are in `membership`, `failover`, `slots` and `lossless`, which contains a Paxos. They share `state`. Only this package uses those five.
+/// This package has what a host exchanges with the engine. Read [Event] and [Effect] first, then `ClusterEngine` in
+/// `machine`. Each package knows only those before it: this one, `state`, `links`, `liveness`, `membership`, `slots`,
+/// `lossless`, `failover`, `machine`.
 @NullMarked
 package dev.dunlin.clusterbus.engine;
 

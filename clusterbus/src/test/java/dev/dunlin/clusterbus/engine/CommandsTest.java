@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.clusterbus.engine.membership.NumericAddress;
+import dev.dunlin.clusterbus.engine.machine.ClusterEngine;
+import dev.dunlin.clusterbus.engine.machine.StateFile;
+import dev.dunlin.clusterbus.engine.state.NumericAddress;
 import dev.dunlin.clusterbus.wire.Pong;
 import dev.dunlin.testkit.Words;
 import java.util.List;

@@ -8,6 +8,7 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.clusterbus.engine.machine.ClusterEngine;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.IdentityRecord;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.clusterbus.engine.machine.ClusterEngine;
 import dev.dunlin.clusterbus.model.WriteLeaseView;
 import dev.dunlin.clusterbus.wire.FailoverAuthRequest;
 import dev.dunlin.clusterbus.wire.MessageFlags;

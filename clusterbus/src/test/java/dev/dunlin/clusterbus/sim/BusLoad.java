@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.sim;
 
-import dev.dunlin.clusterbus.engine.ClusterEngine;
 import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.Event;
+import dev.dunlin.clusterbus.engine.machine.ClusterEngine;
 import dev.dunlin.clusterbus.wire.BusCodec;
 import dev.dunlin.clusterbus.wire.BusMessage;
 import dev.dunlin.clusterbus.wire.LinkCodec;

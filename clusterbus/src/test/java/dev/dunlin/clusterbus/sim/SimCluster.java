@@ -166,7 +166,7 @@ public final class SimCluster {
         SplittableRandom nodeRandom = random.split();
         EngineConfig config = configOf(nodes.size());
         PersistedState state =
-                dev.dunlin.clusterbus.engine.ClusterEngine.freshState(config, nodeRandom);
+                dev.dunlin.clusterbus.engine.machine.ClusterEngine.freshState(config, nodeRandom);
         SimNode node = add(config, state, nodeRandom);
         node.start();
         return node;

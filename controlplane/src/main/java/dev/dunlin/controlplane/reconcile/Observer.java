@@ -16,7 +16,7 @@ import dev.dunlin.controlplane.nodeclient.Round;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.nodeclient.Voting;
-import dev.dunlin.controlplane.workflow.journal.KnownNodes;
+import dev.dunlin.controlplane.workflow.known.KnownNodes;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;

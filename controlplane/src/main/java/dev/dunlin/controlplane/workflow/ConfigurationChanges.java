@@ -21,6 +21,7 @@ import dev.dunlin.controlplane.nodeclient.ConfigurationCommands;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.workflow.journal.ConfigurationFiles;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
+import dev.dunlin.controlplane.workflow.plan.ConfigurationPreconditions;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.plan.Step;

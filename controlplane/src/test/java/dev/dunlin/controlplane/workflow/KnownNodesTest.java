@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.nodeclient.ClusterReader;
-import dev.dunlin.controlplane.workflow.journal.KnownNodes;
+import dev.dunlin.controlplane.workflow.known.KnownNodes;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.config.ConfigItem;
-import dev.dunlin.controlplane.workflow.journal.JournalCodec;
 import dev.dunlin.controlplane.workflow.journal.Order;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
+import dev.dunlin.controlplane.workflow.known.JournalCodec;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.RollingRestart;
 import dev.dunlin.controlplane.workflow.plan.Scale;

@@ -4,9 +4,10 @@ package dev.dunlin.clusterbus.engine.failover;
 import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.engine.LinkId;
-import dev.dunlin.clusterbus.engine.membership.HeaderComposer;
-import dev.dunlin.clusterbus.engine.membership.Heartbeats;
-import dev.dunlin.clusterbus.engine.membership.Links;
+import dev.dunlin.clusterbus.engine.links.HeaderComposer;
+import dev.dunlin.clusterbus.engine.links.Heartbeats;
+import dev.dunlin.clusterbus.engine.links.Links;
+import dev.dunlin.clusterbus.engine.liveness.WriteLease;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Link;
 import dev.dunlin.clusterbus.engine.state.Node;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// has processed everything up to exactly the offset at which the primary paused; FORCE goes from
 /// idle to caught up. Primary: `idle -> pausing -> paused -> idle`; it says PAUSED only when the
 /// data loop has reported the offset at which writes stopped. Either side gives up after
-/// [dev.dunlin.clusterbus.engine.EngineConfig#manualFailoverTimeoutMs], the replica first, since it started first. The deadline
+/// `EngineConfig.manualFailoverTimeoutMs`, the replica first, since it started first. The deadline
 /// is checked in every step. The replica may have won at the last moment, so a primary that gives
 /// up has its lease confirmed again.
 public final class ManualFailover {

@@ -3,10 +3,11 @@ package dev.dunlin.clusterbus.engine.failover;
 
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.clusterbus.engine.Effect;
+import dev.dunlin.clusterbus.engine.links.HeaderComposer;
+import dev.dunlin.clusterbus.engine.links.Heartbeats;
+import dev.dunlin.clusterbus.engine.liveness.WriteLease;
 import dev.dunlin.clusterbus.engine.lossless.DiskFailover;
 import dev.dunlin.clusterbus.engine.lossless.Terms;
-import dev.dunlin.clusterbus.engine.membership.HeaderComposer;
-import dev.dunlin.clusterbus.engine.membership.Heartbeats;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.ShardRecord;

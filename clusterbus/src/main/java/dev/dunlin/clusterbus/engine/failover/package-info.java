@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// When a node counts as failed, until when a primary may serve, and who replaces it.
+/// Who replaces a primary.
 ///
-/// Read [FailureDetection] first, then [WriteLease] and [FailoverElection]. All three have rules that neither Redis nor Valkey has.
+/// Read [FailoverElection] first, which has rules that neither Redis nor Valkey has; then [Voting] and [RestartCheck].
 @NullMarked
 package dev.dunlin.clusterbus.engine.failover;
 

@@ -2,7 +2,7 @@
 package dev.dunlin.clusterbus.engine.lossless;
 
 import dev.dunlin.base.cluster.NodeFlags;
-import dev.dunlin.clusterbus.engine.failover.WriteLease;
+import dev.dunlin.clusterbus.engine.liveness.WriteLease;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.Member;

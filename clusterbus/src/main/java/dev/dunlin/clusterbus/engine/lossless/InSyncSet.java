@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.lossless;
 
-import dev.dunlin.clusterbus.engine.failover.WriteLease;
+import dev.dunlin.clusterbus.engine.liveness.WriteLease;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.Member;

@@ -3,8 +3,8 @@ package dev.dunlin.clusterbus.engine.lossless;
 
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
-import dev.dunlin.clusterbus.engine.failover.WriteLease;
-import dev.dunlin.clusterbus.engine.membership.HeaderComposer;
+import dev.dunlin.clusterbus.engine.links.HeaderComposer;
+import dev.dunlin.clusterbus.engine.liveness.WriteLease;
 import dev.dunlin.clusterbus.engine.membership.Roles;
 import dev.dunlin.clusterbus.engine.slots.Epochs;
 import dev.dunlin.clusterbus.engine.state.Core;

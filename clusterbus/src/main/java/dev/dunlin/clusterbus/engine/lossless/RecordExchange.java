@@ -3,7 +3,7 @@ package dev.dunlin.clusterbus.engine.lossless;
 
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.ShardId;
-import dev.dunlin.clusterbus.engine.membership.HeaderComposer;
+import dev.dunlin.clusterbus.engine.links.HeaderComposer;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Link;
 import dev.dunlin.clusterbus.engine.state.Node;

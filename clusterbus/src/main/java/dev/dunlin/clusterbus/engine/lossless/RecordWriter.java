@@ -3,7 +3,7 @@ package dev.dunlin.clusterbus.engine.lossless;
 
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
-import dev.dunlin.clusterbus.engine.membership.HeaderComposer;
+import dev.dunlin.clusterbus.engine.links.HeaderComposer;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.KeptRecord;
@@ -23,7 +23,7 @@ final class RecordWriter {
     enum Outcome {
         /// It has not ended, or there is none.
         OPEN,
-        /// A majority has promised the term. The [dev.dunlin.clusterbus.engine.state.RecordStore] has the newest record of their answers.
+        /// A majority has promised the term. The `RecordStore` has the newest record of their answers.
         PROMISED,
         WRITTEN,
         REFUSED

@@ -4,7 +4,7 @@ package dev.dunlin.clusterbus.engine.lossless;
 import dev.dunlin.base.Invariant;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.clusterbus.engine.failover.WriteLease;
+import dev.dunlin.clusterbus.engine.liveness.WriteLease;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.model.Member;
 import dev.dunlin.clusterbus.model.ShardRecord;

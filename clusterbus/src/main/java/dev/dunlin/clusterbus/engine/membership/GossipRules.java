@@ -4,7 +4,7 @@ package dev.dunlin.clusterbus.engine.membership;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.config.ConfigurationStamp;
-import dev.dunlin.clusterbus.engine.failover.FailureDetection;
+import dev.dunlin.clusterbus.engine.liveness.FailureDetection;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.AnnouncedSize;

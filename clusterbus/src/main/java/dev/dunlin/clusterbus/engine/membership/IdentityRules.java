@@ -7,6 +7,7 @@ import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
+import dev.dunlin.clusterbus.engine.links.Heartbeats;
 import dev.dunlin.clusterbus.engine.state.ClusterState;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Which nodes belong to the cluster, the links to them, and the gossip between them.
+/// Which nodes belong to the cluster, their roles, and the gossip about them.
 ///
-/// Read [Membership] first, then [Heartbeats] and [Roles].
+/// Read [Membership] first, then [GossipRules] and [Roles].
 @NullMarked
 package dev.dunlin.clusterbus.engine.membership;
 

@@ -2,8 +2,8 @@
 package dev.dunlin.clusterbus.engine.slots;
 
 import dev.dunlin.clusterbus.engine.Effect;
-import dev.dunlin.clusterbus.engine.failover.WriteLease;
-import dev.dunlin.clusterbus.engine.membership.Heartbeats;
+import dev.dunlin.clusterbus.engine.links.Heartbeats;
+import dev.dunlin.clusterbus.engine.liveness.WriteLease;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
 

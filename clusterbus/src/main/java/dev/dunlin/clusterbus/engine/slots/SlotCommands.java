@@ -5,7 +5,7 @@ import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
-import dev.dunlin.clusterbus.engine.membership.Heartbeats;
+import dev.dunlin.clusterbus.engine.links.Heartbeats;
 import dev.dunlin.clusterbus.engine.membership.Roles;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;

@@ -2,7 +2,7 @@
 package dev.dunlin.clusterbus.engine.slots;
 
 import dev.dunlin.base.cluster.NodeFlags;
-import dev.dunlin.clusterbus.engine.membership.Heartbeats;
+import dev.dunlin.clusterbus.engine.links.Heartbeats;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
 import java.util.List;

@@ -10,7 +10,7 @@ import dev.dunlin.clusterbus.model.ClusterHealth.Reason;
 ///
 /// Legal transitions: `fail -> ok` after the delays below, `ok -> fail` at once. For a replica
 /// there are no delays.
-/// - A restarted primary stays in fail until [dev.dunlin.clusterbus.engine.EngineConfig#writableDelayMs] has passed: other nodes
+/// - A restarted primary stays in fail until `EngineConfig.writableDelayMs` has passed: other nodes
 ///   may have a newer configuration.
 /// - It also stays in fail during its `RestartCheck`.
 /// - One that comes back from a minority stays in fail for a node timeout (0.5 to 5 s), for the

@@ -163,7 +163,7 @@ public final class ClusterTable {
         byId.remove(node.id());
     }
 
-    /// Moves a replica to another primary's list, or to none. [dev.dunlin.clusterbus.engine.membership.Roles] sets the role flags.
+    /// Moves a replica to another primary's list, or to none. `Roles` sets the role flags.
     public void setPrimary(Node replica, @Nullable Node primary) {
         if (replica.primary == primary) {
             return;

@@ -23,7 +23,7 @@ public final class Link {
     public final long createdMs;
     public boolean open;
 
-    /// Whether it was opened only to find out which node is at that address; see [dev.dunlin.clusterbus.engine.membership.Lookups].
+    /// Whether it was opened only to find out which node is at that address; see `Lookups`.
     public boolean trial;
 
     /// The address that the member at the other end last announced, and when; null before it has

@@ -8,18 +8,6 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.clusterbus.engine.failover.PeerFailure;
-import dev.dunlin.clusterbus.engine.failover.PeerGrant;
-import dev.dunlin.clusterbus.engine.failover.PeerLease;
-import dev.dunlin.clusterbus.engine.failover.PeerPings;
-import dev.dunlin.clusterbus.engine.failover.PeerVote;
-import dev.dunlin.clusterbus.engine.lossless.PeerRecord;
-import dev.dunlin.clusterbus.engine.membership.NumericAddress;
-import dev.dunlin.clusterbus.engine.membership.PeerDetails;
-import dev.dunlin.clusterbus.engine.membership.PeerGossip;
-import dev.dunlin.clusterbus.engine.membership.PeerHeader;
-import dev.dunlin.clusterbus.engine.membership.PeerLinks;
-import dev.dunlin.clusterbus.engine.membership.PeerLookup;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeView;
 import java.util.Objects;
@@ -29,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// What the engine knows about one node; this node has such an entry too.
 ///
 /// Nodes are compared by identity and ordered by id. Roles, slots and membership are changed only
-/// through [ClusterTable] and [dev.dunlin.clusterbus.engine.membership.Roles], which keep both ends of each relation consistent. Invariant:
+/// through [ClusterTable] and `Roles`, which keep both ends of each relation consistent. Invariant:
 /// exactly one of PRIMARY and REPLICA is set; `primary` is null for a primary.
 public final class Node implements Comparable<Node> {
 

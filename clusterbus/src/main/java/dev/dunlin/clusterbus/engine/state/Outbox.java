@@ -159,7 +159,7 @@ public final class Outbox {
 
     /// {@return all collected effects, in order; the outbox is empty afterwards}
     ///
-    /// @param early a view that does not wait for the disk; see [dev.dunlin.clusterbus.engine.ViewBuilder#beforeSaving]
+    /// @param early a view that does not wait for the disk; see `ViewBuilder.beforeSaving`
     public List<Effect> take(
             @Nullable ClusterView early,
             Effect.@Nullable Persist persist,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.journal;
 
-/// When a slot migration slows down; see [dev.dunlin.controlplane.workflow.migration.Backoff]. 0 turns a limit off.
+/// When a slot migration slows down; see `Backoff`. 0 turns a limit off.
 ///
 /// @param latencyRiseMs how much slower than at their best the source and the target may answer
 /// @param replicaLagBytes how far their replicas may lag

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.dunlin.base.Sha256;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.base.file.AtomicFile;
-import dev.dunlin.controlplane.workflow.PlanCache;
+import dev.dunlin.controlplane.workflow.plan.PlanCache;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

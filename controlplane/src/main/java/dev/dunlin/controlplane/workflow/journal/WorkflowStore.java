@@ -4,6 +4,8 @@ package dev.dunlin.controlplane.workflow.journal;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.dunlin.base.file.AtomicFile;
+import dev.dunlin.controlplane.workflow.known.Cordons;
+import dev.dunlin.controlplane.workflow.known.JournalCodec;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import java.io.Closeable;
 import java.io.IOException;

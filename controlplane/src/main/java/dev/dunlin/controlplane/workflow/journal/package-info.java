@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What the control plane keeps on disk, so that it can continue after a restart.
+/// The record of each workflow on disk, so that it can continue after a restart.
 ///
-/// Read [WorkflowStore] first, then [Workflow] and [JournalCodec].
+/// Read [WorkflowStore] first, then [Workflow].
 @NullMarked
 package dev.dunlin.controlplane.workflow.journal;
 

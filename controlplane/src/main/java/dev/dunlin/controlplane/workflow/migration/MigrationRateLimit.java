@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.migration;
 
+import dev.dunlin.controlplane.workflow.context.StepContext;
 import dev.dunlin.controlplane.workflow.journal.Failure;
-import dev.dunlin.controlplane.workflow.run.StepContext;
 import java.time.Duration;
 
 /// Keeps the slot migrations of a workflow within its limit of slots a second, which can change at

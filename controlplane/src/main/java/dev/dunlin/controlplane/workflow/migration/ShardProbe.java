@@ -7,7 +7,7 @@ import dev.dunlin.base.cluster.Info;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
-import dev.dunlin.controlplane.workflow.run.Pacer;
+import dev.dunlin.controlplane.workflow.context.Pacer;
 import java.util.List;
 import java.util.Objects;
 import org.slf4j.Logger;

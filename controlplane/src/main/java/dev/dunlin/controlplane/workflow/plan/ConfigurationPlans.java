@@ -10,7 +10,7 @@ import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.configuration.ConfigurationCopy;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.workflow.journal.KnownNodes;
+import dev.dunlin.controlplane.workflow.known.KnownNodes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -9,7 +9,7 @@ import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Voting;
 import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.planner.PlannedMigration;
-import dev.dunlin.controlplane.workflow.journal.Cordons;
+import dev.dunlin.controlplane.workflow.known.Cordons;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

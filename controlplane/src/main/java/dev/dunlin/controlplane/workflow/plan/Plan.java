@@ -8,7 +8,7 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.load.Metric;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.workflow.journal.JournalCodec;
+import dev.dunlin.controlplane.workflow.known.JournalCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;

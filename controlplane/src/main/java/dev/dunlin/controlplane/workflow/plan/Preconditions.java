@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What must hold at the moment at which a step stops, resets, re-points or promotes a node (ADR 52).
 ///
-/// A plan may be days older than its step. So [dev.dunlin.controlplane.workflow.run.StepContext#await] asks this class before every attempt of every step. A step that has had
+/// A plan may be days older than its step. So `StepContext.await` asks this class before every attempt of every step. A step that has had
 /// its effect has no obstacle.
 public final class Preconditions {
     /// The cluster as it is now. It is read only for a step that has preconditions.

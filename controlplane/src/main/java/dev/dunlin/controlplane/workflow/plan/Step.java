@@ -331,7 +331,7 @@ public sealed interface Step {
 
     /// Stores and applies a version of the stored configuration on every node that answers. If a node refuses it, the others take it back.
     ///
-    /// @param digest names its content in [dev.dunlin.controlplane.workflow.journal.ConfigurationFiles]
+    /// @param digest names its content in `ConfigurationFiles`
     /// @param previousDigest names the version before it
     /// @param unstoredDigest names what the nodes had of the items that it stores for the first time; null in an older journal
     /// @param kinds of the items that it sets or removes
@@ -391,7 +391,7 @@ public sealed interface Step {
         }
     }
 
-    /// Marks a node or a host as drained; see [dev.dunlin.controlplane.workflow.journal.Cordons].
+    /// Marks a node or a host as drained; see `Cordons`.
     ///
     /// @param name the target, for people
     record Cordon(String target, String name, List<NodeId> primaries) implements Step {

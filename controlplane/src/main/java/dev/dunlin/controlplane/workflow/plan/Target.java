@@ -5,7 +5,7 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.workflow.journal.Cordons;
+import dev.dunlin.controlplane.workflow.known.Cordons;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -10,6 +10,7 @@ import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Survivors;
+import dev.dunlin.controlplane.workflow.context.StepContext;
 import dev.dunlin.controlplane.workflow.journal.Failure;
 import dev.dunlin.controlplane.workflow.plan.Step;
 import java.util.List;

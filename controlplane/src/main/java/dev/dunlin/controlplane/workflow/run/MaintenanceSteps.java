@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.workflow.run;
 
 import dev.dunlin.controlplane.nodeclient.NodeException;
+import dev.dunlin.controlplane.workflow.context.StepContext;
 import dev.dunlin.controlplane.workflow.journal.Failure;
 import dev.dunlin.controlplane.workflow.plan.Step;
 import java.io.IOException;

@@ -10,6 +10,7 @@ import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ConfigurationCommands;
 import dev.dunlin.controlplane.nodeclient.NodeException;
+import dev.dunlin.controlplane.workflow.context.StepContext;
 import dev.dunlin.controlplane.workflow.journal.Failure;
 import dev.dunlin.controlplane.workflow.plan.RollingRestart;
 import dev.dunlin.controlplane.workflow.plan.Step;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Carries out the restart of one node. The control plane runs no commands on machines, so it only asks its caller to restart the node.
 ///
-/// It asks for as long as the [dev.dunlin.controlplane.workflow.plan.Preconditions] hold. The step is done when the node has a new `run_id` and is in sync again.
+/// It asks for as long as the `Preconditions` hold. The step is done when the node has a new `run_id` and is in sync again.
 ///
 /// Thread: that of the workflow.
 final class NodeRestart {

@@ -10,6 +10,7 @@ import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.Reply;
+import dev.dunlin.controlplane.workflow.context.StepContext;
 import dev.dunlin.controlplane.workflow.journal.Failure;
 import dev.dunlin.controlplane.workflow.plan.Step;
 import java.util.ArrayList;

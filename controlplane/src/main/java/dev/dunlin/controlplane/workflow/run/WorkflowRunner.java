@@ -2,12 +2,16 @@
 package dev.dunlin.controlplane.workflow.run;
 
 import dev.dunlin.controlplane.nodeclient.NodeClient;
+import dev.dunlin.controlplane.workflow.context.Pacer;
+import dev.dunlin.controlplane.workflow.context.ProgressMeter;
+import dev.dunlin.controlplane.workflow.context.RetryPolicy;
+import dev.dunlin.controlplane.workflow.context.StepContext;
 import dev.dunlin.controlplane.workflow.journal.Failure;
-import dev.dunlin.controlplane.workflow.journal.KnownNodes;
 import dev.dunlin.controlplane.workflow.journal.Order;
 import dev.dunlin.controlplane.workflow.journal.Progress;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.journal.WorkflowStore;
+import dev.dunlin.controlplane.workflow.known.KnownNodes;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.plan.Step;

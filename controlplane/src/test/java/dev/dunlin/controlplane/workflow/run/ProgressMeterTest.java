@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.controlplane.workflow.context.ProgressMeter;
 import dev.dunlin.controlplane.workflow.journal.Progress;
 import java.util.ArrayList;
 import java.util.List;
