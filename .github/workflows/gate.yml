@@ -14,7 +14,11 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  gate:
+  stages:
+    strategy:
+      fail-fast: false
+      matrix:
+        stages: [lint, test, system, terraform containers console chaos examples]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
@@ -23,12 +27,23 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/toolchain
       # Network namespaces, firewall rules and mounts need root.
-      - run: sudo .ci/run
+      - run: sudo .ci/run ${{ matrix.stages }}
         timeout-minutes: 110
       - if: failure()
         uses: ./.github/actions/upload-reports
         with:
-          name: reports
+          name: reports-${{ strategy.job-index }}
+
+  # One check that a branch rule can require. GitHub would count a skipped job as passed.
+  gate:
+    if: always()
+    needs: stages
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - run: test "$RESULT" = success
+        env:
+          RESULT: ${{ needs.stages.result }}
 
   kubernetes:
     runs-on: ubuntu-24.04
