@@ -12,15 +12,24 @@ project_commit() {
   git -C "$root" describe --always --dirty --abbrev=8 --exclude '*' 2>/dev/null || echo unknown
 }
 
-# The modules whose sources are in a module's jar and target/lib.
+# The modules whose sources are in a module's jar and target/lib, as the POMs name them.
 sources_of() {
-  node="libs/base libs/formats libs/store libs/lua clusterbus node"
-  case $1 in
-    node) echo "$node" ;;
-    cli) echo "libs/base libs/formats controlplane libs/backup cli" ;;
-    chaos-tests) echo "sdk/testcontainers chaos-tests" ;;
-    *) echo "$node $1" ;;
-  esac
+  (cd "$root" && awk -F '[<>]' -v wanted="$1" '
+    function visit(module,    names, i) {
+      if (seen[module]++) return
+      print module
+      for (i = split(needs[module], names, " "); i > 0; i--) if (names[i] in home) visit(home[names[i]])
+    }
+    $2 == "module" {
+      module = $3
+      while ((getline < (module "/pom.xml")) > 0) {
+        if (/^  <artifactId>/) home[$3] = module
+        if ($2 == "dependency" || /<scope>(test|provided)</) name = ""
+        if (/<artifactId>dunlin-/) name = $3
+        if ($2 == "/dependency") needs[module] = needs[module] " " name
+      }
+    }
+    END { visit(wanted) }' pom.xml)
 }
 
 # Whether a module was packaged after the last change of its sources. `.built` says when a build of ours began; a package made

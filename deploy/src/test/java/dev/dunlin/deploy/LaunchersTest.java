@@ -45,6 +45,16 @@ class LaunchersTest {
     }
 
     @Test
+    void givenThePoms_whenALauncherLooksForChanges_thenItReadsTheModulesThatItRuns()
+            throws Exception {
+        String modules = shell.run("root=$CHECKOUT; . \"$root/bin/lib/build.sh\"; sources_of cli");
+
+        assertThat(modules.lines())
+                .contains("cli", "controlplane", "libs/backup", "libs/base", "libs/formats")
+                .doesNotContain("node", "tools/testkit");
+    }
+
+    @Test
     void givenALaterJre_whenANodeStarts_thenItIsUsedWithTheSharedOptions() throws Exception {
         assertThat(shell.run(START + " --save ''"))
                 .contains("a checkout/bin/lib/node.options>", "<-XX:AOTCache=")
