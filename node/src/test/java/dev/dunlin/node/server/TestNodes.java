@@ -80,28 +80,11 @@ public final class TestNodes {
 
     /// Makes the first three of six nodes primaries with all slots, and the others their replicas.
     public static List<Node> formCluster(List<Node> nodes) {
-        String[][] ranges = {{"0", "5460"}, {"5461", "10922"}, {"10923", "16383"}};
-        for (int i = 0; i < 6; i++) {
-            try (var c = new RawConnection(nodes.get(i).port())) {
-                if (i < 3) {
-                    c.call("CLUSTER", "ADDSLOTSRANGE", ranges[i][0], ranges[i][1]);
-                }
-                c.call("CLUSTER", "SET-CONFIG-EPOCH", Integer.toString(i + 1));
-            }
-        }
-        meet(nodes);
+        assignSlots(nodes, "0 5460", "5461 10922", "10923 16383");
         for (int i = 0; i < 3; i++) {
-            String primary = id(nodes.get(i));
-            Node replica = nodes.get(i + 3);
-            Await.until(
-                    "replica accepts",
-                    () -> ask(replica, "CLUSTER", "REPLICATE", primary).equals("+OK"));
+            beginToReplicate(nodes.get(i + 3), nodes.get(i));
         }
-        Await.until(
-                "cluster is up and replicas are synced",
-                () ->
-                        nodes.stream().allMatch(TestNodes::isOk)
-                                && nodes.subList(3, 6).stream().allMatch(TestNodes::isSynced));
+        awaitUp(nodes, 3);
         return nodes;
     }
 
@@ -134,10 +117,13 @@ public final class TestNodes {
 
     /// Makes a node of a cluster a replica, and waits until its link is up.
     public static void replicate(Node replica, Node primary) {
-        Await.until(
-                "the replica accepts",
-                () -> ask(replica, "CLUSTER", "REPLICATE", id(primary)).equals("+OK"));
+        beginToReplicate(replica, primary);
         Await.until("the replica is synced", () -> isSynced(replica));
+    }
+
+    public static void beginToReplicate(Node replica, Node primary) {
+        String command = "CLUSTER REPLICATE " + id(primary);
+        Await.until("the replica accepts", () -> line(replica, command).equals("+OK"));
     }
 
     /// Begins to migrate a range of slots, and does not wait.
@@ -162,15 +148,31 @@ public final class TestNodes {
             throws Exception {
         List<Node> nodes = new ArrayList<>();
         for (int i = 0; i < ranges.length; i++) {
-            Node node = clustered(dir.resolve("node" + i), (Object[]) directives);
-            nodes.add(node);
-            String[] range = ranges[i].split(" ", -1);
-            ask(node, "CLUSTER", "ADDSLOTSRANGE", range[0], range[1]);
-            ask(node, "CLUSTER", "SET-CONFIG-EPOCH", Integer.toString(i + 1));
+            nodes.add(clustered(dir.resolve("node" + i), (Object[]) directives));
+        }
+        assignSlots(nodes, ranges);
+        awaitUp(nodes, nodes.size());
+        return nodes;
+    }
+
+    /// Gives the first nodes a range each, and all nodes their own epoch. Then they meet.
+    private static void assignSlots(List<Node> nodes, String... ranges) {
+        for (int i = 0; i < nodes.size(); i++) {
+            if (i < ranges.length) {
+                line(nodes.get(i), "CLUSTER ADDSLOTSRANGE " + ranges[i]);
+            }
+            line(nodes.get(i), "CLUSTER SET-CONFIG-EPOCH " + (i + 1));
         }
         meet(nodes);
-        Await.until("cluster is up", () -> nodes.stream().allMatch(TestNodes::isOk));
-        return nodes;
+    }
+
+    /// @param primaries how many of the first nodes are primaries; the others are replicas
+    static void awaitUp(List<Node> nodes, int primaries) {
+        Await.until(
+                "the cluster is up and its replicas are synced",
+                () ->
+                        nodes.stream().allMatch(TestNodes::isOk)
+                                && nodes.stream().skip(primaries).allMatch(TestNodes::isSynced));
     }
 
     /// Introduces each node to each other one, because gossip would take up to half a node timeout. Sends MEET again if one was lost

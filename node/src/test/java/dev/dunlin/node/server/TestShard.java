@@ -40,15 +40,10 @@ public final class TestShard {
         }
         ask(nodes.getFirst(), "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
         TestNodes.meet(nodes);
-        String id = TestNodes.id(nodes.getFirst());
         for (Node replica : nodes.subList(1, 3)) {
-            Await.until("it follows", () -> ask(replica, "CLUSTER", "REPLICATE", id).equals("+OK"));
+            TestNodes.beginToReplicate(replica, nodes.getFirst());
         }
-        Await.until(
-                "the shard is up",
-                () ->
-                        nodes.stream().allMatch(TestNodes::isOk)
-                                && nodes.subList(1, 3).stream().allMatch(TestNodes::isSynced));
+        TestNodes.awaitUp(nodes, 1);
         for (int port : sentinelPorts) {
             Await.until(
                     "it knows the others",

@@ -95,9 +95,7 @@ class ClusterDatabasesTest {
         }
         Node replica = nodes.keep(TestNodes.clustered(dir.resolve("replica"), (Object[]) OPTIONS));
         TestNodes.meet(nodes);
-        String id = TestNodes.id(primary);
-        Await.until(
-                "replica accepts", () -> ask(replica, "CLUSTER", "REPLICATE", id).equals("+OK"));
+        TestNodes.beginToReplicate(replica, primary);
         try (var c = new RawConnection(primary.port())) {
             c.call("SELECT", "3");
             c.call("SET", "{b}after", "3");

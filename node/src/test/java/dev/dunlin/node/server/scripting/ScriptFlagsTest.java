@@ -125,9 +125,7 @@ class ScriptFlagsTest {
             ask(primary, "CONFIG", "SET", "repl-diskless-sync-delay", "0");
             ask(primary, "FUNCTION", "LOAD", LIBRARY);
             TestNodes.meet(List.of(primary, replica));
-            String id = TestNodes.id(primary);
-            Await.until(
-                    "it replicates", () -> client.call("CLUSTER", "REPLICATE", id).equals("+OK"));
+            TestNodes.beginToReplicate(replica, primary);
             Await.until(
                     "it is in sync", () -> TestNodes.isSynced(replica) && TestNodes.isOk(replica));
             client.call("READONLY");
