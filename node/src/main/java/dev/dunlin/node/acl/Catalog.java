@@ -35,15 +35,16 @@ public final class Catalog {
     }
 
     /// {@return whether a name in lower case is accepted, but stands for no command}
-    static boolean isMissing(String name) {
-        return OF_MISSING_MODULES.matcher(name).matches()
-                || OF_NEWER_SERVERS.matcher(name).matches();
+    boolean isMissing(String name) {
+        return !members.containsKey(name)
+                && (OF_MISSING_MODULES.matcher(name).matches()
+                        || OF_NEWER_SERVERS.matcher(name).matches());
     }
 
     /// {@return the commands that a name in lower case stands for, which the caller must not change}
     BitSet commands(String name) throws RuleException {
         BitSet ids = name.equals("@all") ? all : members.get(name);
-        if (ids == null && isMissing(name)) {
+        if (isMissing(name)) {
             return new BitSet();
         }
         if (ids == null) {

@@ -81,7 +81,8 @@ final class Declarations {
                         .skip(1)
                         .flatMap(word -> Stream.of(word.toLowerCase(Locale.ROOT).split("[ ()]")))
                         .filter(rule ->
-                                rule.matches("[+-].+") && Catalog.isMissing(rule.substring(1)))
+                                rule.matches("[+-].+")
+                                        && users.catalog().isMissing(rule.substring(1)))
                         .toList();
         if (!unused.isEmpty()) {
             findings.warning(

@@ -49,7 +49,7 @@ class Redis8Test {
             loading-process-events-interval-bytes 2048
             watchdog-period 500
             use-exit-on-panic yes
-            user app on nopass ~* +@all -@json -@search -@timeseries -FT.DROPINDEX
+            user app on nopass ~* +@all -@json +json.get -@search -@timeseries -FT.DROPINDEX
             """;
 
     @AutoClose private final Opened<Node> nodes = new Opened<>();
@@ -79,7 +79,7 @@ class Redis8Test {
                         "search-timeout has no effect",
                         "watchdog-period has no effect",
                         "-@search -@timeseries -ft.dropindex of the user app")
-                .doesNotContain("bloom", "rejson", "@json", "cf-bucket-size");
+                .doesNotContain("bloom", "json", "cf-bucket-size");
 
         Path file = dir.resolve("redis.conf");
         Settings settings =
