@@ -28,7 +28,7 @@ var models = map[string]model{
 	"register": register, "keys": register, "counter": counter, "set": set, "list-append": listAppend,
 	"queue": queue, "stream": stream, "lock": lock, "bank-lua": bankLua, "bank-multi": bankMulti,
 	"stock": stock, "payment": payment, "expiry": expiry, "replica-reads": replicaReads,
-	"blocking-queue": blockingQueue, "blocking-stream": blockingStream,
+	"blocking-queue": blockingQueue, "blocking-stream": blockingStream, "json": replicaReads,
 }
 
 // The syntax of arguments.

@@ -2,6 +2,7 @@
 package dev.dunlin.chaos;
 
 import dev.dunlin.chaos.cluster.Durability;
+import dev.dunlin.chaos.cluster.ServerKind;
 import dev.dunlin.chaos.nemesis.ClusterctlFaults;
 import dev.dunlin.chaos.nemesis.FaultType;
 import dev.dunlin.chaos.nemesis.FaultTypes;
@@ -103,7 +104,11 @@ record Mix(
     }
 
     Experiment experiment(
-            List<ScheduledFault> schedule, Duration time, Setup setup, Durability mode) {
+            List<ScheduledFault> schedule,
+            Duration time,
+            Setup setup,
+            Durability mode,
+            ServerKind server) {
         String name = workloadNames.size() == 1 ? workloadNames.getFirst() : "mix";
         String description =
                 "Setup: %s. Workloads: %s. Faults: %s."
@@ -114,12 +119,23 @@ record Mix(
                                         .map(ScheduledFault::name)
                                         .distinct()
                                         .collect(Collectors.joining(", ")));
-        List<Workload> all = new ArrayList<>(Workloads.mix(workloads, Workloads.TAGS, rate));
+        List<Workload> all =
+                new ArrayList<>(Workloads.mix(workloadsFor(server), Workloads.TAGS, rate));
         if (setup.preloadMib() > 0) {
             all.add(new Preload(Workloads.TAGS, setup.preloadBytes()));
         }
         return new Experiment(
                 name, description, all, new MixedFaults(schedule, time, Workloads.TAGS));
+    }
+
+    /// For another server, `all` leaves out what it may lack.
+    private List<WorkloadType> workloadsFor(ServerKind server) {
+        return workloads.stream()
+                .filter(type ->
+                        server == ServerKind.DUNLIN
+                                || type.runsOnAnyServer()
+                                || workloadNames.contains(type.name()))
+                .toList();
     }
 
     /// {@return the options that repeat one round}

@@ -113,7 +113,8 @@ final class MixRounds {
         List<ScheduledFault> faults = mix.schedule(possible(setup), plain.nodeTimeoutMs(), seed);
         for (ServerUnderTest server : servers) {
             Durability mode = plain.options().durability().on(server.kind());
-            Experiment experiment = mix.experiment(faults, mix.roundLength(), setup, mode);
+            Experiment experiment =
+                    mix.experiment(faults, mix.roundLength(), setup, mode, server.kind());
             String command = replay.apply(server) + setup.options(mode);
             RunPlan plan =
                     report.nextPlan(
@@ -224,7 +225,8 @@ final class MixRounds {
                                                                         schedule,
                                                                         Mix.lengthOf(schedule),
                                                                         setup,
-                                                                        mode),
+                                                                        mode,
+                                                                        plan.server().kind()),
                                                                 plan.server(),
                                                                 target,
                                                                 plan.settings(),

@@ -37,7 +37,7 @@ public record Model<S>(String promise, S initial, BiFunction<S, Operation, Step<
                     case "blocking-queue" -> BlockingModels.QUEUE;
                     case "blocking-stream" -> BlockingModels.STREAM;
                     case "expiry" -> DataModels.EXPIRY;
-                    case "replica-reads" -> DataModels.LIST;
+                    case "replica-reads", "json" -> DataModels.LIST;
                     case "lock" -> ApplicationModels.LOCK;
                     case "bank-lua", "bank-multi" -> ApplicationModels.BANK;
                     case "stock" -> ApplicationModels.STOCK;

@@ -18,6 +18,11 @@ public record WorkloadType(
         Consumer<Session> step,
         Consumer<Session> read,
         @Nullable ObjIntConsumer<Session> worker) {
+    /// {@return whether redis-server without modules, and earlier releases of Dunlin, can run it}
+    public boolean runsOnAnyServer() {
+        return !name.equals(JsonWorkload.NAME);
+    }
+
     /// A workload whose clients all take the same step.
     WorkloadType(
             String name,

@@ -35,6 +35,7 @@ public final class Workloads {
         new WorkloadType("payment",       "payments with idempotency keys, sent several times",            60,  ApplicationWorkloads::payment, DataWorkloads::readCounter),
         new WorkloadType("expiry",        "SET with a TTL, and GET before and after it ends",              6,   DataWorkloads::expiry, DataWorkloads::get),
         new WorkloadType("replica-reads", "RPUSH on the primary, LRANGE on replicas",                      60,  DataWorkloads::replicaReads, DataWorkloads::readList),
+        new WorkloadType(JsonWorkload.NAME, "JSON.ARRAPPEND with JSON.NUMINCRBY, and JSON.GET",            60,  JsonWorkload::step, JsonWorkload::read),
         new WorkloadType("blocking-queue",  "workers that wait in BLMOVE for an RPUSH",                    80,  BlockingWorkloads::pushJob, BlockingWorkloads::readJobs, BlockingWorkloads::awaitJob),
         new WorkloadType("blocking-stream", "consumers that wait in XREADGROUP for an XADD",               80,  BlockingWorkloads::addEntry, BlockingWorkloads::readEntries, BlockingWorkloads::awaitEntry));
     // spotless:on

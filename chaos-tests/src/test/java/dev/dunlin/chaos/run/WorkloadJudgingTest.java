@@ -57,6 +57,8 @@ class WorkloadJudgingTest {
                     "stock: buy 1 = 19; buy 2 = 18; cancel 1 = 1; read = 19|2 ! 18|2 ! 19|1,2",
                     "payment: pay 1 10 = 10; pay 2 5 = 15; pay 1 10 = 10 ! 25 ! 15",
                     "expiry: set 1 = OK; read = x; read = nil; read = nil ! x",
+                    "json: push 7 = 1; push 8 = 2 ! 1 ! 2|1",
+                    "json: push 7 = 1; push 8 = 2; read = 7,8 ! 8,7 ! 7",
                     "replica-reads: push 1 = 1; push 2 = 2; read = 1,2 ! 2,1 ! 1");
 
     @TempDir Path dir;
