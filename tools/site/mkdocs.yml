@@ -80,6 +80,7 @@ nav:
       - docs/troubleshooting.md
   - Reference:
       - Commands: docs/compatibility.md
+      - JSON paths: docs/json-paths.md
       - Configuration: docs/configuration.md
       - docs/metrics.md
       - docs/limits.md
