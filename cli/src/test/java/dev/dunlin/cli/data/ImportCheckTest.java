@@ -91,7 +91,7 @@ class ImportCheckTest {
         Path configuration =
                 file(
                         "redis.conf",
-                        "\u00ef\u00bb\u00bfloadmodule /opt/rejson.so\r\nloadmodule /opt/cell.so\r\nuser app +@graph\r\n");
+                        "\u00ef\u00bb\u00bfloadmodule /opt/redisearch.so\r\nloadmodule /opt/cell.so\r\nuser app +@graph\r\n");
 
         assertThat(check(any, 5, dump, "--config", configuration))
                 .contains(
@@ -99,14 +99,14 @@ class ImportCheckTest {
                         "such as \"doc\"",
                         "cell.so",
                         "+@graph",
-                        "loadmodule rejson has no effect",
+                        "loadmodule redisearch has no effect",
                         "Found 4 obstacles");
-        assertThat(check(any, 5, log("SELECT 3", "RENAME a b", "JSON.SET j $ 1"), "-o", "json"))
+        assertThat(check(any, 5, log("SELECT 3", "RENAME a b", "FT.DROPINDEX j"), "-o", "json"))
                 .contains(
                         "\"fitsOneShard\" : true",
                         "cluster-databases 4",
                         "1 logged write had keys in several slots",
-                        "JSON.SET");
+                        "FT.DROPINDEX");
     }
 
     @Test

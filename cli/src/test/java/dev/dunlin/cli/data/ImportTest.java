@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.backup.run.Resources;
@@ -194,7 +195,7 @@ class ImportTest {
     @CsvSource({
         "RENAME a b, different slots",
         "SELECT 5, cluster-databases 6",
-        "JSON.SET j $ 1, --skip-modules",
+        "TS.ADD j 1 1, --skip-modules",
         "FLUSHALL, did not come from this source"
     })
     void givenACommandThatCannotBeReplayed_whenImported_thenNothingIsWritten(
@@ -204,9 +205,30 @@ class ImportTest {
         assertThat(target.contents()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"redis-ver, 4000000000, 0", "valkey-ver, -1, 4"})
+    void givenALogWithJson_whenImported_thenTheRulesOfItsWriterApply(
+            String writer, String expiry, int statusOfClear) throws IOException {
+        Path log = log("JSON.SET a $ 1", "EXPIREAT a 4000000000", "JSON.MSET a $ 2 b $ [3]");
+        String base =
+                "REDIS0011\u00fa"
+                        + (char) writer.length()
+                        + writer
+                        + "\0019\u00ff"
+                        + "\0".repeat(8);
+        Files.writeString(log, base + Files.readString(log), ISO_8859_1);
+
+        target.clusterctl(0, "import", log);
+
+        assertThat(target.run("JSON.GET b")).isEqualTo("[3]");
+        assertThat(target.run("EXPIRETIME a")).isEqualTo(expiry);
+        Files.writeString(log, RespClient.request("JSON.CLEAR", "b"), StandardOpenOption.APPEND);
+        target.clusterctl(statusOfClear, "import", log, "--merge");
+    }
+
     @Test
     void givenOneDatabaseWithoutModules_whenImported_thenTheRestIsCounted() throws IOException {
-        Path log = log("SET a 1", "SELECT 5", "SET b 1", "JSON.SET j $ 1");
+        Path log = log("SET a 1", "SELECT 5", "SET b 1", "TS.ADD j 1 1");
 
         assertThat(target.clusterctl(0, "import", log, "--database", 5, "--skip-modules"))
                 .contains("2 left out");

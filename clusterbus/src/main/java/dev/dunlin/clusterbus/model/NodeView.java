@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param announcedMs when its last heartbeat arrived that would have named that version; 0 if none has since this node started
 /// @param replicates whether it is another replica of this shard, and its last heartbeat said that its replication link is up
 /// @param size null unless it has served as a primary since this node started
+/// @param lacksJson whether its last message came from a release of Dunlin without JSON
 public record NodeView(
         NodeId id,
         NodeAddress address,
@@ -47,7 +48,8 @@ public record NodeView(
         @Nullable ConfigurationStamp configuration,
         long announcedMs,
         boolean replicates,
-        @Nullable AnnouncedSize size) {
+        @Nullable AnnouncedSize size,
+        boolean lacksJson) {
     /// {@return whether `CLUSTER NODES` calls the node connected}
     public boolean connected() {
         return flags.isMyself() || outboundSinceMs != 0;
@@ -83,6 +85,7 @@ public record NodeView(
                 configuration,
                 announcedMs,
                 replicates,
-                size);
+                size,
+                lacksJson);
     }
 }

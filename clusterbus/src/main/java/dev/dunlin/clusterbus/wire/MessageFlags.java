@@ -29,6 +29,9 @@ public record MessageFlags(int bits) {
     /// The sender's lease is the short one. Only Dunlin sets this bit; other servers ignore it.
     public static final int SHORT_LEASE = 1 << 7;
 
+    /// The sender has the JSON type. Only Dunlin sets this bit; other servers ignore its byte.
+    public static final int JSON = 1 << 13;
+
     /// In an answer: an operator has declared the receiver lost. Only Dunlin sets this bit; other servers ignore its byte.
     public static final int LOST = 1 << 14;
 
@@ -48,6 +51,7 @@ public record MessageFlags(int bits) {
                         | KEEPER
                         | RECOVERING
                         | SHORT_LEASE
+                        | JSON
                         | LOST
                         | SHORT_HEARTBEATS;
     }

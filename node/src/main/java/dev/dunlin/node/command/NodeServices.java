@@ -56,6 +56,11 @@ public interface NodeServices {
         return replication().asPrimary().formatOfReplicas();
     }
 
+    /// {@return whether this node follows a primary whose JSON commands have Valkey's rules}
+    default boolean followsValkeyJson() {
+        return replication().asReplica().followsValkeyJson();
+    }
+
     /// {@return this node's part in lossless mode}
     InSyncMember inSync();
 

@@ -129,6 +129,7 @@ public final class PsyncHandshake {
     private final ArrayDeque<Expected> expected = new ArrayDeque<>();
     private State state = State.AWAIT_CONNECTION;
     private long lastHeardMs;
+    private boolean valkey;
     private @Nullable ReplicaIdentity member;
     private @Nullable NodeId ownId;
 
@@ -162,6 +163,12 @@ public final class PsyncHandshake {
     /// {@return whether the handshake is over, with or without a sync}
     public boolean done() {
         return state == State.DONE;
+    }
+
+    /// {@return whether JSON commands of this primary have Valkey's rules} Valkey knows the option `version`, but not
+    /// [ReplicaOptions#JSON]. So do earlier releases of Dunlin, which send no such commands.
+    boolean hasValkeyJson() {
+        return valkey;
     }
 
     /// {@return whether the connection is not open yet}
@@ -230,8 +237,7 @@ public final class PsyncHandshake {
                 });
         actions.add(replconf("listening-port", Integer.toString(identity.listeningPort())));
         identity.announceIp().ifPresent(ip -> actions.add(replconf("ip-address", ip)));
-        // The version comes last, because a primary that does not know the option ignores all later
-        // options.
+        // A primary stops at the first option that it does not know, and names it in its error.
         actions.add(
                 replconf(
                         "capa",
@@ -243,7 +249,9 @@ public final class PsyncHandshake {
                         "capa",
                         ReplicaOptions.RDB_14,
                         "version",
-                        VALKEY_VERSION));
+                        VALKEY_VERSION,
+                        ReplicaOptions.JSON,
+                        "yes"));
         if (ownId != null) {
             actions.add(replconf(ReplicaOptions.OWN_NODE_ID, ownId.value()));
         }
@@ -278,6 +286,7 @@ public final class PsyncHandshake {
             state = State.AWAIT_NODE_ID;
             return List.of(command("CLUSTER", "MYID"));
         }
+        valkey |= line.equals("-ERR Unrecognized REPLCONF option: " + ReplicaOptions.JSON);
         // An old primary may not know every option, so other errors are ignored.
         return expected.isEmpty() ? psync() : List.of();
     }

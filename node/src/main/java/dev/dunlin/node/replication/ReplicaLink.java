@@ -233,6 +233,10 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         return stream == null ? state.log().offset() : stream.receivedOffset();
     }
 
+    boolean hasValkeyJson() {
+        return handshake.hasValkeyJson();
+    }
+
     /// Passes the current time to the handshake, because it checks its own timeout.
     void tick(long steadyMs, long timeoutMs) {
         if (!handshake.done()) {

@@ -25,6 +25,9 @@ public final class ReplicaOptions {
     /// The option with which a replica in a cluster states its own node id, as in Valkey 9.
     static final String OWN_NODE_ID = "set-cluster-node-id";
 
+    /// An option without effect. A replica learns from its refusal that the primary is no Dunlin node with JSON.
+    static final String JSON = "dunlin-json";
+
     private static final int IP_CHARACTERS_MAX = 255;
 
     /// The first version of Valkey with hash fields that expire. Only Valkey and Dunlin tell their version.
@@ -92,6 +95,7 @@ public final class ReplicaOptions {
                 }
             }
             case "version" -> valkeyVersion = majorVersion(value);
+            case JSON -> {}
             case "rdb-only" -> {
                 return acceptRdbOnly(value);
             }

@@ -167,6 +167,11 @@ public final class ReplicaRole {
         return state.history().id().equals(ReplicationId.DIVERGED);
     }
 
+    /// {@return whether it follows a primary whose JSON commands have Valkey's rules}
+    public boolean followsValkeyJson() {
+        return link != null && link.hasValkeyJson();
+    }
+
     /// {@return why this replica is not in sync, if it is not}
     public SyncStatus syncStatus() {
         return new SyncStatus(

@@ -63,7 +63,8 @@ class FailoverRequestTest {
                         null,
                         0,
                         false,
-                        null);
+                        null,
+                        false);
         var answer = new CompletableFuture<String>();
         FailoverRequest.send(
                 loop,

@@ -183,6 +183,11 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     }
 
     @Override
+    public boolean followsValkeyJson() {
+        return false;
+    }
+
+    @Override
     public Optional<DataFormat> formatOfReplicas() {
         return Optional.empty();
     }

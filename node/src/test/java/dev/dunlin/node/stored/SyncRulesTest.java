@@ -52,7 +52,8 @@ class SyncRulesTest {
                 stamp,
                 heardMs,
                 false,
-                null);
+                null,
+                false);
     }
 
     private static NodeView heard(int number, ConfigurationStamp stamp) {

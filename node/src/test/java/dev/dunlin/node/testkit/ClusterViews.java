@@ -46,7 +46,8 @@ public final class ClusterViews {
                 null,
                 0,
                 false,
-                null);
+                null,
+                false);
     }
 
     public static ClusterView of(

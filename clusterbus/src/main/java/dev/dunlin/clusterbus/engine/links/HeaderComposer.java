@@ -39,6 +39,7 @@ public final class HeaderComposer {
                 MessageFlags.EXT_DATA
                         | MessageFlags.SHORT_LEASE
                         | MessageFlags.KEEPER
+                        | MessageFlags.JSON
                         | MessageFlags.SHORT_HEARTBEATS
                         | (core.records.isMember() ? MessageFlags.IN_SYNC : 0)
                         | (core.voters.set() == VoterSet.ALL ? MessageFlags.ALL_VOTE : 0)

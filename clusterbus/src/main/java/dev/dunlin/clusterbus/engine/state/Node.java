@@ -292,7 +292,7 @@ public final class Node implements Comparable<Node> {
                             details.configuration,
                             details.announcedMs,
                             details.replicates(),
-                            details.size);
+                            details.size, header.lacksJson);
         }
         return view;
     }

@@ -44,9 +44,13 @@ public final class PeerHeader {
     /// Whether its last message said that it is in the in-sync set of its shard.
     public boolean isInSync;
 
+    /// Whether its last message came from a release of Dunlin without JSON. Only Dunlin has the short lease.
+    boolean lacksJson;
+
     public void received(BusHeader header, long nowMs) {
         MessageFlags flags = header.messageFlags();
         shortLease = flags.has(MessageFlags.SHORT_LEASE);
+        lacksJson = shortLease && !flags.has(MessageFlags.JSON);
         isKeeperCapable = flags.has(MessageFlags.KEEPER);
         isInSync = flags.has(MessageFlags.IN_SYNC);
         VoterSet named = flags.has(MessageFlags.ALL_VOTE) ? VoterSet.ALL : VoterSet.PRIMARIES;

@@ -22,6 +22,7 @@ final class ChangedKeys {
         return switch (CommandText.name(words)) {
             case "DEL", "UNLINK" -> IntStream.range(1, words.size());
             case "MSET", "MSETNX" -> IntStream.range(0, words.size() / 2).map(pair -> 1 + 2 * pair);
+            case "JSON.MSET" -> IntStream.range(0, words.size() / 3).map(triple -> 1 + 3 * triple);
             case "MSETEX" -> IntStream.range(0, count(words)).map(pair -> 2 + 2 * pair);
             case "LMPOP", "ZMPOP" -> IntStream.range(2, 2 + count(words));
             case "RENAME", "RENAMENX", "LMOVE", "LMOVEM", "RPOPLPUSH", "SMOVE" ->

@@ -9,9 +9,14 @@ import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.rdb.ValueCommands;
+import dev.dunlin.formats.replication.ValkeyJsonRules;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.IntFunction;
 
 /// Decides what becomes of each command of an append-only file or a replication stream.
 ///
@@ -26,13 +31,14 @@ public final class LogReplay {
             "would also affect keys that did not come from this source";
 
     /// The commands that may become several.
-    private static final Set<String> SPLIT = Set.of("DEL", "UNLINK", "MSET", "MSETNX");
+    private static final Set<String> SPLIT = Set.of("DEL", "UNLINK", "MSET", "MSETNX", "JSON.MSET");
 
     private final Pass pass;
     private final Input input;
     private final Output out;
     private final Transaction transaction;
     private int database;
+    private boolean ofValkey;
 
     // Of the present command. It does not count if all its keys are in slots that are not loaded.
     private int keysTaken;
@@ -48,6 +54,11 @@ public final class LogReplay {
 
     public void select(int ofSource) {
         database = pass.database(ofSource);
+    }
+
+    /// Says that Valkey has written the log.
+    void ofValkey() {
+        ofValkey = true;
     }
 
     void beginTransaction() {
@@ -148,6 +159,8 @@ public final class LogReplay {
                                                     name.substring(0, name.indexOf('.') + 1)
                                                             .getBytes(ISO_8859_1)),
                                     CommandText.shown(command));
+                } else if (ofValkey && name.startsWith("JSON.")) {
+                    jsonOfValkey(name, command);
                 } else if (SPLIT.contains(name)) {
                     transaction.begin();
                     inDatabase(name, command);
@@ -172,6 +185,7 @@ public final class LogReplay {
                     send(command.get(i), ValueCommands.words("SET", command.subList(i, i + 2)));
                 }
             }
+            case "JSON.MSET" -> setDocuments(command);
             default -> {
                 List<byte[]> keys = pass.target().keys(name, command);
                 if (keys.isEmpty()) {
@@ -185,6 +199,33 @@ public final class LogReplay {
                 send(keys.getFirst(), command);
             }
         }
+    }
+
+    /// The paths of one key stay in one command, because separate commands could select other nodes.
+    private void setDocuments(List<byte[]> command) throws IOException {
+        Map<Integer, List<byte[]>> bySlot = new LinkedHashMap<>();
+        for (int i = 1; i + 2 < command.size(); i += 3) {
+            bySlot.computeIfAbsent(
+                            Slot.ofKey(command.get(i)), _ -> new ArrayList<>(command.subList(0, 1)))
+                    .addAll(command.subList(i, i + 3));
+        }
+        for (List<byte[]> part : bySlot.values()) {
+            send(part.get(1), part);
+        }
+    }
+
+    private void jsonOfValkey(String name, List<byte[]> command) throws IOException {
+        IntFunction<String> word = at -> new String(command.get(at), ISO_8859_1);
+        String refusal = ValkeyJsonRules.refusal(command.size(), word);
+        if (refusal != null) {
+            throw refused(command, refusal);
+        }
+        transaction.begin();
+        inDatabase(name, command);
+        for (int key : ValkeyJsonRules.keysLosingTtl(command.size(), word)) {
+            send(command.get(key), ValueCommands.words("PERSIST", command.get(key)));
+        }
+        transaction.end();
     }
 
     private void flushSlot(List<byte[]> command) throws IOException {

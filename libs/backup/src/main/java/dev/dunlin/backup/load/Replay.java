@@ -89,6 +89,8 @@ public final class Replay {
                 case RdbRecord.Aux(String name, String value)
                         when name.equals("used-mem") && value.matches("[1-9]\\d{0,17}") ->
                         out.sourceMemory(Long.parseLong(value));
+                case RdbRecord.Aux(String name, String _) when name.equals("valkey-ver") ->
+                        log.ofValkey();
                 // Before 7.0, the log may call these scripts with EVALSHA.
                 case RdbRecord.Aux(String name, String script) when name.equals("lua") ->
                         out.sendToAll(0, ValueCommands.words("SCRIPT", "LOAD", script));

@@ -12,6 +12,7 @@ import dev.dunlin.formats.rdb.VectorElements;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.support.JsonWriteGuard;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.Keyspace;
@@ -213,6 +214,7 @@ final class RestoredValue {
     }
 
     private boolean document(Blob text) {
+        JsonWriteGuard.checkRestore(ctx);
         JsonParser parser = ctx.values().jsonParser();
         try {
             JsonDocument document = parser.parse(text);

@@ -13,6 +13,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.KeySpec;
+import dev.dunlin.node.command.support.JsonWriteGuard;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.value.json.JsonException;
@@ -34,6 +35,8 @@ public final class JsonCommands {
     private interface JsonHandler {
         void run(JsonCall call, Args args, ReplyWriter reply);
     }
+
+    private final JsonWriteGuard guard = new JsonWriteGuard();
 
     /// Created by the node's first JSON command.
     private @Nullable JsonCall call;
@@ -81,7 +84,11 @@ public final class JsonCommands {
     }
 
     private Command write(String name, int arity, KeySpec keys, JsonHandler handler, Flag... more) {
-        Handler writing = (ctx, args, reply) -> run(handler, ctx, args, reply);
+        Handler writing =
+                (ctx, args, reply) -> {
+                    guard.check(ctx, args);
+                    run(handler, ctx, args, reply);
+                };
         Flag[] flags =
                 Stream.concat(Stream.of(WRITE, MODULE), Stream.of(more)).toArray(Flag[]::new);
         return Command.command(name, arity, keys, writing, CATEGORY, flags);

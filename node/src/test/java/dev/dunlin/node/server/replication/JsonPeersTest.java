@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server.replication;
+
+import static dev.dunlin.node.server.TestNodes.info;
+import static dev.dunlin.node.server.TestNodes.line;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.clusterbus.wire.BusCodec;
+import dev.dunlin.clusterbus.wire.BusHeader;
+import dev.dunlin.clusterbus.wire.Gossip;
+import dev.dunlin.clusterbus.wire.MessageFlags;
+import dev.dunlin.clusterbus.wire.Ping;
+import dev.dunlin.node.server.Node;
+import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.ExpectedErrors;
+import dev.dunlin.testkit.Judge;
+import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.RedisServer;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// JSON writes beside an earlier release, and from primaries of other products.
+class JsonPeersTest {
+    private static final NodeId MYSELF = new NodeId("a".repeat(40));
+    private static final NodeId MEMBER = new NodeId("b".repeat(40));
+    private static final String COPY_BY_RESTORE =
+            "EVAL return(redis.call('RESTORE',KEYS[1],0,redis.call('DUMP',KEYS[1]),'REPLACE')) 1 k";
+
+    @TempDir private Path dir;
+
+    @Test
+    void givenAMemberOfAnEarlierRelease_whenJsonIsWritten_thenItIsRefusedUntilTheUpgrade()
+            throws Exception {
+        int busPort = Ports.free();
+        int memberPort = Ports.free();
+        Files.writeString(
+                dir.resolve("nodes.conf"),
+                """
+                %1$s :0@0 myself,master - 0 0 1 connected 0-16383
+                %2$s 127.0.0.1:%3$s@%3$s master - 0 0 0 connected
+                vars currentEpoch 1 lastVoteEpoch 0
+                """
+                        .formatted(MYSELF.value(), MEMBER.value(), memberPort));
+        try (Node node = TestNodes.ready(dir, "cluster-enabled yes", "cluster-port " + busPort)) {
+            Await.until("it serves", () -> line(node, "JSON.SET k $ 1").equals("+OK"));
+
+            ping(busPort, memberPort, MessageFlags.SHORT_LEASE);
+
+            Await.until("it refuses", () -> line(node, "JSON.SET k $ 1").contains(MEMBER.value()));
+            assertThat(line(node, "JSON.NUMINCRBY k $ 1")).contains("earlier release");
+            assertThat(line(node, COPY_BY_RESTORE)).contains("earlier release");
+            assertThat(line(node, "JSON.GET k")).isEqualTo("$1");
+
+            ping(busPort, memberPort, MessageFlags.SHORT_LEASE | MessageFlags.JSON);
+
+            Await.until("it accepts", () -> line(node, "JSON.SET k $ 2").equals("+OK"));
+            assertThat(line(node, COPY_BY_RESTORE)).isEqualTo("+OK");
+        }
+    }
+
+    private static void ping(int busPort, int memberPort, int flags) throws IOException {
+        var header =
+                new BusHeader(
+                        MEMBER,
+                        1,
+                        0,
+                        0,
+                        SlotSet.EMPTY,
+                        null,
+                        "127.0.0.1",
+                        memberPort,
+                        0,
+                        memberPort,
+                        NodeFlags.of(NodeFlags.PRIMARY),
+                        true,
+                        new MessageFlags(flags));
+        ByteBuf frame = Unpooled.buffer();
+        BusCodec.encode(new Ping(header, new Gossip(List.of(), List.of())), frame);
+        try (var link = new Socket(InetAddress.getLoopbackAddress(), busPort)) {
+            link.setSoTimeout(60_000);
+            link.getOutputStream().write(ByteBufUtil.getBytes(frame));
+            assertThat(link.getInputStream().read()).isNotNegative();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"JSON.CLEAR k", "JSON.SET k $ []"})
+    @ExpectedErrors({"== CRITICAL ==", "replica diverged"})
+    void givenValkeyAsPrimary_whenAWriteWouldDiffer_thenTheReplicaSyncsAgain(String write)
+            throws Exception {
+        try (RedisServer primary = primary(Judge.VALKEY_9_1);
+                Node replica = TestNodes.ready(dir)) {
+            followWithADocument(primary, replica);
+
+            replicate(primary, write);
+
+            Await.until("it has the primary's data", () -> line(replica, "EXISTS k").equals(":0"));
+            assertThat(info(replica, "unexpected_error_replies")).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void givenRedisAsPrimary_whenItSendsSuchAWrite_thenItIsApplied() throws Exception {
+        try (RedisServer primary = primary(Judge.REDIS_8_8);
+                Node replica = TestNodes.ready(dir)) {
+            followWithADocument(primary, replica);
+
+            replicate(primary, "JSON.CLEAR k");
+
+            Await.until("it is applied", () -> line(replica, "JSON.GET k").equals("$[]"));
+        }
+    }
+
+    private RedisServer primary(Judge judge) throws IOException {
+        return judge.start(
+                Files.createDirectory(dir.resolve("primary")), "--repl-diskless-sync-delay", "0");
+    }
+
+    private static void followWithADocument(RedisServer primary, Node replica) throws IOException {
+        TestNodes.follow(replica, primary.port());
+        replicate(primary, "JSON.SET k $ [1]");
+        replicate(primary, "EXPIRE k 100000");
+        replicate(primary, "JSON.ARRAPPEND k $ 2");
+        Await.until("the writes are applied", () -> line(replica, "JSON.GET k").equals("$[1,2]"));
+    }
+
+    /// The primary has no module, and only passes the command on.
+    private static void replicate(RedisServer primary, String command) throws IOException {
+        assertThat(primary.ask(("DEBUG REPLICATE " + command).split(" "))).contains("OK");
+    }
+}
