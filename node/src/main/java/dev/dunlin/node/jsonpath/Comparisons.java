@@ -11,7 +11,7 @@ import java.util.Arrays;
 /// Compares and measures the values in a filter (RFC 9535, 2.3.5.2.2).
 ///
 /// Redis's rules differ: absent values are unequal, false is less than true, and `<=` and `>=` never hold for
-/// containers. Inside containers, an integer equals no double.
+/// containers. A literal before `=~` never matches.
 ///
 /// Thread: the node's loop.
 final class Comparisons {
@@ -56,6 +56,7 @@ final class Comparisons {
             case REGEX, MATCH, SEARCH ->
                     left.kind() == JsonKind.STRING
                             && right.kind() == JsonKind.STRING
+                            && !(redisRules && left.utf8() != null)
                             && regexes.test(operator, utf8(right), utf8(left));
         };
     }
@@ -121,7 +122,7 @@ final class Comparisons {
         for (int i = 0; i < size && equal; i++) {
             Value one = Value.of(document, document.child(left, i));
             Value other = Value.of(document, counterpart(left, i, right));
-            equal = (!redisRules || one.kind() == other.kind()) && order(one, other) == Order.EQUAL;
+            equal = order(one, other) == Order.EQUAL;
         }
         return equal;
     }

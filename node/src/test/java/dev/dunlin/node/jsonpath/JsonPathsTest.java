@@ -108,11 +108,12 @@ class JsonPathsTest {
             quoteCharacter = '`',
             textBlock =
                     """
-                    .r[-4] -> [1] -> []
-                    [' a'] -> [1] -> [2]
-                    .f[?@.x==@.y].i -> [1] -> [0,1,2]
-                    .f[?@.x<=@.y].i -> [] -> [0,1,2]
-                    .t[?@>false] -> [true] -> []
+                            .r[-4] -> [1] -> []
+                            [' a'] -> [1] -> [2]
+                            .f[?@.x==@.y].i -> [0,1] -> [0,1,2]
+                            .f[?@.x<=@.y].i -> [] -> [0,1,2]
+                            .t[?@>false] -> [true] -> []
+                            .r[?'a'=~'a'] -> [] -> [1,2,3]
                     .a[?@==1] -> [1] -> []
                     """)
     void givenADifference_whenRedisRefusesThePath_thenTheRfcDecides(

@@ -292,7 +292,8 @@ public final class Node implements Comparable<Node> {
                             details.configuration,
                             details.announcedMs,
                             details.replicates(),
-                            details.size, header.lacksJson);
+                            details.size,
+                            header.lacksJson);
         }
         return view;
     }
