@@ -436,7 +436,7 @@ public final class CommandProcessor {
     }
 
     private @Nullable Command called(@Nullable Command row) {
-        return row != null && row.isContainer() && args.count() > 1 ? row.subcommand(args) : row;
+        return row == null ? null : row.resolve(args);
     }
 
     /// Runs the client's next commands in a task of their own.

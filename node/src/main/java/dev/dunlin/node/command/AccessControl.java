@@ -16,6 +16,7 @@ import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.NativeCopy;
+import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.config.AccessDirectives;
 import dev.dunlin.node.config.NetworkDirectives;
@@ -23,7 +24,6 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.resp.RespError;
 import java.security.MessageDigest;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Logs clients in, and checks their commands against the rights of their users.
@@ -34,10 +34,6 @@ public final class AccessControl {
             RespError.of("WRONGPASS invalid internal password");
     private static final RespError ONLY_MIGRATION =
             RespError.of("NOPERM an internal connection may only migrate slots");
-
-    /// What a client may run after it has logged in with the internal secret of Redis.
-    private static final Set<String> INTERNAL_COMMANDS =
-            Set.of("cluster|syncslots", "auth", "quit", "reset");
 
     private final CommandContext ctx;
     private final Users users;
@@ -209,7 +205,7 @@ public final class AccessControl {
     /// {@return why the client may not run or queue a command, or null when it may}
     public @Nullable RespError refusal(Client client, Command command, Args args) {
         if (client.isInternal()) {
-            if (INTERNAL_COMMANDS.contains(command.name())) {
+            if (command.has(Flag.ALLOW_INTERNAL)) {
                 return null;
             }
             ctx.audit().denied(client, command, args, new Denial(Denial.Reason.COMMAND, 0));

@@ -6,7 +6,6 @@ import static dev.dunlin.base.HeapBudget.UNCHECKED_BYTES;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.HeapRoom;
-import java.util.Set;
 import java.util.stream.IntStream;
 
 /// Refuses a command before it runs if the copies that it may make of its arguments do not fit into the Java heap.
@@ -19,33 +18,6 @@ final class ArgumentRoom {
 
     private static final int ARGUMENT_COPIES = 3;
 
-    /// Commands that keep nothing in the heap for each argument, or count it themselves. All others are assumed to copy every argument.
-    private static final Set<String> STREAMING =
-            Set.of(
-                    ("del unlink exists touch mget mset msetnx hset hmset hmget hdel sadd srem smismember"
-                                    + " lpush rpush lpushx rpushx zadd zrem zmscore pfadd bf.madd bf.mexists"
-                                    + " eval evalsha eval_ro evalsha_ro fcall fcall_ro")
-                            .split(" ", -1));
-
-    /// Commands whose values are copied for the log after they have been stored.
-    private static final Set<String> REWRITTEN =
-            Set.of(
-                    "setex",
-                    "psetex",
-                    "msetex",
-                    "getset",
-                    "xadd",
-                    "geoadd",
-                    "hsetex",
-                    "hgetex",
-                    "hgetdel",
-                    "hincrbyfloat",
-                    "hexpire",
-                    "hpexpire",
-                    "hexpireat",
-                    "hpexpireat",
-                    "hpersist");
-
     private ArgumentRoom() {}
 
     /// Requires room for all that a command may copy of its arguments. After it has changed something, it is too late to refuse it.
@@ -53,7 +25,7 @@ final class ArgumentRoom {
     /// @param logged whether the log has a reader
     /// @param remembersKeys whether the node keeps the name of each key that the command writes
     static void require(Command command, Args args, boolean logged, boolean remembersKeys) {
-        if (remembersKeys || !STREAMING.contains(command.name())) {
+        if (remembersKeys || !command.has(Flag.STREAMS_ARGS)) {
             long bytes = (long) ARGUMENT_BYTES * args.count();
             for (int i = 0; i < args.count(); i++) {
                 // A longer one is checked when it is copied; most never are.
@@ -82,7 +54,7 @@ final class ArgumentRoom {
     private static void requireForLongWrite(Command command, Args args, boolean logged) {
         command.forEachKey(args, key -> HeapRoom.require((long) KEY_COPIES * args.bytes(key)));
         boolean setWithOptions = command.name().equals("set") && args.count() > 3;
-        if (logged && (setWithOptions || REWRITTEN.contains(command.name()))) {
+        if (logged && (setWithOptions || command.has(Flag.LOGS_COPY))) {
             HeapRoom.require(UNCHECKED_BYTES + bytesOfOneCopy(args));
         }
     }

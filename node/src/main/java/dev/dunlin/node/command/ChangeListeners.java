@@ -189,7 +189,7 @@ public final class ChangeListeners {
         event = command.event();
         if (events.isOn()) {
             keysBefore = ctx.database().size();
-            emitsMisses = KeyEvents.tellsMisses(command.name());
+            emitsMisses = !command.has(Flag.SKIP_KEYMISS);
             existingKey = 0;
             subkeys = List.of();
         }

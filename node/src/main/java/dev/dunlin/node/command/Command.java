@@ -20,7 +20,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntConsumer;
-import java.util.stream.Collectors;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// One row of the command table: a command, or a subcommand of a container such as CONFIG.
@@ -37,8 +39,7 @@ public final class Command {
     private final int arity;
     private final List<KeySpec> keySpecs;
     private final Handler handler;
-    private final Set<Flag> flags;
-    private final int flagBits;
+    private long flagBits;
     private final List<String> categories;
     private final List<Command> subcommands;
     private final int firstKey;
@@ -47,12 +48,13 @@ public final class Command {
     private final boolean container;
     private final boolean hasKeys;
     private final boolean isExec;
-    private final boolean audited;
 
     private boolean isShort;
     private boolean concernsKeys;
     private boolean runsScripts;
-    private final String event;
+    private String event;
+    private Predicate<Args> auditedIf = _ -> true;
+    private IntPredicate shown = _ -> has(Flag.PLAIN_ARGS) || has(Flag.FLUSHES);
     private @Nullable KeyFinder keyFinder;
     private @Nullable KeyFlags keyFlags;
     private @Nullable CallFlags callFlags;
@@ -88,11 +90,9 @@ public final class Command {
         this.keySpecs = keySpecs;
         this.handler = handler;
         this.event = KeyEvents.of(name);
-        this.flagBits = flags.stream().mapToInt(Flag::bit).sum();
-        this.flags =
-                flags.stream()
-                        .filter(flag -> flag != Flag.MAY_REPLICATE)
-                        .collect(Collectors.toCollection(() -> EnumSet.noneOf(Flag.class)));
+        this.flagBits = flags.stream().mapToLong(Flag::bit).sum();
+        long inherited = flags.stream().filter(f -> !f.isPrinted()).mapToLong(Flag::bit).sum();
+        subcommands.forEach(subcommand -> subcommand.flagBits |= inherited);
         this.categories = categories;
         this.subcommands = subcommands;
         this.isShort = flags.contains(Flag.FAST);
@@ -102,7 +102,6 @@ public final class Command {
         this.keyStep = range.step;
         this.container = !subcommands.isEmpty();
         this.isExec = name.equals("exec");
-        this.audited = AuditedCommands.includes(name, flags);
         // Shard channels have slots as keys do, but there is nothing in the keyspace.
         this.hasKeys = keySpecs.stream().anyMatch(keys -> !keys.flags().contains("not_key"));
         this.concernsKeys = !keySpecs.isEmpty();
@@ -237,8 +236,8 @@ public final class Command {
     }
 
     /// {@return the flags that COMMAND prints}
-    public Set<Flag> flags() {
-        return flags;
+    public List<Flag> flags() {
+        return Arrays.stream(Flag.values()).filter(flag -> flag.isPrinted() && has(flag)).toList();
     }
 
     /// {@return the ACL categories without `@`: the declared ones, and those that follow from the flags as in Redis}
@@ -279,16 +278,47 @@ public final class Command {
         return isExec;
     }
 
-    /// {@return whether it is one of the [AuditedCommands]}
+    /// {@return whether the audit log records any call of it}
     boolean isAudited() {
-        return audited;
+        return has(Flag.ADMIN) ? !has(Flag.SKIP_AUDIT) : has(Flag.AUDITED) || has(Flag.FLUSHES);
+    }
+
+    boolean isAudited(Args args) {
+        return isAudited() && auditedIf.test(args);
+    }
+
+    /// {@return this command, of which the audit log records only some calls}
+    public Command auditedIf(Predicate<Args> recorded) {
+        auditedIf = recorded;
+        return this;
+    }
+
+    /// {@return this command, of which the audit log shows the arguments at these positions}
+    public Command showing(IntPredicate positions) {
+        shown = positions;
+        return this;
+    }
+
+    /// {@return the positions that hold no value and no password, if the call has not failed}
+    IntStream shownArguments(Args args) {
+        return IntStream.range(name.contains("|") ? 2 : 1, args.count()).filter(shown);
+    }
+
+    /// {@return this command, whose keyspace event has another name than the command}
+    public Command emitting(String named) {
+        event = KeyEvents.of(named);
+        return this;
     }
 
     public List<Command> subcommands() {
         return subcommands;
     }
 
-    public @Nullable Command subcommand(Args args) {
+    /// {@return the subcommand that the arguments name, or this row if they need none; null if it is unknown}
+    public @Nullable Command resolve(Args args) {
+        if (!container || args.count() == 1) {
+            return this;
+        }
         for (int i = 0; i < subcommands.size(); i++) {
             if (args.is(1, subcommands.get(i).shortName())) {
                 return subcommands.get(i);
@@ -332,7 +362,7 @@ public final class Command {
                 || runsScripts
                 || has(Flag.WRITE)
                 || has(Flag.READONLY)
-                || name.startsWith("function|");
+                || has(Flag.SHOWS_DATA);
     }
 
     /// {@return this command, which finds its keys with `finder` and not by its key specifications}
@@ -458,8 +488,8 @@ public final class Command {
     Command withFlags(Set<Flag> declared) {
         Command variant = variants.get(declared);
         if (variant == null) {
-            Set<Flag> all = EnumSet.copyOf(flags);
-            all.removeAll(DECIDED_BY_SCRIPTS);
+            Set<Flag> all = EnumSet.allOf(Flag.class);
+            all.removeIf(flag -> !has(flag) || DECIDED_BY_SCRIPTS.contains(flag));
             all.addAll(declared);
             variant = new Command(name, arity, keySpecs, handler, all, categories, subcommands);
             variant.id = id;

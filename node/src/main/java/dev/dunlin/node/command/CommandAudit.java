@@ -10,11 +10,17 @@ import dev.dunlin.node.audit.AuditLog;
 import dev.dunlin.node.audit.AuditRecord;
 import dev.dunlin.node.audit.FailureSource;
 import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.observe.Flushes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Turns logins, denials and administrative commands into records of the audit log (ADR 56). It also notes flushes for INFO.
 ///
@@ -28,6 +34,13 @@ public final class CommandAudit {
     private static final String CUT = "...";
     private static final String HIDDEN = "(redacted)";
 
+    private static final Set<String> PLAIN_DIRECTIVES =
+            Directives.all().stream()
+                    .filter(setting -> !setting.type().acceptsText())
+                    .flatMap(setting ->
+                            Stream.of(setting.name(), setting.alias()).filter(Objects::nonNull))
+                    .collect(Collectors.toUnmodifiableSet());
+
     private final CommandContext ctx;
 
     CommandAudit(CommandContext ctx) {
@@ -39,11 +52,11 @@ public final class CommandAudit {
         return client.sender().isInternal() ? "(internal)" : client.sender().user();
     }
 
-    /// Records a call of one of the [AuditedCommands], unless it comes from the primary, a file or a slot migration.
+    /// Records a call of an audited command, unless it comes from the primary, a file or a slot migration.
     ///
     /// @param user the client's user before the call
     void ran(Client client, String user, Command command, Args args, boolean failed) {
-        if (client.sender().fromPrimary() || AuditedCommands.isRoutine(command, args)) {
+        if (client.sender().fromPrimary() || !command.isAudited(args)) {
             return;
         }
         if (failed) {
@@ -51,7 +64,7 @@ public final class CommandAudit {
                     "command", client, user, command.name(), line -> line.text("result", "failed"));
             return;
         }
-        boolean flush = AuditedCommands.isFlush(command, args);
+        boolean flush = isFlush(command, args);
         if (flush) {
             noteFlush(client, user, command, args);
         }
@@ -170,10 +183,10 @@ public final class CommandAudit {
     private static List<String> shownArguments(Command command, Args args) {
         List<String> shown = new ArrayList<>();
         int bytes = 0;
-        var positions = AuditedCommands.shownArguments(command, args).iterator();
+        var positions = command.shownArguments(args).iterator();
         while (positions.hasNext() && bytes < ARGUMENTS_BYTES_MAX) {
             String argument = shown(args, positions.nextInt());
-            shown.add(AuditedCommands.mayBePassword(command, argument) ? HIDDEN : argument);
+            shown.add(mayBePassword(command, argument) ? HIDDEN : argument);
             bytes += shown.getLast().length() + 1;
         }
         if (positions.hasNext()) {
@@ -187,7 +200,7 @@ public final class CommandAudit {
         List<String> values = new ArrayList<>();
         for (int name = 2; name + 1 < args.count(); name += 2) {
             String directive = shown(args, name).toLowerCase(Locale.ROOT);
-            if (AuditedCommands.showsValueOf(directive)) {
+            if (PLAIN_DIRECTIVES.contains(directive)) {
                 values.add(directive + "=" + shown(args, name + 1));
             }
         }
@@ -210,5 +223,17 @@ public final class CommandAudit {
 
     private AuditLog log() {
         return ctx.services().auditLog();
+    }
+
+    /// `ACL SETUSER >secret` succeeds, and takes the rule for the name of a user.
+    private static boolean mayBePassword(Command command, String argument) {
+        return command.name().startsWith("acl|") && argument.matches("(?s)[><#!].*");
+    }
+
+    private static boolean isFlush(Command command, Args args) {
+        return command.has(Flag.FLUSHES)
+                || (command.name().equals("function|restore")
+                        && args.count() == 4
+                        && args.is(3, "flush"));
     }
 }

@@ -189,7 +189,7 @@ public final class CommandRunner {
                 failure = null;
                 return true;
             }
-            Command subcommand = command.subcommand(args);
+            Command subcommand = command.resolve(args);
             if (subcommand == null) {
                 refusal =
                         RespError.unknownSubcommand(
@@ -222,7 +222,7 @@ public final class CommandRunner {
             return true;
         }
         Command ready = java.util.Objects.requireNonNull(command);
-        if (transaction.isOpen() && !TransactionCommands.runsInsideMulti(ready)) {
+        if (willBeQueued(client, ready)) {
             transaction.add(ready, args);
             ctx.access().queued(transaction, ready, args);
             if (transaction.queuedBytes()
@@ -355,7 +355,7 @@ public final class CommandRunner {
     }
 
     private static boolean willBeQueued(Client client, Command command) {
-        return client.transaction().isOpen() && !TransactionCommands.runsInsideMulti(command);
+        return client.transaction().isOpen() && !command.has(Flag.NOT_QUEUED);
     }
 
     /// Runs the command of a blocked client again.

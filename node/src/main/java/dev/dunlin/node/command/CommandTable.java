@@ -103,9 +103,7 @@ public final class CommandTable {
     /// {@return the command or subcommand that these arguments call; null when there is none}
     public @Nullable Command find(Args args) {
         Command command = find(args.address(0), args.bytes(0));
-        return command != null && command.isContainer() && args.count() > 1
-                ? command.subcommand(args)
-                : command;
+        return command == null ? null : command.resolve(args);
     }
 
     /// {@return the command of this name, in upper or lower case; null when there is none}

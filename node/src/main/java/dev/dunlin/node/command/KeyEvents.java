@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 /// Keyspace notifications: messages about what happens to keys, for clients that subscribe to them.
 /// This class knows the events, and [EventChannels] publishes them.
 ///
-/// Most commands have one event, which this class knows. A handler whose event depends on its arguments names it with
+/// A command has the event of its name, or that of [Command#emitting]. A handler may name another with
 /// [CommandContext#event]. Nothing is built while `notify-keyspace-events` is empty.
 ///
 /// Thread: owned by the node's loop.
@@ -34,8 +34,6 @@ final class KeyEvents {
 
     /// The letter of each event's class in `notify-keyspace-events`.
     private static final Map<String, Character> CLASSES = new HashMap<>();
-
-    private static final Map<String, String> OF_COMMANDS = new HashMap<>();
 
     static {
         classOf('g', "del expire persist rename_from rename_to move_from move_to copy_to restore");
@@ -61,24 +59,6 @@ final class KeyEvents {
         CLASSES.put(NEW, 'n');
         CLASSES.put(OVERWRITTEN, 'o');
         CLASSES.put(TYPE_CHANGED, 'c');
-
-        // All others have the event of their own name.
-        commands("json.del", "json.forget");
-        commands("xdel", "xdelex xackdel");
-        commands("set", "msetex setnx setex psetex getset mset msetnx bitop");
-        commands("incrby", "incr decr decrby");
-        commands("setbit", "bitfield");
-        commands("pfadd", "pfmerge");
-        commands(DELETED, "getdel unlink delifeq delex");
-        commands("expire", "pexpire expireat pexpireat getex");
-        commands("lpush", "lpushx");
-        commands("rpush", "rpushx");
-        commands("sortstore", "sort");
-        commands("copy_to", "copy");
-        commands("hset", "hmset hsetnx hsetex");
-        commands("zadd", "geoadd");
-        commands("zincr", "zincrby");
-        commands("georadiusstore", "georadius georadiusbymember");
     }
 
     private final PubSub pubSub;
@@ -106,16 +86,9 @@ final class KeyEvents {
         }
     }
 
-    private static void commands(String event, String commands) {
-        for (String command : commands.split(" ", -1)) {
-            OF_COMMANDS.put(command, event);
-        }
-    }
-
-    /// {@return the event of a command's changes, [#NONE] if it has none or names it itself}
-    static String of(String command) {
-        String event = OF_COMMANDS.getOrDefault(command, command);
-        return CLASSES.containsKey(event) ? event : NONE;
+    /// {@return the event of this name, or [#NONE] if there is none}
+    static String of(String name) {
+        return CLASSES.containsKey(name) ? name : NONE;
     }
 
     /// {@return whether the event stores a new value under a key, and `overwritten` comes before it}
@@ -126,13 +99,6 @@ final class KeyEvents {
     /// {@return whether the event puts an existing value under a key, and `overwritten` comes after it}
     static boolean precedesOverwrite(String event) {
         return event.equals("rename_to") || event.equals("copy_to") || event.equals("restore");
-    }
-
-    /// {@return whether a command tells of keys that it has not found} Those that only look at how a value is stored do not.
-    static boolean tellsMisses(String command) {
-        return !command.startsWith("object")
-                && !command.startsWith("memory")
-                && !command.startsWith("debug");
     }
 
     private void configure(String letters) {

@@ -154,10 +154,11 @@ public final class KeyRouting {
         return mayUse(ctx, client, command, args, (_, its, key) -> slots.contains(its.slot(key)));
     }
 
-    private static boolean usesOnly(Command command, Args args, SlotSet slots) {
-        boolean[] only = {command.hasKeys()};
-        command.forEachKey(args, key -> only[0] &= slots.contains(args.slot(key)));
-        return only[0];
+    /// {@return whether the command names a key, and all its keys are in `slots`}
+    public static boolean usesOnly(Command command, Args args, SlotSet slots) {
+        boolean[] found = new boolean[2];
+        command.forEachKey(args, key -> found[slots.contains(args.slot(key)) ? 0 : 1] = true);
+        return command.hasKeys() && found[0] && !found[1];
     }
 
     /// Tells whether a key in the arguments of a command is one of those that matter.

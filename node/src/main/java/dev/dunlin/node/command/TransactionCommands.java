@@ -6,6 +6,7 @@ import static dev.dunlin.node.command.args.Flag.ALLOW_BUSY;
 import static dev.dunlin.node.command.args.Flag.FAST;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
+import static dev.dunlin.node.command.args.Flag.NOT_QUEUED;
 import static dev.dunlin.node.command.args.Flag.SKIP_SLOWLOG;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
@@ -26,23 +27,15 @@ public final class TransactionCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name      arity  handler                       category       flags
-        command("multi",    1,    TransactionCommands::multi,   "transaction", NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY),
-        command("exec",     1,    TransactionCommands::exec,    "transaction", NOSCRIPT, LOADING, STALE, SKIP_SLOWLOG).concerningKeys(),
-        command("discard",  1,    TransactionCommands::discard, "transaction", NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY),
+        command("multi",    1,    TransactionCommands::multi,   "transaction", NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY, NOT_QUEUED),
+        command("exec",     1,    TransactionCommands::exec,    "transaction", NOSCRIPT, LOADING, STALE, SKIP_SLOWLOG, NOT_QUEUED).concerningKeys(),
+        command("discard",  1,    TransactionCommands::discard, "transaction", NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY, NOT_QUEUED),
         command("watch",   -2,    KeySpec.all("RO"),
-                                  TransactionCommands::watch,   "transaction", NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY),
+                                  TransactionCommands::watch,   "transaction", NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY, NOT_QUEUED),
         command("unwatch",  1,    TransactionCommands::unwatch, "transaction", NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY)); }
     // spotless:on
 
     private TransactionCommands() {}
-
-    /// {@return whether the command runs at once even if a transaction is open}
-    static boolean runsInsideMulti(Command command) {
-        return switch (command.name()) {
-            case "exec", "discard", "multi", "watch", "quit", "reset" -> true;
-            default -> false;
-        };
-    }
 
     /// Drops a client's queued commands and its watches.
     public static void discard(CommandContext ctx, Client client) {

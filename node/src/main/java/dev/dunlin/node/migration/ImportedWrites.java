@@ -6,6 +6,7 @@ import dev.dunlin.formats.replication.ReplicatedCommand;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.KeyRouting;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.link.ClientLink;
@@ -42,8 +43,7 @@ final class ImportedWrites {
     @Nullable String apply(ReplicatedCommand write, long unixMs) {
         bind(write);
         Command row = context.services().commands().findLogged(args);
-        Command command =
-                row != null && row.isContainer() && args.count() > 1 ? row.subcommand(args) : row;
+        Command command = row == null ? null : row.resolve(args);
         if (command == null || !command.acceptsArity(args.count()) || !writesOnlyToSlots(command)) {
             return "The source node has sent a command that cannot be imported: "
                     + RespError.quoted(write.bytes(0), 64);
@@ -58,12 +58,8 @@ final class ImportedWrites {
     }
 
     private boolean writesOnlyToSlots(Command command) {
-        boolean[] found = new boolean[2];
-        command.forEachKey(args, key -> found[slots.contains(args.slot(key)) ? 0 : 1] = true);
-        // PFCOUNT may write to its key.
-        return found[0]
-                && !found[1]
-                && (command.has(Flag.WRITE) || command.name().equals("pfcount"));
+        boolean loggedRead = command.has(Flag.READONLY) && command.has(Flag.MAY_REPLICATE);
+        return (command.has(Flag.WRITE) || loggedRead) && KeyRouting.usesOnly(command, args, slots);
     }
 
     private void bind(ReplicatedCommand write) {

@@ -271,7 +271,7 @@ final class SliceRunner {
     /// Each command is a unit of its own in the log. A replica that does not know one would discard a whole transaction.
     private void call() {
         Command row = context.services().commands().findLogged(args);
-        Command command = row != null && row.isContainer() ? row.subcommand(args) : row;
+        Command command = row != null && row.isContainer() ? row.resolve(args) : row;
         if (command == null || !command.acceptsArity(args.count())) {
             throw new CommandException(RespError.BAD_DATA_FORMAT);
         }

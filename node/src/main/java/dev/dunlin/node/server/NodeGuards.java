@@ -20,7 +20,6 @@ import dev.dunlin.node.durability.PrimaryLease;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.lossless.StopLimit;
 import dev.dunlin.node.resp.RespError;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Decides for each command whether it runs, waits or is refused. The checks come in Redis's order:
@@ -31,22 +30,6 @@ import org.jspecify.annotations.Nullable;
 final class NodeGuards implements Guards, PrimaryLease {
     private static final String UNPAUSE = "client|unpause";
     private static final String MOVED = "MOVED";
-
-    /// In RESP2 a subscribed client cannot tell replies from messages, so it may send only these.
-    private static final Set<String> MAY_FOLLOW_SUBSCRIBE =
-            Set.of(
-                    "subscribe",
-                    "psubscribe",
-                    "ssubscribe",
-                    "unsubscribe",
-                    "punsubscribe",
-                    "sunsubscribe",
-                    "ping",
-                    "quit",
-                    "reset");
-
-    /// They name no key, and would show those of held slots.
-    private static final Set<String> LIST_KEYS = Set.of("scan", "keys", "randomkey");
 
     private final HotSettings settings;
     private final NodeState state;
@@ -302,9 +285,7 @@ final class NodeGuards implements Guards, PrimaryLease {
     }
 
     private static @Nullable RespError refusalOfSubscriber(Client client, Command command) {
-        return client.isSubscribed()
-                        && !client.resp3()
-                        && !MAY_FOLLOW_SUBSCRIBE.contains(command.name())
+        return client.isSubscribed() && !client.resp3() && !command.has(Flag.ALLOW_SUBSCRIBED)
                 ? RespError.notWhileSubscribed(command.name())
                 : null;
     }
@@ -412,7 +393,7 @@ final class NodeGuards implements Guards, PrimaryLease {
     }
 
     private boolean listsHeldKeys(Client client, Command command) {
-        return holdsOwnSlots() && LIST_KEYS.contains(command.name()) && !isLoader(client);
+        return holdsOwnSlots() && command.has(Flag.LISTS_KEYS) && !isLoader(client);
     }
 
     private boolean isLoader(Client client) {

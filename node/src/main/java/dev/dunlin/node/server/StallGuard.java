@@ -84,7 +84,7 @@ final class StallGuard {
             CommandContext ctx, Client client, Command command, Args args) {
         return command.isExec()
                 || !command.hasKeys()
-                || command.name().equals("sort_ro")
+                || command.has(Flag.READS_ANY_KEY)
                 || routing.mayUse(
                         ctx,
                         client,

@@ -6,6 +6,8 @@ import static dev.dunlin.node.command.Command.container;
 import static dev.dunlin.node.command.args.Flag.ADMIN;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
+import static dev.dunlin.node.command.args.Flag.PLAIN_ARGS;
+import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
 import dev.dunlin.node.acl.RuleException;
@@ -64,21 +66,23 @@ public final class AclCommands {
         container("acl", -2, "", List.of(
             //       name           arity  handler                   category  flags
             command("acl|cat",      -2,    AclCommands::cat,         "",       NOSCRIPT, LOADING, STALE),
-            command("acl|deluser",  -3,    AclCommands::deleteUsers, "",       ADMIN, NOSCRIPT, LOADING, STALE)
+            command("acl|deluser",  -3,    AclCommands::deleteUsers, "",       ADMIN, NOSCRIPT, LOADING, STALE, PLAIN_ARGS)
                     .hiding(Secrets.from(2)),
-            command("acl|dryrun",   -4,    AclCommands::dryRun,      "",       ADMIN, NOSCRIPT, LOADING, STALE)
+            command("acl|dryrun",   -4,    AclCommands::dryRun,      "",       ADMIN, NOSCRIPT, LOADING, STALE, SKIP_AUDIT)
                     .hiding(Secrets.from(2)),
             command("acl|genpass",  -2,    AclCommands::newPassword, "",       NOSCRIPT, LOADING, STALE),
-            command("acl|getuser",   3,    AclCommands::getUser,     "",       ADMIN, NOSCRIPT, LOADING, STALE)
+            command("acl|getuser",   3,    AclCommands::getUser,     "",       ADMIN, NOSCRIPT, LOADING, STALE, SKIP_AUDIT)
                     .hiding(Secrets.from(2)),
             command("acl|help",      2,    AclCommands::help,        "",       LOADING, STALE),
-            command("acl|list",      2,    AclCommands::list,        "",       ADMIN, NOSCRIPT, LOADING, STALE),
+            command("acl|list",      2,    AclCommands::list,        "",       ADMIN, NOSCRIPT, LOADING, STALE, SKIP_AUDIT),
             command("acl|load",      2,    AclCommands::load,        "",       ADMIN, NOSCRIPT, LOADING, STALE),
-            command("acl|log",      -2,    AclCommands::log,         "",       ADMIN, NOSCRIPT, LOADING, STALE),
+            command("acl|log",      -2,    AclCommands::log,         "",       ADMIN, NOSCRIPT, LOADING, STALE, PLAIN_ARGS)
+                    .auditedIf(args -> args.count() > 2 && args.is(2, "reset")),
             command("acl|save",      2,    AclCommands::save,        "",       ADMIN, NOSCRIPT, LOADING, STALE),
             command("acl|setuser",  -3,    AclCommands::setUser,     "",       ADMIN, NOSCRIPT, LOADING, STALE)
+                    .showing(argument -> argument == 2)
                     .hiding(Secrets.from(2)),
-            command("acl|users",     2,    AclCommands::users,       "",       ADMIN, NOSCRIPT, LOADING, STALE),
+            command("acl|users",     2,    AclCommands::users,       "",       ADMIN, NOSCRIPT, LOADING, STALE, SKIP_AUDIT),
             command("acl|whoami",    2,    AclCommands::whoAmI,      "",       NOSCRIPT, LOADING, STALE)))); }
     // spotless:on
 

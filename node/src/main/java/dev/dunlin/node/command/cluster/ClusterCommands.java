@@ -4,9 +4,13 @@ package dev.dunlin.node.command.cluster;
 import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.Command.container;
 import static dev.dunlin.node.command.args.Flag.ADMIN;
+import static dev.dunlin.node.command.args.Flag.ALLOW_INTERNAL;
 import static dev.dunlin.node.command.args.Flag.FAST;
+import static dev.dunlin.node.command.args.Flag.FLUSHES;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NO_ASYNC_LOADING;
+import static dev.dunlin.node.command.args.Flag.PLAIN_ARGS;
+import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
@@ -59,8 +63,8 @@ public final class ClusterCommands {
         command("asking",      1,   ClusterCommands::asking,    "connection", FAST),
         command("readonly",    1,   ClusterCommands::readOnly,  "connection", LOADING, STALE, FAST),
         command("readwrite",   1,   ClusterCommands::readWrite, "connection", LOADING, STALE, FAST),
-        command("trimslots",  -5,   SlotMigrationCommands::trimSlots, "keyspace dangerous", WRITE),
-        container("cluster",  -2,   "", subcommands()));
+        command("trimslots",  -5,   SlotMigrationCommands::trimSlots, "keyspace dangerous", WRITE, FLUSHES),
+        container("cluster",  -2,   "", subcommands(), PLAIN_ARGS));
     }
 
     private static List<Command> subcommands() { return List.of(
@@ -69,18 +73,19 @@ public final class ClusterCommands {
         sub("bumpepoch",              2, ClusterCommands::bumpEpoch,           NO_ASYNC_LOADING, ADMIN, STALE),
         sub("cancelslotmigrations",   2, SlotMigrationCommands::cancelSlotMigrations, NO_ASYNC_LOADING, ADMIN, STALE)
                 .reaching(Reach.ALL_DATABASES),
-        sub("count-failure-reports",  3, ClusterCommands::countFailureReports, ADMIN, LOADING, STALE),
+        sub("count-failure-reports",  3, ClusterCommands::countFailureReports, ADMIN, LOADING, STALE, SKIP_AUDIT),
         sub("countkeysinslot",        3, ClusterCommands::countKeysInSlot,     STALE),
         sub("delslots",              -3, ClusterCommands::delSlots,            NO_ASYNC_LOADING, ADMIN, STALE),
         sub("delslotsrange",         -4, ClusterCommands::delSlotsRange,       NO_ASYNC_LOADING, ADMIN, STALE),
-        sub("durability",            -3, DurabilityCommands::durability,       NO_ASYNC_LOADING, ADMIN, STALE, Flag.NOSCRIPT),
+        sub("durability",            -3, DurabilityCommands::durability,       NO_ASYNC_LOADING, ADMIN, STALE, Flag.NOSCRIPT)
+                .auditedIf(args -> !args.is(2, "status")),
         sub("failover",              -2, ClusterCommands::failover,            NO_ASYNC_LOADING, ADMIN, STALE),
-        command("cluster|flushslot", -3, ClusterCommands::flushSlot, "keyspace", NO_ASYNC_LOADING, ADMIN, WRITE)
+        command("cluster|flushslot", -3, ClusterCommands::flushSlot, "keyspace", NO_ASYNC_LOADING, ADMIN, WRITE, FLUSHES)
                 .reaching(Reach.ALL_DATABASES),
         sub("flushslots",             2, ClusterCommands::flushSlots,          NO_ASYNC_LOADING, ADMIN, STALE),
         sub("forget",                 3, ClusterCommands::forget,              NO_ASYNC_LOADING, ADMIN, STALE),
         sub("getkeysinslot",          4, ClusterCommands::getKeysInSlot,       STALE),
-        sub("getslotmigrations",      2, SlotMigrationCommands::getSlotMigrations,    NO_ASYNC_LOADING, ADMIN, STALE),
+        sub("getslotmigrations",      2, SlotMigrationCommands::getSlotMigrations,    NO_ASYNC_LOADING, ADMIN, STALE, SKIP_AUDIT),
         sub("help",                   2, ClusterCommands::help,                LOADING, STALE),
         sub("info",                   2, ClusterCommands::info,                LOADING, STALE),
         sub("keyslot",                3, ClusterCommands::keySlot,             LOADING, STALE),
@@ -89,11 +94,12 @@ public final class ClusterCommands {
         sub("migrateslots",          -4, SlotMigrationCommands::migrateSlots,         NO_ASYNC_LOADING, ADMIN, STALE)
                 .reaching(Reach.ALL_DATABASES),
         sub("migration",             -4, MigrationTaskCommands::migration,     NO_ASYNC_LOADING, ADMIN, STALE)
+                .auditedIf(args -> !args.is(2, "status"))
                     .reaching(Reach.ALL_DATABASES),
             sub("myid",                   2, ClusterCommands::myId,                LOADING, STALE),
         sub("myshardid",              2, ClusterCommands::myShardId,           LOADING, STALE),
         sub("nodes",                  2, ClusterCommands::nodes,               LOADING, STALE),
-        sub("replicas",               3, ClusterCommands::replicas,            ADMIN, LOADING, STALE),
+        sub("replicas",               3, ClusterCommands::replicas,            ADMIN, LOADING, STALE, SKIP_AUDIT),
         sub("replicate",             -3, ClusterCommands::replicate,           NO_ASYNC_LOADING, ADMIN, STALE),
         sub("reset",                 -2, ClusterCommands::reset,               ADMIN, STALE, Flag.NOSCRIPT),
         sub("saveconfig",             2, ClusterCommands::saveConfig,          NO_ASYNC_LOADING, ADMIN, STALE),
@@ -101,11 +107,13 @@ public final class ClusterCommands {
         sub("setname",                3, ClusterCommands::setName,             NO_ASYNC_LOADING, ADMIN, STALE, Flag.NOSCRIPT),
         sub("setslot",               -4, SetSlotCommand::setSlot,              NO_ASYNC_LOADING, ADMIN, STALE),
         sub("shards",                 2, ClusterCommands::shards,              LOADING, STALE),
-        sub("slaves",                 3, ClusterCommands::replicas,            ADMIN, LOADING, STALE),
-        sub("slot-load",             -2, SlotStats::slotLoad,                  ADMIN, STALE),
+        sub("slaves",                 3, ClusterCommands::replicas,            ADMIN, LOADING, STALE, SKIP_AUDIT),
+        sub("slot-load",             -2, SlotStats::slotLoad,                  ADMIN, STALE, SKIP_AUDIT),
         sub("slot-stats",            -4, SlotStats::slotStats,                 LOADING, STALE),
         sub("slots",                  2, ClusterCommands::slots,               LOADING, STALE),
-        sub("syncslots",             -3, SlotMigrationCommands::syncSlots,     NO_ASYNC_LOADING, ADMIN, STALE));
+        sub("syncslots",             -3, SlotMigrationCommands::syncSlots,     NO_ASYNC_LOADING, ADMIN, STALE, ALLOW_INTERNAL)
+                .showing(argument -> argument == 2)
+                .auditedIf(args -> args.is(2, "import") || args.is(2, "sync")));
     }
     // spotless:on
 

@@ -4,6 +4,7 @@ package dev.dunlin.node.command.cluster;
 import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.args.Flag.ADMIN;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
+import static dev.dunlin.node.command.args.Flag.PLAIN_ARGS;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
 import dev.dunlin.node.command.Command;
@@ -36,7 +37,7 @@ public final class FailoverCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name        arity  handler                     category  flags
-        command("failover",   -1,   FailoverCommands::failover, "",       ADMIN, NOSCRIPT, STALE)); }
+        command("failover",   -1,   FailoverCommands::failover, "",       ADMIN, NOSCRIPT, STALE, PLAIN_ARGS)); }
     // spotless:on
 
     private static void failover(CommandContext ctx, Args args, ReplyWriter reply) {

@@ -4,10 +4,13 @@ package dev.dunlin.node.command.cluster;
 import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.Command.container;
 import static dev.dunlin.node.command.args.Flag.ADMIN;
+import static dev.dunlin.node.command.args.Flag.ALLOW_APPLY;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.MAY_REPLICATE;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.args.Flag.NO_MULTI;
+import static dev.dunlin.node.command.args.Flag.PLAIN_ARGS;
+import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.SKIP_SLOWLOG;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
@@ -59,18 +62,19 @@ public final class FeedCommands {
         return List.of(
             container("changefeed", -2, "", List.of(
                 //       name                   arity  handler                 category  flags
-                command("changefeed|apply",     -2,    ApplyCommand::apply,    "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE, SKIP_SLOWLOG).runningScripts(),
-                command("changefeed|archived",   3,    FeedCommands::archived, "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE),
+                command("changefeed|apply",     -2,    ApplyCommand::apply,    "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE, SKIP_SLOWLOG, SKIP_AUDIT).runningScripts(),
+                command("changefeed|archived",   3,    FeedCommands::archived, "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE, SKIP_AUDIT),
                 command("changefeed|help",       2,    FeedCommands::feedHelp, "",       LOADING, STALE),
                 command("changefeed|off",        2,    FeedCommands::off,      "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts(),
                 command("changefeed|on",        -2,    FeedCommands::on,       "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts(),
-                command("changefeed|state",      2,    FeedCommands::state,    "",       ADMIN, NOSCRIPT, NO_MULTI, STALE))),
+                command("changefeed|state",      2,    FeedCommands::state,    "",       ADMIN, NOSCRIPT, NO_MULTI, STALE, SKIP_AUDIT))),
             container("standby", -2, "", List.of(
-                command("standby|apply",        -6,    StandbyBatch::apply,    "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE, SKIP_SLOWLOG).runningScripts(),
-                command("standby|clear",         4,    StandbyBatch::clear,    "",       ADMIN, NOSCRIPT, MAY_REPLICATE),
-                command("standby|demote",        3,    FeedCommands::demote,   "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts(),
+                command("standby|apply",        -6,    StandbyBatch::apply,    "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE, SKIP_SLOWLOG, SKIP_AUDIT).runningScripts(),
+                command("standby|clear",         4,    StandbyBatch::clear,    "",       ADMIN, NOSCRIPT, MAY_REPLICATE, ALLOW_APPLY),
+                command("standby|demote",        3,    FeedCommands::demote,   "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE, PLAIN_ARGS).runningScripts(),
                 command("standby|help",          2,    FeedCommands::standbyHelp, "",    LOADING, STALE),
-                command("standby|pair",         -3,    FeedCommands::pair,     "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts(),
+                command("standby|pair",         -3,    FeedCommands::pair,     "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE, PLAIN_ARGS)
+                        .auditedIf(args -> args.count() == 3).runningScripts(),
                 command("standby|role",         -4,    FeedCommands::role,     "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts())));
     }
     // spotless:on

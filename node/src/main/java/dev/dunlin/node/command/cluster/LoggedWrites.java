@@ -57,8 +57,7 @@ final class LoggedWrites {
             int count = args.intAt(at + 1, 1, args.count() - at - 2, RespError.SYNTAX);
             bound.bind(addresses, lengths, at + 2, count);
             Command row = ctx.services().commands().findLogged(bound);
-            Command command =
-                    row != null && row.isContainer() && count > 1 ? row.subcommand(bound) : row;
+            Command command = row == null ? null : row.resolve(bound);
             if (command == null || !command.acceptsArity(count) || !allowed.test(command, bound)) {
                 throw new CommandException(
                         RespError.ofBytes(refusal + RespError.quoted(bound.copy(0), 64)));

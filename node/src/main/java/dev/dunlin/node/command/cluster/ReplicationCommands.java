@@ -9,6 +9,8 @@ import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.args.Flag.NO_ASYNC_LOADING;
 import static dev.dunlin.node.command.args.Flag.NO_MULTI;
+import static dev.dunlin.node.command.args.Flag.PLAIN_ARGS;
+import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
 import dev.dunlin.node.command.ClientPerspective;
@@ -47,9 +49,9 @@ public final class ReplicationCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name        arity  handler                         category     flags
-        command("replicaof",   3,   ReplicationCommands::replicaOf, "",          NO_ASYNC_LOADING, ADMIN, NOSCRIPT, STALE),
-        command("slaveof",     3,   ReplicationCommands::replicaOf, "",          NO_ASYNC_LOADING, ADMIN, NOSCRIPT, STALE),
-        command("replconf",   -1,   ReplicationCommands::replconf,  "",          ADMIN, NOSCRIPT, LOADING, STALE, ALLOW_BUSY),
+        command("replicaof",   3,   ReplicationCommands::replicaOf, "",          NO_ASYNC_LOADING, ADMIN, NOSCRIPT, STALE, PLAIN_ARGS),
+        command("slaveof",     3,   ReplicationCommands::replicaOf, "",          NO_ASYNC_LOADING, ADMIN, NOSCRIPT, STALE, PLAIN_ARGS),
+        command("replconf",   -1,   ReplicationCommands::replconf,  "",          ADMIN, NOSCRIPT, LOADING, STALE, ALLOW_BUSY, SKIP_AUDIT),
         command("psync",      -3,   ReplicationCommands::psync,     "",          NO_ASYNC_LOADING, ADMIN, NO_MULTI, NOSCRIPT),
         command("sync",        1,   ReplicationCommands::sync,      "",          NO_ASYNC_LOADING, ADMIN, NO_MULTI, NOSCRIPT),
         command("role",        1,   ReplicationCommands::role,      "admin dangerous", NOSCRIPT, LOADING, STALE, FAST)); }

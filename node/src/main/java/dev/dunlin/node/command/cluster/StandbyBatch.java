@@ -7,6 +7,7 @@ import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.StandbyPosition;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.KeyRouting;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
@@ -14,7 +15,6 @@ import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.FeedData;
-import java.util.Set;
 
 /// `STANDBY APPLY pairing expected-version slots position [db count word ...]` applies writes of the source to a standby.
 ///
@@ -25,16 +25,6 @@ import java.util.Set;
 final class StandbyBatch {
     private static final int FIRST_WRITE = 6;
     private static final int ALL_DATABASES = -1;
-
-    /// The commands without keys that a source may log.
-    private static final Set<String> KEYLESS =
-            Set.of(
-                    "function|load",
-                    "function|delete",
-                    "function|flush",
-                    "function|restore",
-                    "swapdb",
-                    "standby|clear");
 
     private static final RespError OTHER_POSITION =
             RespError.of("CONFLICT This shard has another role, other slots or another position");
@@ -106,12 +96,9 @@ final class StandbyBatch {
     }
 
     private boolean isAllowed(Command command, Args write) {
-        if (KEYLESS.contains(command.name())) {
-            return true;
-        }
-        boolean[] found = new boolean[2];
-        command.forEachKey(write, key -> found[slots.contains(write.slot(key)) ? 0 : 1] = true);
-        return LoggedWrites.staysInItsKeys(ctx, command) && found[0] && !found[1];
+        return command.has(Flag.ALLOW_APPLY)
+                || (LoggedWrites.staysInItsKeys(ctx, command)
+                        && KeyRouting.usesOnly(command, write, slots));
     }
 
     private SlotSet slotsOf(LoggedWrites.Write write) {

@@ -6,6 +6,8 @@ import static dev.dunlin.node.command.Command.container;
 import static dev.dunlin.node.command.args.Flag.ADMIN;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
+import static dev.dunlin.node.command.args.Flag.PLAIN_ARGS;
+import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -68,18 +70,18 @@ public final class ClientCommands {
         command("client|id",            2,    ClientCommands::id,                   "connection", NOSCRIPT, LOADING, STALE),
         command("client|import-source", 3,    ClientCommands::importSource,         "connection", NOSCRIPT, LOADING, STALE),
         command("client|info",          2,    ClientListCommand::info,              "connection", NOSCRIPT, LOADING, STALE),
-        command("client|kill",         -3,    ClientKillCommand::kill,              "connection", ADMIN, NOSCRIPT, LOADING, STALE),
-        command("client|list",         -2,    ClientListCommand::list,              "connection", ADMIN, NOSCRIPT, LOADING, STALE),
-        command("client|no-evict",      3,    ClientCommands::noEvict,              "connection", ADMIN, NOSCRIPT, LOADING, STALE),
+        command("client|kill",         -3,    ClientKillCommand::kill,              "connection", ADMIN, NOSCRIPT, LOADING, STALE, PLAIN_ARGS),
+        command("client|list",         -2,    ClientListCommand::list,              "connection", ADMIN, NOSCRIPT, LOADING, STALE, SKIP_AUDIT),
+        command("client|no-evict",      3,    ClientCommands::noEvict,              "connection", ADMIN, NOSCRIPT, LOADING, STALE, SKIP_AUDIT),
         command("client|durability",    3,    ClientCommands::durability,           "connection", NOSCRIPT, LOADING, STALE),
         command("client|no-touch",      3,    ClientCommands::noTouch,              "connection", NOSCRIPT, LOADING, STALE),
-        command("client|pause",        -3,    ClientCommands::pause,                "connection", ADMIN, NOSCRIPT, LOADING, STALE),
+        command("client|pause",        -3,    ClientCommands::pause,                "connection", ADMIN, NOSCRIPT, LOADING, STALE, PLAIN_ARGS),
         command("client|reply",         3,    ClientCommands::reply,                "connection", NOSCRIPT, LOADING, STALE),
         command("client|setinfo",       4,    ClientCommands::setInfo,              "connection", NOSCRIPT, LOADING, STALE),
         command("client|setname",       3,    ClientCommands::setName,              "connection", NOSCRIPT, LOADING, STALE),
         command("client|tracking",     -3,    ClientTrackingCommands::tracking,     "connection", NOSCRIPT, LOADING, STALE),
         command("client|trackinginfo",  2,    ClientTrackingCommands::trackingInfo, "connection", NOSCRIPT, LOADING, STALE),
-        command("client|unblock",      -3,    ClientCommands::unblock,              "connection", ADMIN, NOSCRIPT, LOADING, STALE),
+        command("client|unblock",      -3,    ClientCommands::unblock,              "connection", ADMIN, NOSCRIPT, LOADING, STALE, PLAIN_ARGS),
         command("client|unpause",       2,    ClientCommands::unpause,              "connection", ADMIN, NOSCRIPT, LOADING, STALE));
     }
     // spotless:on

@@ -3,9 +3,12 @@ package dev.dunlin.node.command.connection;
 
 import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.args.Flag.ALLOW_BUSY;
+import static dev.dunlin.node.command.args.Flag.ALLOW_INTERNAL;
+import static dev.dunlin.node.command.args.Flag.ALLOW_SUBSCRIBED;
 import static dev.dunlin.node.command.args.Flag.FAST;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
+import static dev.dunlin.node.command.args.Flag.NOT_QUEUED;
 import static dev.dunlin.node.command.args.Flag.NO_AUTH;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
@@ -35,14 +38,14 @@ public final class ConnectionCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name      arity  handler                     category      flags
-        command("auth",     -2,   ConnectionCommands::auth,   "connection", NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
+        command("auth",     -2,   ConnectionCommands::auth,   "connection", NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY, ALLOW_INTERNAL)
                                                                       .hiding(Secrets.from(1)),
         command("echo",      2,   ConnectionCommands::echo,   "connection", LOADING, STALE, FAST),
         command("hello",    -1,   ConnectionCommands::hello,  "connection", NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
                                                                       .hiding(Secrets.after("auth", 2, 2)),
-        command("ping",     -1,   ConnectionCommands::ping,   "connection", FAST),
-        command("quit",     -1,   ConnectionCommands::quit,   "connection", NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY),
-        command("reset",     1,   ConnectionCommands::reset,  "connection", NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY),
+        command("ping",     -1,   ConnectionCommands::ping,   "connection", FAST, ALLOW_SUBSCRIBED),
+        command("quit",     -1,   ConnectionCommands::quit,   "connection", NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY, ALLOW_INTERNAL, ALLOW_SUBSCRIBED, NOT_QUEUED),
+        command("reset",     1,   ConnectionCommands::reset,  "connection", NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY, ALLOW_INTERNAL, ALLOW_SUBSCRIBED, NOT_QUEUED),
         command("select",    2,   ConnectionCommands::select, "connection", LOADING, STALE, FAST)
                 .reaching(Reach.databases(1))); }
     // spotless:on

@@ -37,9 +37,9 @@ public final class ExpiryCommands {
     public static List<Command> table() { return List.of(
         //       name          arity  keys                            handler                       category    flags
         command("expire",      -3,    KeySpec.first("RW", "update"),  ExpiryCommands::expire,       "keyspace", WRITE, FAST),
-        command("pexpire",     -3,    KeySpec.first("RW", "update"),  ExpiryCommands::pexpire,      "keyspace", WRITE, FAST),
-        command("expireat",    -3,    KeySpec.first("RW", "update"),  ExpiryCommands::expireat,     "keyspace", WRITE, FAST),
-        command("pexpireat",   -3,    KeySpec.first("RW", "update"),  ExpiryCommands::pexpireat,    "keyspace", WRITE, FAST),
+        command("pexpire",     -3,    KeySpec.first("RW", "update"),  ExpiryCommands::pexpire,      "keyspace", WRITE, FAST).emitting("expire"),
+        command("expireat",    -3,    KeySpec.first("RW", "update"),  ExpiryCommands::expireat,     "keyspace", WRITE, FAST).emitting("expire"),
+        command("pexpireat",   -3,    KeySpec.first("RW", "update"),  ExpiryCommands::pexpireat,    "keyspace", WRITE, FAST).emitting("expire"),
         command("persist",      2,    KeySpec.first("RW", "update"),  ExpiryCommands::persist,      "keyspace", WRITE, FAST),
         command("ttl",          2,    KeySpec.first("RO", "access"),  ExpiryCommands::ttl,          "keyspace", READONLY, FAST),
         command("pttl",         2,    KeySpec.first("RO", "access"),  ExpiryCommands::pttl,         "keyspace", READONLY, FAST),

@@ -4,7 +4,9 @@ package dev.dunlin.node.command.generic;
 import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.FAST;
+import static dev.dunlin.node.command.args.Flag.LISTS_KEYS;
 import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.STREAMS_ARGS;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
 import dev.dunlin.formats.memory.Memory;
@@ -36,21 +38,21 @@ public final class KeyCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name        arity  keys                                      handler                 category    flags
-        command("del",       -2,    KeySpec.all("RM", "delete"),              KeyCommands::del,       "keyspace", WRITE),
-        command("unlink",    -2,    KeySpec.all("RM", "delete"),              KeyCommands::del,       "keyspace", WRITE, FAST),
-        command("exists",    -2,    KeySpec.all("RO"),                        KeyCommands::exists,    "keyspace", READONLY, FAST),
-        command("touch",     -2,    KeySpec.all("RO"),                        KeyCommands::touch,     "keyspace", READONLY, FAST),
+        command("del",       -2,    KeySpec.all("RM", "delete"),              KeyCommands::del,       "keyspace", WRITE, STREAMS_ARGS),
+        command("unlink",    -2,    KeySpec.all("RM", "delete"),              KeyCommands::del,       "keyspace", WRITE, FAST, STREAMS_ARGS).emitting("del"),
+        command("exists",    -2,    KeySpec.all("RO"),                        KeyCommands::exists,    "keyspace", READONLY, FAST, STREAMS_ARGS),
+        command("touch",     -2,    KeySpec.all("RO"),                        KeyCommands::touch,     "keyspace", READONLY, FAST, STREAMS_ARGS),
         command("type",       2,    KeySpec.first("RO"),                      KeyCommands::type,      "keyspace", READONLY, FAST),
         command("rename",     3,    List.of(KeySpec.first("RW", "access", "delete"), KeySpec.range(2, 0, 1, "OW", "update")),
                                                                               KeyCommands::rename,    "keyspace", WRITE),
         command("renamenx",   3,    List.of(KeySpec.first("RW", "access", "delete"), KeySpec.range(2, 0, 1, "OW", "insert")),
                                                                               KeyCommands::renamenx,  "keyspace", WRITE, FAST),
         command("copy",      -3,    List.of(KeySpec.first("RO", "access"), KeySpec.range(2, 0, 1, "OW", "update")),
-                                                                              KeyCommands::copy,      "keyspace", WRITE, DENYOOM)
+                                                                              KeyCommands::copy,      "keyspace", WRITE, DENYOOM).emitting("copy_to")
                 .reaching(Reach.databases(4)),
         command("move",       3,    KeySpec.first("RW", "access", "update"),  KeyCommands::move,      "keyspace", WRITE, FAST)
                 .reaching(Reach.databases(2)),
-        command("randomkey",  1,                                              KeyCommands::randomkey, "keyspace", READONLY)); }
+        command("randomkey",  1,                                              KeyCommands::randomkey, "keyspace", READONLY, LISTS_KEYS)); }
     // spotless:on
 
     private KeyCommands() {}

@@ -5,6 +5,7 @@ import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.Command.container;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.SKIP_KEYMISS;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
 import dev.dunlin.formats.number.Decimal;
@@ -57,7 +58,7 @@ public final class ObjectCommands {
             command("object|freq",      3,    KeySpec.range(2, 0, 1, "RO"),    ObjectCommands::freq,     "keyspace", READONLY),
             command("object|help",      2,                                     ObjectCommands::help,     "keyspace", LOADING, STALE),
             command("object|idletime",  3,    KeySpec.range(2, 0, 1, "RO"),    ObjectCommands::idletime, "keyspace", READONLY),
-            command("object|refcount",  3,    KeySpec.range(2, 0, 1, "RO"),    ObjectCommands::refcount, "keyspace", READONLY)))); }
+            command("object|refcount",  3,    KeySpec.range(2, 0, 1, "RO"),    ObjectCommands::refcount, "keyspace", READONLY)), SKIP_KEYMISS)); }
     // spotless:on
 
     private ObjectCommands() {}

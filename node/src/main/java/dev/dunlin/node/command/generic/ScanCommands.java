@@ -2,6 +2,7 @@
 package dev.dunlin.node.command.generic;
 
 import static dev.dunlin.node.command.Command.command;
+import static dev.dunlin.node.command.args.Flag.LISTS_KEYS;
 import static dev.dunlin.node.command.args.Flag.READONLY;
 
 import dev.dunlin.formats.codec.Glob;
@@ -27,9 +28,9 @@ public final class ScanCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name           arity  keys                       handler              category              flags
-        command("scan",         -2,                               ScanCommands::scan,  "keyspace",           READONLY),
+        command("scan",         -2,                               ScanCommands::scan,  "keyspace",           READONLY, LISTS_KEYS),
         command("clusterscan",  -2,    KeySpec.first("not_key"),  ClusterScan::scan,   "keyspace",           READONLY),
-        command("keys",          2,                               ScanCommands::keys,  "keyspace dangerous", READONLY)); }
+        command("keys",          2,                               ScanCommands::keys,  "keyspace dangerous", READONLY, LISTS_KEYS)); }
     // spotless:on
 
     private ScanCommands() {}

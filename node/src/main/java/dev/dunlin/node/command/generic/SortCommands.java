@@ -5,6 +5,7 @@ import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.MOVABLEKEYS;
 import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.READS_ANY_KEY;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
 import dev.dunlin.node.command.Command;
@@ -40,9 +41,9 @@ public final class SortCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name      arity  keys                            handler             category                        flags
-        command("sort",     -2,   List.of(KEY, PATTERNS, STORE),  SortCommands::sort,         "set sortedset list dangerous", WRITE, DENYOOM, MOVABLEKEYS)
+        command("sort",     -2,   List.of(KEY, PATTERNS, STORE),  SortCommands::sort,         "set sortedset list dangerous", WRITE, DENYOOM, MOVABLEKEYS).emitting("sortstore")
                                                                                       .findingKeysBy(SortCommands::forEachKey),
-        command("sort_ro",  -2,   List.of(KEY, PATTERNS),         SortCommands::sortReadOnly, "set sortedset list dangerous", READONLY, MOVABLEKEYS)
+        command("sort_ro",  -2,   List.of(KEY, PATTERNS),         SortCommands::sortReadOnly, "set sortedset list dangerous", READONLY, MOVABLEKEYS, READS_ANY_KEY)
                                                                                       .findingKeysBy((args, visitor) -> visitor.accept(1))); }
     // spotless:on
 

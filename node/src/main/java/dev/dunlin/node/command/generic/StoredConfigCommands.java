@@ -7,6 +7,7 @@ import static dev.dunlin.node.command.args.Flag.ADMIN;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.args.Flag.NO_MULTI;
+import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static dev.dunlin.node.command.scripting.Scripting.guarded;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -47,10 +48,11 @@ public final class StoredConfigCommands {
         container("storedconfig", -2, "", List.of(
         //       name                  arity  handler                               category  flags
         command("storedconfig|apply",  -3,    guarded(StoredConfigCommands::apply), "",       ADMIN, NOSCRIPT, NO_MULTI, STALE)
+                .showing(argument -> argument > 2)
                 .hiding(Secrets.from(2)).runningScripts(),
-        command("storedconfig|check",  -3,    guarded(StoredConfigCommands::check), "",       ADMIN, NOSCRIPT, NO_MULTI, STALE)
+        command("storedconfig|check",  -3,    guarded(StoredConfigCommands::check), "",       ADMIN, NOSCRIPT, NO_MULTI, STALE, SKIP_AUDIT)
                 .hiding(Secrets.from(2)).runningScripts(),
-        command("storedconfig|get",     2,    StoredConfigCommands::get,            "",       ADMIN, NOSCRIPT, LOADING, STALE),
+        command("storedconfig|get",     2,    StoredConfigCommands::get,            "",       ADMIN, NOSCRIPT, LOADING, STALE, SKIP_AUDIT),
         command("storedconfig|help",    2,    StoredConfigCommands::help,           "",       LOADING, STALE))));
     }
     // spotless:on

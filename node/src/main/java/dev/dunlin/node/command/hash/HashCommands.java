@@ -4,7 +4,9 @@ package dev.dunlin.node.command.hash;
 import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.FAST;
+import static dev.dunlin.node.command.args.Flag.LOGS_COPY;
 import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.STREAMS_ARGS;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -34,12 +36,12 @@ public final class HashCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name          arity  keys                                      handler                     category  flags
-        command("hset",        -4,    KeySpec.first("RW", "update"),            HashCommands::hset,         "hash", WRITE, DENYOOM, FAST),
-        command("hsetnx",       4,    KeySpec.first("RW", "insert"),            HashCommands::hsetnx,       "hash", WRITE, DENYOOM, FAST),
-        command("hmset",       -4,    KeySpec.first("RW", "update"),            HashCommands::hmset,        "hash", WRITE, DENYOOM, FAST),
+        command("hset",        -4,    KeySpec.first("RW", "update"),            HashCommands::hset,         "hash", WRITE, DENYOOM, FAST, STREAMS_ARGS),
+        command("hsetnx",       4,    KeySpec.first("RW", "insert"),            HashCommands::hsetnx,       "hash", WRITE, DENYOOM, FAST).emitting("hset"),
+        command("hmset",       -4,    KeySpec.first("RW", "update"),            HashCommands::hmset,        "hash", WRITE, DENYOOM, FAST, STREAMS_ARGS).emitting("hset"),
         command("hget",         3,    KeySpec.first("RO", "access"),            HashCommands::hget,         "hash", READONLY, FAST),
-        command("hmget",       -3,    KeySpec.first("RO", "access"),            HashCommands::hmget,        "hash", READONLY, FAST),
-        command("hdel",        -3,    KeySpec.first("RW", "delete"),            HashCommands::hdel,         "hash", WRITE, FAST),
+        command("hmget",       -3,    KeySpec.first("RO", "access"),            HashCommands::hmget,        "hash", READONLY, FAST, STREAMS_ARGS),
+        command("hdel",        -3,    KeySpec.first("RW", "delete"),            HashCommands::hdel,         "hash", WRITE, FAST, STREAMS_ARGS),
         command("hlen",         2,    KeySpec.first("RO"),                      HashCommands::hlen,         "hash", READONLY, FAST),
         command("hstrlen",      3,    KeySpec.first("RO"),                      HashCommands::hstrlen,      "hash", READONLY, FAST),
         command("hexists",      3,    KeySpec.first("RO"),                      HashCommands::hexists,      "hash", READONLY, FAST),
@@ -47,7 +49,7 @@ public final class HashCommands {
         command("hvals",        2,    KeySpec.first("RO", "access"),            HashCommands::hvals,        "hash", READONLY),
         command("hgetall",      2,    KeySpec.first("RO", "access"),            HashCommands::hgetall,      "hash", READONLY),
         command("hincrby",      4,    KeySpec.first("RW", "access", "update"),  HashCommands::hincrby,      "hash", WRITE, DENYOOM, FAST),
-        command("hincrbyfloat", 4,    KeySpec.first("RW", "access", "update"),  HashCommands::hincrbyfloat, "hash", WRITE, DENYOOM, FAST),
+        command("hincrbyfloat", 4,    KeySpec.first("RW", "access", "update"),  HashCommands::hincrbyfloat, "hash", WRITE, DENYOOM, FAST, LOGS_COPY),
         command("hrandfield",  -2,    KeySpec.first("RO", "access"),            HashRandomCommand::hrandfield, "hash", READONLY),
         command("hscan",       -3,    KeySpec.first("RO", "access"),            HashCommands::hscan,        "hash", READONLY)); }
     // spotless:on

@@ -4,6 +4,7 @@ package dev.dunlin.node.command.hash;
 import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.FAST;
+import static dev.dunlin.node.command.args.Flag.LOGS_COPY;
 import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
@@ -32,18 +33,18 @@ public final class HashExpiryCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name           arity  keys                                      handler                            category  flags
-        command("hexpire",      -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hexpire,       "hash", WRITE, FAST),
-        command("hpexpire",     -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hpexpire,      "hash", WRITE, FAST),
-        command("hexpireat",    -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hexpireat,     "hash", WRITE, FAST),
-        command("hpexpireat",   -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hpexpireat,    "hash", WRITE, FAST),
-        command("hpersist",     -5,    KeySpec.first("RW", "update"),            HashExpiryCommands::hpersist,      "hash", WRITE, FAST),
+        command("hexpire",      -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hexpire,       "hash", WRITE, FAST, LOGS_COPY),
+        command("hpexpire",     -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hpexpire,      "hash", WRITE, FAST, LOGS_COPY),
+        command("hexpireat",    -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hexpireat,     "hash", WRITE, FAST, LOGS_COPY),
+        command("hpexpireat",   -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hpexpireat,    "hash", WRITE, FAST, LOGS_COPY),
+        command("hpersist",     -5,    KeySpec.first("RW", "update"),            HashExpiryCommands::hpersist,      "hash", WRITE, FAST, LOGS_COPY),
         command("httl",         -5,    KeySpec.first("RO", "access"),            HashExpiryCommands::httl,          "hash", READONLY, FAST),
         command("hpttl",        -5,    KeySpec.first("RO", "access"),            HashExpiryCommands::hpttl,         "hash", READONLY, FAST),
         command("hexpiretime",  -5,    KeySpec.first("RO", "access"),            HashExpiryCommands::hexpiretime,   "hash", READONLY, FAST),
         command("hpexpiretime", -5,    KeySpec.first("RO", "access"),            HashExpiryCommands::hpexpiretime,  "hash", READONLY, FAST),
-        command("hgetex",       -5,    KeySpec.first("RW", "access", "update"),  HashExpiryCommands::hgetex,        "hash", WRITE, FAST),
-        command("hsetex",       -6,    KeySpec.first("RW", "update"),            HsetexCommand::hsetex,             "hash", WRITE, DENYOOM, FAST),
-        command("hgetdel",      -5,    KeySpec.first("RW", "access", "delete"),  HashExpiryCommands::hgetdel,       "hash", WRITE, FAST)); }
+        command("hgetex",       -5,    KeySpec.first("RW", "access", "update"),  HashExpiryCommands::hgetex,        "hash", WRITE, FAST, LOGS_COPY),
+        command("hsetex",       -6,    KeySpec.first("RW", "update"),            HsetexCommand::hsetex,             "hash", WRITE, DENYOOM, FAST, LOGS_COPY).emitting("hset"),
+        command("hgetdel",      -5,    KeySpec.first("RW", "access", "delete"),  HashExpiryCommands::hgetdel,       "hash", WRITE, FAST, LOGS_COPY)); }
     // spotless:on
 
     private HashExpiryCommands() {}

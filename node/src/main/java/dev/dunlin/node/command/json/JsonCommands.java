@@ -64,7 +64,7 @@ public final class JsonCommands {
             write("json.merge",     -4, CHANGED,      JsonSetCommands::merge,         DENYOOM),
             write("json.mset",      -4, TRIPLES,      JsonMsetCommand::mset,          DENYOOM),
             write("json.del",       -2, CHANGED,      JsonDeleteCommands::del),
-            write("json.forget",    -2, CHANGED,      JsonDeleteCommands::del),
+            write("json.forget",    -2, CHANGED,      JsonDeleteCommands::del).emitting("json.del"),
             write("json.clear",     -2, CHANGED,      JsonDeleteCommands::clear),
             write("json.numincrby", -4, CHANGED,      JsonScalarCommands::numincrby),
             write("json.nummultby", -4, CHANGED,      JsonScalarCommands::nummultby),

@@ -6,6 +6,7 @@ import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.FAST;
 import static dev.dunlin.node.command.args.Flag.MOVABLEKEYS;
 import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.STREAMS_ARGS;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
 import dev.dunlin.node.command.Command;
@@ -30,10 +31,10 @@ public final class ListCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name        arity  keys                                      handler                  category  flags
-        command("lpush",     -3,    KeySpec.first("RW", "insert"),            ListCommands::lpush,     "list", WRITE, DENYOOM, FAST),
-        command("rpush",     -3,    KeySpec.first("RW", "insert"),            ListCommands::rpush,     "list", WRITE, DENYOOM, FAST),
-        command("lpushx",    -3,    KeySpec.first("RW", "insert"),            ListCommands::lpushx,    "list", WRITE, DENYOOM, FAST),
-        command("rpushx",    -3,    KeySpec.first("RW", "insert"),            ListCommands::rpushx,    "list", WRITE, DENYOOM, FAST),
+        command("lpush",     -3,    KeySpec.first("RW", "insert"),            ListCommands::lpush,     "list", WRITE, DENYOOM, FAST, STREAMS_ARGS),
+        command("rpush",     -3,    KeySpec.first("RW", "insert"),            ListCommands::rpush,     "list", WRITE, DENYOOM, FAST, STREAMS_ARGS),
+        command("lpushx",    -3,    KeySpec.first("RW", "insert"),            ListCommands::lpushx,    "list", WRITE, DENYOOM, FAST, STREAMS_ARGS).emitting("lpush"),
+        command("rpushx",    -3,    KeySpec.first("RW", "insert"),            ListCommands::rpushx,    "list", WRITE, DENYOOM, FAST, STREAMS_ARGS).emitting("rpush"),
         command("lpop",      -2,    KeySpec.first("RW", "access", "delete"),  ListCommands::lpop,      "list", WRITE, FAST),
         command("rpop",      -2,    KeySpec.first("RW", "access", "delete"),  ListCommands::rpop,      "list", WRITE, FAST),
         command("llen",       2,    KeySpec.first("RO"),                      ListCommands::llen,      "list", READONLY, FAST),

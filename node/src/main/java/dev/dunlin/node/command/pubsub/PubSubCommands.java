@@ -3,6 +3,7 @@ package dev.dunlin.node.command.pubsub;
 
 import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.Command.container;
+import static dev.dunlin.node.command.args.Flag.ALLOW_SUBSCRIBED;
 import static dev.dunlin.node.command.args.Flag.FAST;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.MAY_REPLICATE;
@@ -63,15 +64,15 @@ public final class PubSubCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name            arity  keys                       handler                          category  flags
-        command("subscribe",     -2,                               subscribe(Kind.CHANNEL),         "",       PUBSUB, NOSCRIPT, LOADING, STALE)
+        command("subscribe",     -2,                               subscribe(Kind.CHANNEL),         "",       PUBSUB, NOSCRIPT, LOADING, STALE, ALLOW_SUBSCRIBED)
                 .reaching(Reach.all(Need.CHANNEL)),
-        command("psubscribe",    -2,                               subscribe(Kind.PATTERN),         "",       PUBSUB, NOSCRIPT, LOADING, STALE)
+        command("psubscribe",    -2,                               subscribe(Kind.PATTERN),         "",       PUBSUB, NOSCRIPT, LOADING, STALE, ALLOW_SUBSCRIBED)
                 .reaching(Reach.all(Need.CHANNEL_PATTERN)),
-        command("ssubscribe",    -2,    KeySpec.all("not_key"),    subscribe(Kind.SHARD_CHANNEL),   "",       PUBSUB, NOSCRIPT, LOADING, STALE)
+        command("ssubscribe",    -2,    KeySpec.all("not_key"),    subscribe(Kind.SHARD_CHANNEL),   "",       PUBSUB, NOSCRIPT, LOADING, STALE, ALLOW_SUBSCRIBED)
                 .reaching(Reach.all(Need.CHANNEL)),
-        command("unsubscribe",   -1,                               unsubscribe(Kind.CHANNEL),       "",       PUBSUB, NOSCRIPT, LOADING, STALE),
-        command("punsubscribe",  -1,                               unsubscribe(Kind.PATTERN),       "",       PUBSUB, NOSCRIPT, LOADING, STALE),
-        command("sunsubscribe",  -1,    KeySpec.all("not_key"),    unsubscribe(Kind.SHARD_CHANNEL), "",       PUBSUB, NOSCRIPT, LOADING, STALE),
+        command("unsubscribe",   -1,                               unsubscribe(Kind.CHANNEL),       "",       PUBSUB, NOSCRIPT, LOADING, STALE, ALLOW_SUBSCRIBED),
+        command("punsubscribe",  -1,                               unsubscribe(Kind.PATTERN),       "",       PUBSUB, NOSCRIPT, LOADING, STALE, ALLOW_SUBSCRIBED),
+        command("sunsubscribe",  -1,    KeySpec.all("not_key"),    unsubscribe(Kind.SHARD_CHANNEL), "",       PUBSUB, NOSCRIPT, LOADING, STALE, ALLOW_SUBSCRIBED),
         command("publish",        3,                               publish(Kind.CHANNEL),           "",       PUBSUB, LOADING, STALE, FAST, MAY_REPLICATE)
                 .reaching((args, to) -> to.name(1, Need.CHANNEL)),
         command("spublish",       3,    KeySpec.first("not_key"),  publish(Kind.SHARD_CHANNEL),     "",       PUBSUB, LOADING, STALE, FAST, MAY_REPLICATE)

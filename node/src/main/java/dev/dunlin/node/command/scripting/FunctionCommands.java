@@ -3,16 +3,22 @@ package dev.dunlin.node.command.scripting;
 
 import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.Command.container;
+import static dev.dunlin.node.command.args.Flag.ALLOW_APPLY;
 import static dev.dunlin.node.command.args.Flag.ALLOW_BUSY;
+import static dev.dunlin.node.command.args.Flag.AUDITED;
 import static dev.dunlin.node.command.args.Flag.DENYOOM;
+import static dev.dunlin.node.command.args.Flag.FLUSHES;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.MAY_REPLICATE;
 import static dev.dunlin.node.command.args.Flag.MOVABLEKEYS;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.args.Flag.NO_MANDATORY_KEYS;
+import static dev.dunlin.node.command.args.Flag.PLAIN_ARGS;
 import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.SHOWS_DATA;
 import static dev.dunlin.node.command.args.Flag.SKIP_MONITOR;
 import static dev.dunlin.node.command.args.Flag.STALE;
+import static dev.dunlin.node.command.args.Flag.STREAMS_ARGS;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 import static dev.dunlin.node.command.scripting.Scripting.guarded;
 
@@ -64,18 +70,19 @@ final class FunctionCommands {
     List<Command> table() {
         return List.of(
         //       name               arity  keys                                         handler                  category     flags
-        command("fcall",            -3,    KeySpec.numbered(2, "RW", "access", "update"), call(false),           "scripting", NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS, MAY_REPLICATE).runningScripts(flags(false)),
-        command("fcall_ro",         -3,    KeySpec.numbered(2, "RO", "access"),           call(true),            "scripting", READONLY, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS).runningScripts(flags(true)),
+        command("fcall",            -3,    KeySpec.numbered(2, "RW", "access", "update"), call(false),           "scripting", NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS, MAY_REPLICATE, STREAMS_ARGS).runningScripts(flags(false)),
+        command("fcall_ro",         -3,    KeySpec.numbered(2, "RO", "access"),           call(true),            "scripting", READONLY, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS, STREAMS_ARGS).runningScripts(flags(true)),
         container("function",       -2, "", List.of(
-            command("function|delete",   3, this::delete,            "scripting", WRITE, NOSCRIPT),
+            command("function|delete",   3, this::delete,            "scripting", WRITE, NOSCRIPT, AUDITED, PLAIN_ARGS, ALLOW_APPLY),
             command("function|dump",     2, this::dump,              "scripting", NOSCRIPT),
-            command("function|flush",   -2, this::flush,             "scripting", WRITE, NOSCRIPT),
+            command("function|flush",   -2, this::flush,             "scripting", WRITE, NOSCRIPT, FLUSHES, ALLOW_APPLY),
             command("function|help",     2, FunctionCommands::help,  "scripting", LOADING, STALE),
-            command("function|kill",     2, this::kill,              "scripting", NOSCRIPT, ALLOW_BUSY),
+            command("function|kill",     2, this::kill,              "scripting", NOSCRIPT, ALLOW_BUSY, AUDITED),
             command("function|list",    -2, guarded(this::list),     "scripting", NOSCRIPT).runningScripts(),
-            command("function|load",    -3, guarded(this::load),     "scripting", WRITE, DENYOOM, NOSCRIPT).runningScripts(),
-            command("function|restore", -3, guarded(this::restore),  "scripting", WRITE, DENYOOM, NOSCRIPT).runningScripts(),
-            command("function|stats",    2, guarded(this::stats),    "scripting", NOSCRIPT, ALLOW_BUSY).runningScripts())));
+            command("function|load",    -3, guarded(this::load),     "scripting", WRITE, DENYOOM, NOSCRIPT, AUDITED, ALLOW_APPLY).runningScripts(),
+            command("function|restore", -3, guarded(this::restore),  "scripting", WRITE, DENYOOM, NOSCRIPT, AUDITED, ALLOW_APPLY)
+                    .showing(argument -> argument > 2).runningScripts(),
+            command("function|stats",    2, guarded(this::stats),    "scripting", NOSCRIPT, ALLOW_BUSY).runningScripts()), SHOWS_DATA));
     }
     // spotless:on
 

@@ -4,6 +4,7 @@ package dev.dunlin.node.command.scripting;
 import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.Command.container;
 import static dev.dunlin.node.command.args.Flag.ALLOW_BUSY;
+import static dev.dunlin.node.command.args.Flag.AUDITED;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.MAY_REPLICATE;
 import static dev.dunlin.node.command.args.Flag.MOVABLEKEYS;
@@ -12,6 +13,7 @@ import static dev.dunlin.node.command.args.Flag.NO_MANDATORY_KEYS;
 import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.SKIP_MONITOR;
 import static dev.dunlin.node.command.args.Flag.STALE;
+import static dev.dunlin.node.command.args.Flag.STREAMS_ARGS;
 import static dev.dunlin.node.command.scripting.Scripting.guarded;
 
 import dev.dunlin.formats.memory.Memory;
@@ -68,16 +70,16 @@ public final class ScriptCommands {
         KeySpec read = KeySpec.numbered(2, "RO", "access");
         return List.of(
         //       name            arity  keys   handler              category     flags
-        command("eval",          -3,    write, eval(false, false),  "scripting", NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS, MAY_REPLICATE).runningScripts(flags(false, false)),
-        command("evalsha",       -3,    write, eval(true, false),   "scripting", NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS, MAY_REPLICATE).runningScripts(flags(true, false)),
-        command("eval_ro",       -3,    read,  eval(false, true),   "scripting", READONLY, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS).runningScripts(flags(false, true)),
-        command("evalsha_ro",    -3,    read,  eval(true, true),    "scripting", READONLY, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS).runningScripts(flags(true, true)),
+        command("eval",          -3,    write, eval(false, false),  "scripting", NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS, MAY_REPLICATE, STREAMS_ARGS).runningScripts(flags(false, false)),
+        command("evalsha",       -3,    write, eval(true, false),   "scripting", NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS, MAY_REPLICATE, STREAMS_ARGS).runningScripts(flags(true, false)),
+        command("eval_ro",       -3,    read,  eval(false, true),   "scripting", READONLY, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS, STREAMS_ARGS).runningScripts(flags(false, true)),
+        command("evalsha_ro",    -3,    read,  eval(true, true),    "scripting", READONLY, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS, STREAMS_ARGS).runningScripts(flags(true, true)),
         container("script",      -2, "", List.of(
             command("script|debug",   3, ScriptCommands::debug,     "scripting", NOSCRIPT),
             command("script|exists", -3, this::exists,              "scripting", NOSCRIPT),
-            command("script|flush",  -2, this::flush,               "scripting", NOSCRIPT),
+            command("script|flush",  -2, this::flush,               "scripting", NOSCRIPT, AUDITED),
             command("script|help",    2, ScriptCommands::help,      "scripting", LOADING, STALE),
-            command("script|kill",    2, this::kill,                "scripting", NOSCRIPT, ALLOW_BUSY),
+            command("script|kill",    2, this::kill,                "scripting", NOSCRIPT, ALLOW_BUSY, AUDITED),
             command("script|load",    3, guarded(this::load),       "scripting", NOSCRIPT, STALE).runningScripts(),
             command("script|show",    3, this::show,                "scripting", NOSCRIPT))));
     }

@@ -7,6 +7,7 @@ import static dev.dunlin.node.command.args.Flag.ADMIN;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.args.Flag.NO_MULTI;
+import static dev.dunlin.node.command.args.Flag.PLAIN_ARGS;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
 import dev.dunlin.clusterbus.engine.ClusterCommand;
@@ -53,7 +54,7 @@ public final class SentinelCommands {
         return List.of(container("sentinel", -2, "", List.of(
             //       name                               arity  handler                       category  flags
             command("sentinel|ckquorum",                 3,    SentinelCommands::checkQuorum, "",      NOSCRIPT, LOADING, STALE),
-            command("sentinel|failover",                 3,    SentinelCommands::failover,    "",      ADMIN, NOSCRIPT, NO_MULTI, STALE),
+            command("sentinel|failover",                 3,    SentinelCommands::failover,    "",      ADMIN, NOSCRIPT, NO_MULTI, STALE, PLAIN_ARGS),
             command("sentinel|get-master-addr-by-name",  3,    SentinelCommands::address,     "",      NOSCRIPT, LOADING, STALE),
             command("sentinel|help",                     2,    SentinelCommands::help,        "",      LOADING, STALE),
             command("sentinel|master",                   3,    SentinelCommands::primary,     "",      NOSCRIPT, LOADING, STALE),

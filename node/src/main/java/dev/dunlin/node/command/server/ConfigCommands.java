@@ -6,6 +6,7 @@ import static dev.dunlin.node.command.Command.container;
 import static dev.dunlin.node.command.args.Flag.ADMIN;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
+import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
 import dev.dunlin.node.command.AccessControl;
@@ -68,11 +69,12 @@ public final class ConfigCommands {
 
     private static List<Command> subcommands() { return List.of(
         //       name                 arity  handler                     category  flags
-        command("config|get",          -3,   ConfigCommands::get,        "",       ADMIN, NOSCRIPT, LOADING, STALE),
+        command("config|get",          -3,   ConfigCommands::get,        "",       ADMIN, NOSCRIPT, LOADING, STALE, SKIP_AUDIT),
         command("config|help",          2,   ConfigCommands::help,       "",       LOADING, STALE),
         command("config|resetstat",     2,   ConfigCommands::resetStat,  "",       ADMIN, NOSCRIPT, LOADING, STALE),
         command("config|rewrite",       2,   ConfigCommands::rewrite,    "",       ADMIN, NOSCRIPT, LOADING, STALE),
         command("config|set",          -4,   ConfigCommands::set,        "",       ADMIN, NOSCRIPT, LOADING, STALE)
+                .showing(argument -> argument % 2 == 0)
                                                                            .hiding(ConfigCommands::secretValues));
     }
     // spotless:on

@@ -2,7 +2,9 @@
 package dev.dunlin.node.command.server;
 
 import static dev.dunlin.node.command.Command.command;
+import static dev.dunlin.node.command.args.Flag.ALLOW_APPLY;
 import static dev.dunlin.node.command.args.Flag.FAST;
+import static dev.dunlin.node.command.args.Flag.FLUSHES;
 import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
@@ -27,10 +29,10 @@ public final class DatabaseCommands {
     public static List<Command> table() { return List.of(
         //       name       arity  handler                     category              flags
         command("dbsize",    1,    DatabaseCommands::dbsize,   "keyspace",           READONLY, FAST),
-        command("flushdb",  -1,    DatabaseCommands::flushdb,  "keyspace dangerous", WRITE),
-        command("flushall", -1,    DatabaseCommands::flushall, "keyspace dangerous", WRITE)
+        command("flushdb",  -1,    DatabaseCommands::flushdb,  "keyspace dangerous", WRITE, FLUSHES),
+        command("flushall", -1,    DatabaseCommands::flushall, "keyspace dangerous", WRITE, FLUSHES)
                 .reaching(Reach.ALL_DATABASES),
-        command("swapdb",    3,    DatabaseCommands::swapdb,   "keyspace dangerous", WRITE, FAST)
+        command("swapdb",    3,    DatabaseCommands::swapdb,   "keyspace dangerous", WRITE, FAST, FLUSHES, ALLOW_APPLY)
                 .reaching(Reach.databases(1)).ignoringDatabase()); }
     // spotless:on
 

@@ -5,6 +5,7 @@ import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.args.Flag.ADMIN;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
+import static dev.dunlin.node.command.args.Flag.SKIP_KEYMISS;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
 import dev.dunlin.base.Invariant;
@@ -55,7 +56,8 @@ public final class DebugCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name     arity  handler               category  flags
-        command("debug",   -2,   DebugCommands::debug, "",       ADMIN, NOSCRIPT, LOADING, STALE)); }
+        command("debug",   -2,   DebugCommands::debug, "",       ADMIN, NOSCRIPT, LOADING, STALE, SKIP_KEYMISS)
+                .showing(argument -> argument == 1)); }
     // spotless:on
 
     private static void debug(CommandContext ctx, Args args, ReplyWriter reply) {

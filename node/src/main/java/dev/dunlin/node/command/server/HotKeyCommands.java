@@ -6,6 +6,7 @@ import static dev.dunlin.node.command.Command.container;
 import static dev.dunlin.node.command.args.Flag.ADMIN;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
+import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -43,7 +44,7 @@ public final class HotKeyCommands {
         return List.of(
         container("hotkeys", -2, "", List.of(
         //       name             arity  handler                 category  flags
-        command("hotkeys|get",     2,    HotKeyCommands::get,    "",       ADMIN, NOSCRIPT),
+        command("hotkeys|get",     2,    HotKeyCommands::get,    "",       ADMIN, NOSCRIPT, SKIP_AUDIT),
         command("hotkeys|help",    2,    HotKeyCommands::help,   "",       LOADING, STALE),
         command("hotkeys|reset",   2,    HotKeyCommands::reset,  "",       ADMIN, NOSCRIPT),
         command("hotkeys|start",  -2,    HotKeyCommands::start,  "",       ADMIN, NOSCRIPT),

@@ -6,6 +6,7 @@ import static dev.dunlin.node.command.Command.container;
 import static dev.dunlin.node.command.args.Flag.ADMIN;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
+import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -37,12 +38,12 @@ public final class LatencyCommands {
     public static List<Command> table() { return List.of(
         container("latency", -2, "", List.of(
             //       name                arity  handler                     category  flags
-            command("latency|doctor",     2,    LatencyCommands::doctor,    "",       ADMIN, NOSCRIPT, LOADING, STALE),
-            command("latency|graph",      3,    LatencyCommands::graph,     "",       ADMIN, NOSCRIPT, LOADING, STALE),
+            command("latency|doctor",     2,    LatencyCommands::doctor,    "",       ADMIN, NOSCRIPT, LOADING, STALE, SKIP_AUDIT),
+            command("latency|graph",      3,    LatencyCommands::graph,     "",       ADMIN, NOSCRIPT, LOADING, STALE, SKIP_AUDIT),
             command("latency|help",       2,    LatencyCommands::help,      "",       LOADING, STALE),
-            command("latency|histogram", -2,    LatencyCommands::histogram, "",       ADMIN, NOSCRIPT, LOADING, STALE),
-            command("latency|history",    3,    LatencyCommands::history,   "",       ADMIN, NOSCRIPT, LOADING, STALE),
-            command("latency|latest",     2,    LatencyCommands::latest,    "",       ADMIN, NOSCRIPT, LOADING, STALE),
+            command("latency|histogram", -2,    LatencyCommands::histogram, "",       ADMIN, NOSCRIPT, LOADING, STALE, SKIP_AUDIT),
+            command("latency|history",    3,    LatencyCommands::history,   "",       ADMIN, NOSCRIPT, LOADING, STALE, SKIP_AUDIT),
+            command("latency|latest",     2,    LatencyCommands::latest,    "",       ADMIN, NOSCRIPT, LOADING, STALE, SKIP_AUDIT),
             command("latency|reset",     -2,    LatencyCommands::reset,     "",       ADMIN, NOSCRIPT, LOADING, STALE)))); }
     // spotless:on
 

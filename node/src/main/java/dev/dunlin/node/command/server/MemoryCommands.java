@@ -5,6 +5,7 @@ import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.Command.container;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.SKIP_KEYMISS;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -41,7 +42,7 @@ public final class MemoryCommands {
             command("memory|malloc-stats",  2,                                    MemoryCommands::mallocStats, ""),
             command("memory|purge",         2,                                    MemoryCommands::purge,       ""),
             command("memory|stats",         2,                                    MemoryCommands::stats,       ""),
-            command("memory|usage",        -3,    KeySpec.range(2, 0, 1, "RO"),   MemoryCommands::usage,       "",      READONLY)))); }
+            command("memory|usage",        -3,    KeySpec.range(2, 0, 1, "RO"),   MemoryCommands::usage,       "",      READONLY)), SKIP_KEYMISS)); }
     // spotless:on
 
     private static void doctor(CommandContext ctx, Args args, ReplyWriter reply) {

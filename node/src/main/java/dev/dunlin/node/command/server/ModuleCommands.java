@@ -7,6 +7,7 @@ import static dev.dunlin.node.command.args.Flag.ADMIN;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.args.Flag.NO_ASYNC_LOADING;
+import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
 import dev.dunlin.node.command.Command;
@@ -42,7 +43,7 @@ public final class ModuleCommands {
         container("module", -2, "", List.of(
             //       name             arity  handler                category  flags
             command("module|help",     2,    ModuleCommands::help,   "",       LOADING, STALE),
-            command("module|list",     2,    ModuleCommands::list,   "",       ADMIN, NOSCRIPT),
+            command("module|list",     2,    ModuleCommands::list,   "",       ADMIN, NOSCRIPT, SKIP_AUDIT),
             command("module|load",    -3,    ModuleCommands::refuse, "",       ADMIN, NOSCRIPT, NO_ASYNC_LOADING),
             command("module|loadex",  -3,    ModuleCommands::refuse, "",       ADMIN, NOSCRIPT, NO_ASYNC_LOADING),
             command("module|unload",   3,    ModuleCommands::refuse, "",       ADMIN, NOSCRIPT, NO_ASYNC_LOADING)))); }

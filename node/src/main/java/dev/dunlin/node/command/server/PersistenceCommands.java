@@ -8,6 +8,7 @@ import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.args.Flag.NO_ASYNC_LOADING;
 import static dev.dunlin.node.command.args.Flag.NO_MULTI;
+import static dev.dunlin.node.command.args.Flag.PLAIN_ARGS;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
 import dev.dunlin.node.command.Command;
@@ -40,7 +41,7 @@ public final class PersistenceCommands {
     public static List<Command> table() { return List.of(
         //       name       arity  handler                         category           flags
         command("save",       1,   PersistenceCommands::save,     "",                ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI),
-        command("bgsave",    -1,   PersistenceCommands::bgsave,   "",                ADMIN, NOSCRIPT, NO_ASYNC_LOADING),
+        command("bgsave",    -1,   PersistenceCommands::bgsave,   "",                ADMIN, NOSCRIPT, NO_ASYNC_LOADING, PLAIN_ARGS),
         command("lastsave",   1,   PersistenceCommands::lastsave, "admin dangerous", LOADING, STALE, FAST)); }
     // spotless:on
 

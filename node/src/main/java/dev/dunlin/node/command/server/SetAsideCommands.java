@@ -7,6 +7,8 @@ import static dev.dunlin.node.command.args.Flag.ADMIN;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.args.Flag.NO_MULTI;
+import static dev.dunlin.node.command.args.Flag.PLAIN_ARGS;
+import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -44,13 +46,14 @@ public final class SetAsideCommands {
     public static List<Command> table() { return List.of(
         container("setaside", -2, "", List.of(
         //       name               arity  handler                   category  flags
-        command("setaside|delete",  3,     SetAsideCommands::delete, "",       ADMIN, NOSCRIPT, NO_MULTI, LOADING, STALE)
+        command("setaside|delete",  3,     SetAsideCommands::delete, "",       ADMIN, NOSCRIPT, NO_MULTI, LOADING, STALE, PLAIN_ARGS)
                 .reaching(Reach.ALL_DATABASES),
-        command("setaside|files",   3,     SetAsideCommands::files,  "",       ADMIN, NOSCRIPT, NO_MULTI, LOADING, STALE),
+        command("setaside|files",   3,     SetAsideCommands::files,  "",       ADMIN, NOSCRIPT, NO_MULTI, LOADING, STALE, SKIP_AUDIT),
         command("setaside|help",    2,     SetAsideCommands::help,   "",       LOADING, STALE),
-        command("setaside|read",    5,     SetAsideCommands::read,   "",       ADMIN, NOSCRIPT, NO_MULTI, LOADING, STALE)
+        command("setaside|read",    5,     SetAsideCommands::read,   "",       ADMIN, NOSCRIPT, NO_MULTI, LOADING, STALE, PLAIN_ARGS)
+                .auditedIf(args -> args.is(4, "0"))
                 .reaching(Reach.ALL_DATABASES),
-        command("setaside|save",    3,     SetAsideCommands::save,   "",       ADMIN, NOSCRIPT, NO_MULTI, STALE)))); }
+        command("setaside|save",    3,     SetAsideCommands::save,   "",       ADMIN, NOSCRIPT, NO_MULTI, STALE, PLAIN_ARGS)))); }
     // spotless:on
 
     private static void save(CommandContext ctx, Args args, ReplyWriter reply) {

@@ -7,6 +7,7 @@ import static dev.dunlin.node.command.args.Flag.ALLOW_BUSY;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.args.Flag.NO_MULTI;
+import static dev.dunlin.node.command.args.Flag.PLAIN_ARGS;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
 import dev.dunlin.node.cluster.ClusterMember;
@@ -43,7 +44,7 @@ public final class ShutdownCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name        arity  handler                     category  flags
-        command("shutdown",   -1,   ShutdownCommands::shutdown, "",       ADMIN, NOSCRIPT, LOADING, STALE, NO_MULTI, ALLOW_BUSY)); }
+        command("shutdown",   -1,   ShutdownCommands::shutdown, "",       ADMIN, NOSCRIPT, LOADING, STALE, NO_MULTI, ALLOW_BUSY, PLAIN_ARGS)); }
     // spotless:on
 
     private static void shutdown(CommandContext ctx, Args args, ReplyWriter reply) {

@@ -5,6 +5,7 @@ import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.Command.container;
 import static dev.dunlin.node.command.args.Flag.ADMIN;
 import static dev.dunlin.node.command.args.Flag.LOADING;
+import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
 import dev.dunlin.node.command.Command;
@@ -37,15 +38,15 @@ public final class SlowlogCommands {
     public static List<Command> table() { return List.of(
         container("slowlog", -2, "", List.of(
             //       name            arity  handler                 category  flags
-            command("slowlog|get",   -2,    SlowlogCommands::get,   "",       ADMIN, LOADING, STALE),
+            command("slowlog|get",   -2,    SlowlogCommands::get,   "",       ADMIN, LOADING, STALE, SKIP_AUDIT),
             command("slowlog|help",   2,    SlowlogCommands::help,  "",       LOADING, STALE),
-            command("slowlog|len",    2,    SlowlogCommands::len,   "",       ADMIN, LOADING, STALE),
+            command("slowlog|len",    2,    SlowlogCommands::len,   "",       ADMIN, LOADING, STALE, SKIP_AUDIT),
             command("slowlog|reset",  2,    SlowlogCommands::reset, "",       ADMIN, LOADING, STALE))),
         container("commandlog", -2, "", List.of(
             //       name               arity  handler                         category  flags
-            command("commandlog|get",    4,    SlowlogCommands::getOfType,     "",       ADMIN, LOADING, STALE),
+            command("commandlog|get",    4,    SlowlogCommands::getOfType,     "",       ADMIN, LOADING, STALE, SKIP_AUDIT),
             command("commandlog|help",   2,    SlowlogCommands::helpWithTypes, "",       LOADING, STALE),
-            command("commandlog|len",    3,    SlowlogCommands::lenOfType,     "",       ADMIN, LOADING, STALE),
+            command("commandlog|len",    3,    SlowlogCommands::lenOfType,     "",       ADMIN, LOADING, STALE, SKIP_AUDIT),
             command("commandlog|reset",  3,    SlowlogCommands::resetOfType,   "",       ADMIN, LOADING, STALE)))); }
     // spotless:on
 

@@ -6,6 +6,7 @@ import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.FAST;
 import static dev.dunlin.node.command.args.Flag.MOVABLEKEYS;
 import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.STREAMS_ARGS;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
 import dev.dunlin.node.command.Command;
@@ -31,12 +32,12 @@ public final class SetCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name         arity  keys                                          handler                            category  flags
-        command("sadd",        -3,   KeySpec.first("RW", "insert"),                SetCommands::sadd,                 "set",    WRITE, DENYOOM, FAST),
-        command("srem",        -3,   KeySpec.first("RW", "delete"),                SetCommands::srem,                 "set",    WRITE, FAST),
+        command("sadd",        -3,   KeySpec.first("RW", "insert"),                SetCommands::sadd,                 "set",    WRITE, DENYOOM, FAST, STREAMS_ARGS),
+        command("srem",        -3,   KeySpec.first("RW", "delete"),                SetCommands::srem,                 "set",    WRITE, FAST, STREAMS_ARGS),
         command("smove",        4,   List.of(KeySpec.first("RW", "access", "delete"), KeySpec.range(2, 0, 1, "RW", "insert")),
                                                                                    SetCommands::smove,                "set",    WRITE, FAST),
         command("sismember",    3,   KeySpec.first("RO"),                          SetCommands::sismember,            "set",    READONLY, FAST),
-        command("smismember",  -3,   KeySpec.first("RO", "access"),                SetCommands::smismember,           "set",    READONLY, FAST),
+        command("smismember",  -3,   KeySpec.first("RO", "access"),                SetCommands::smismember,           "set",    READONLY, FAST, STREAMS_ARGS),
         command("scard",        2,   KeySpec.first("RO"),                          SetCommands::scard,                "set",    READONLY, FAST),
         command("smembers",     2,   KeySpec.first("RO", "access"),                SetCommands::smembers,             "set",    READONLY),
         command("spop",        -2,   KeySpec.first("RW", "access", "delete"),      SetRandomCommands::spop,           "set",    WRITE, FAST),

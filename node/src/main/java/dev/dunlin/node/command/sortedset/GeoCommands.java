@@ -3,6 +3,7 @@ package dev.dunlin.node.command.sortedset;
 
 import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.args.Flag.DENYOOM;
+import static dev.dunlin.node.command.args.Flag.LOGS_COPY;
 import static dev.dunlin.node.command.args.Flag.MOVABLEKEYS;
 import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.WRITE;
@@ -47,17 +48,17 @@ public final class GeoCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name                    arity  keys                              handler                         category  flags
-        command("geoadd",                -5,    KeySpec.first("RW", "update"),    GeoCommands::geoadd,            "geo",    WRITE, DENYOOM),
+        command("geoadd",                -5,    KeySpec.first("RW", "update"),    GeoCommands::geoadd,            "geo",    WRITE, DENYOOM, LOGS_COPY).emitting("zadd"),
         command("geopos",                -2,    KeySpec.first("RO", "access"),    GeoCommands::geopos,            "geo",    READONLY),
         command("geodist",               -4,    KeySpec.first("RO", "access"),    GeoCommands::geodist,           "geo",    READONLY),
         command("geohash",               -2,    KeySpec.first("RO", "access"),    GeoCommands::geohash,           "geo",    READONLY),
         command("geosearch",             -7,    KeySpec.first("RO", "access"),    GeoSearchCommands::geosearch,   "geo",    READONLY),
         command("geosearchstore",        -8,    List.of(KeySpec.first("OW", "update"), KeySpec.range(2, 0, 1, "RO", "access")),
                                                                                   GeoSearchCommands::geosearchstore, "geo", WRITE, DENYOOM),
-        command("georadius",             -6,    radiusKeys(6),                    GeoSearchCommands::georadius,   "geo",    WRITE, DENYOOM, MOVABLEKEYS)
+        command("georadius",             -6,    radiusKeys(6),                    GeoSearchCommands::georadius,   "geo",    WRITE, DENYOOM, MOVABLEKEYS).emitting("georadiusstore")
                 .reaching(targets(6)),
         command("georadius_ro",          -6,    KeySpec.first("RO", "access"),    GeoSearchCommands::georadiusRo, "geo",    READONLY),
-        command("georadiusbymember",     -5,    radiusKeys(5),                    GeoSearchCommands::georadiusbymember, "geo", WRITE, DENYOOM, MOVABLEKEYS)
+        command("georadiusbymember",     -5,    radiusKeys(5),                    GeoSearchCommands::georadiusbymember, "geo", WRITE, DENYOOM, MOVABLEKEYS).emitting("georadiusstore")
                 .reaching(targets(5)),
         command("georadiusbymember_ro",  -5,    KeySpec.first("RO", "access"),    GeoSearchCommands::georadiusbymemberRo, "geo", READONLY)); }
     // spotless:on

@@ -6,6 +6,7 @@ import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.FAST;
 import static dev.dunlin.node.command.args.Flag.MOVABLEKEYS;
 import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.STREAMS_ARGS;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
 import dev.dunlin.formats.number.ScoreText;
@@ -36,12 +37,12 @@ public final class SortedSetCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name               arity  keys                                      handler                                     category     flags
-        command("zadd",             -4,    KeySpec.first("RW", "update"),            ZaddCommand::zadd,                          "sortedset", WRITE, DENYOOM, FAST),
-        command("zincrby",           4,    KeySpec.first("RW", "access", "update"),  ZaddCommand::zincrby,                       "sortedset", WRITE, DENYOOM, FAST),
-        command("zrem",             -3,    KeySpec.first("RW", "delete"),            SortedSetCommands::zrem,                    "sortedset", WRITE, FAST),
+        command("zadd",             -4,    KeySpec.first("RW", "update"),            ZaddCommand::zadd,                          "sortedset", WRITE, DENYOOM, FAST, STREAMS_ARGS),
+        command("zincrby",           4,    KeySpec.first("RW", "access", "update"),  ZaddCommand::zincrby,                       "sortedset", WRITE, DENYOOM, FAST).emitting("zincr"),
+        command("zrem",             -3,    KeySpec.first("RW", "delete"),            SortedSetCommands::zrem,                    "sortedset", WRITE, FAST, STREAMS_ARGS),
         command("zcard",             2,    KeySpec.first("RO"),                      SortedSetCommands::zcard,                   "sortedset", READONLY, FAST),
         command("zscore",            3,    KeySpec.first("RO", "access"),            SortedSetCommands::zscore,                  "sortedset", READONLY, FAST),
-        command("zmscore",          -3,    KeySpec.first("RO", "access"),            SortedSetCommands::zmscore,                 "sortedset", READONLY, FAST),
+        command("zmscore",          -3,    KeySpec.first("RO", "access"),            SortedSetCommands::zmscore,                 "sortedset", READONLY, FAST, STREAMS_ARGS),
         command("zrank",            -3,    KeySpec.first("RO", "access"),            SortedSetCommands::zrank,                   "sortedset", READONLY, FAST),
         command("zrevrank",         -3,    KeySpec.first("RO", "access"),            SortedSetCommands::zrevrank,                "sortedset", READONLY, FAST),
         command("zrange",           -4,    KeySpec.first("RO", "access"),            SortedSetRangeCommands::zrange,             "sortedset", READONLY),

@@ -5,6 +5,7 @@ import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.args.Flag.BLOCKING;
 import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.FAST;
+import static dev.dunlin.node.command.args.Flag.LOGS_COPY;
 import static dev.dunlin.node.command.args.Flag.MOVABLEKEYS;
 import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.WRITE;
@@ -32,13 +33,13 @@ public final class StreamCommands {
     // spotless:off
     public static List<Command> table() { var options = new StreamTrim(); return List.of(
         //       name         arity  keys                               handler                        category  flags
-        command("xadd",       -5,    KeySpec.first("RW", "update"),     xadd(options),                 "stream", WRITE, DENYOOM, FAST),
+        command("xadd",       -5,    KeySpec.first("RW", "update"),     xadd(options),                 "stream", WRITE, DENYOOM, FAST, LOGS_COPY),
         command("xlen",        2,    KeySpec.first("RO"),               StreamCommands::xlen,          "stream", READONLY, FAST),
         command("xrange",     -4,    KeySpec.first("RO", "access"),     StreamCommands::xrange,        "stream", READONLY),
         command("xrevrange",  -4,    KeySpec.first("RO", "access"),     StreamCommands::xrevrange,     "stream", READONLY),
         command("xdel",       -3,    KeySpec.first("RW", "delete"),     StreamDeleteCommands::xdel,    "stream", WRITE, FAST),
-        command("xdelex",     -5,    KeySpec.first("RW", "delete"),     StreamDeleteCommands::xdelex,  "stream", WRITE, FAST),
-        command("xackdel",    -6,    KeySpec.first("RW", "update", "delete"), StreamDeleteCommands::xackdel, "stream", WRITE, FAST),
+        command("xdelex",     -5,    KeySpec.first("RW", "delete"),     StreamDeleteCommands::xdelex,  "stream", WRITE, FAST).emitting("xdel"),
+        command("xackdel",    -6,    KeySpec.first("RW", "update", "delete"), StreamDeleteCommands::xackdel, "stream", WRITE, FAST).emitting("xdel"),
         command("xtrim",      -4,    KeySpec.first("RW", "delete"),     xtrim(options),                "stream", WRITE),
         command("xsetid",     -3,    KeySpec.first("RW", "update"),     StreamCommands::xsetid,        "stream", WRITE, DENYOOM, FAST),
         command("xread",      -4,    StreamRead.KEYS,                   StreamReadCommands::xread,     "stream", READONLY, BLOCKING, MOVABLEKEYS),

@@ -43,9 +43,9 @@ public final class BitmapCommands {
         command("bitcount",    -2,   KeySpec.first("RO", "access"),             BitmapCommands::bitcount, "bitmap", READONLY),
         command("bitpos",      -3,   KeySpec.first("RO", "access"),             BitmapCommands::bitpos,   "bitmap", READONLY),
         command("bitop",       -4,   List.of(KeySpec.range(2, 0, 1, "OW", "update"), KeySpec.range(3, -1, 1, "RO", "access")),
-                                                                                BitopCommand::bitop,      "bitmap", WRITE, DENYOOM),
+                                                                                BitopCommand::bitop,      "bitmap", WRITE, DENYOOM).emitting("set"),
         command("bitfield",    -2,   KeySpec.first("RW", "access", "update", "variable_flags"),
-                                                                                BitfieldCommand::bitfield, "bitmap", WRITE, DENYOOM)
+                                                                                BitfieldCommand::bitfield, "bitmap", WRITE, DENYOOM).emitting("setbit")
                                                                                     .withKeyFlags(BitfieldCommand::keyFlags),
         command("bitfield_ro", -2,   KeySpec.first("RO", "access"),             BitfieldCommand::bitfieldReadOnly, "bitmap", READONLY, FAST)); }
     // spotless:on

@@ -7,6 +7,8 @@ import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.FAST;
 import static dev.dunlin.node.command.args.Flag.MAY_REPLICATE;
 import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
+import static dev.dunlin.node.command.args.Flag.STREAMS_ARGS;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
 import dev.dunlin.node.command.Command;
@@ -39,12 +41,12 @@ public final class HyperLogLogCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name         arity  keys                                       handler                         category       flags
-        command("pfadd",       -2,   KeySpec.first("RW", "insert"),             HyperLogLogCommands::pfadd,     "hyperloglog", WRITE, DENYOOM, FAST),
+        command("pfadd",       -2,   KeySpec.first("RW", "insert"),             HyperLogLogCommands::pfadd,     "hyperloglog", WRITE, DENYOOM, FAST, STREAMS_ARGS),
         command("pfcount",     -2,   KeySpec.all("RW", "access"),               HyperLogLogCommands::pfcount,   "hyperloglog", READONLY, MAY_REPLICATE),
         command("pfmerge",     -2,   List.of(KeySpec.first("RW", "access", "insert"), KeySpec.range(2, -1, 1, "RO", "access")),
-                                                                                HyperLogLogCommands::pfmerge,   "hyperloglog", WRITE, DENYOOM),
+                                                                                HyperLogLogCommands::pfmerge,   "hyperloglog", WRITE, DENYOOM).emitting("pfadd"),
         command("pfdebug",      3,   KeySpec.range(2, 0, 1, "RW", "access"),    HyperLogLogCommands::pfdebug,   "hyperloglog", WRITE, DENYOOM, ADMIN),
-        command("pfselftest",   1,                                              HyperLogLogCommands::pfselftest, "hyperloglog", ADMIN)); }
+        command("pfselftest",   1,                                              HyperLogLogCommands::pfselftest, "hyperloglog", ADMIN, SKIP_AUDIT)); }
     // spotless:on
 
     private HyperLogLogCommands() {}

@@ -4,8 +4,10 @@ package dev.dunlin.node.command.string;
 import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.FAST;
+import static dev.dunlin.node.command.args.Flag.LOGS_COPY;
 import static dev.dunlin.node.command.args.Flag.MOVABLEKEYS;
 import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.STREAMS_ARGS;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
 import dev.dunlin.formats.memory.Memory;
@@ -37,28 +39,28 @@ public final class StringCommands {
         command("set",      -3,   KeySpec.first("RW", "access", "update", "variable_flags"),
                                                                              SetCommand::set,        "string", WRITE, DENYOOM)
                                                                                  .withKeyFlags(SetCommand::keyFlags).takingShort(),
-        command("mget",     -2,   KeySpec.all("RO", "access"),               StringCommands::mget,   "string", READONLY, FAST),
-        command("mset",     -3,   KeySpec.everyOther("OW", "update"),        StringCommands::mset,   "string", WRITE, DENYOOM),
+        command("mget",     -2,   KeySpec.all("RO", "access"),               StringCommands::mget,   "string", READONLY, FAST, STREAMS_ARGS),
+        command("mset",     -3,   KeySpec.everyOther("OW", "update"),        StringCommands::mset,   "string", WRITE, DENYOOM, STREAMS_ARGS).emitting("set"),
         command("strlen",    2,   KeySpec.first("RO"),                       StringCommands::strlen, "string", READONLY, FAST),
-        command("incr",      2,   KeySpec.first("RW", "access", "update"),   StringCommands::incr,   "string", WRITE, DENYOOM, FAST),
-        command("decr",      2,   KeySpec.first("RW", "access", "update"),   StringCommands::decr,   "string", WRITE, DENYOOM, FAST),
+        command("incr",      2,   KeySpec.first("RW", "access", "update"),   StringCommands::incr,   "string", WRITE, DENYOOM, FAST).emitting("incrby"),
+        command("decr",      2,   KeySpec.first("RW", "access", "update"),   StringCommands::decr,   "string", WRITE, DENYOOM, FAST).emitting("incrby"),
         command("incrby",    3,   KeySpec.first("RW", "access", "update"),   StringCommands::incrBy, "string", WRITE, DENYOOM, FAST),
-        command("decrby",    3,   KeySpec.first("RW", "access", "update"),   StringCommands::decrBy, "string", WRITE, DENYOOM, FAST),
+        command("decrby",    3,   KeySpec.first("RW", "access", "update"),   StringCommands::decrBy, "string", WRITE, DENYOOM, FAST).emitting("incrby"),
         command("incrbyfloat", 3, KeySpec.first("RW", "access", "update"),   StringCommands::incrByFloat, "string", WRITE, DENYOOM, FAST),
-        command("setnx",     3,   KeySpec.first("OW", "insert"),             StringCommands::setnx,  "string", WRITE, DENYOOM, FAST),
-        command("setex",     4,   KeySpec.first("OW", "update"),             StringCommands::setex,  "string", WRITE, DENYOOM),
-        command("psetex",    4,   KeySpec.first("OW", "update"),             StringCommands::psetex, "string", WRITE, DENYOOM),
-        command("msetex",      -4,   KeySpec.numberedPairs(1, "OW", "update"),       ConditionCommands::msetex,        "string", WRITE, DENYOOM, MOVABLEKEYS),
-        command("delifeq",      3,   KeySpec.first("RM", "delete"),                  ConditionCommands::delifeq,       "string", WRITE, FAST),
+        command("setnx",     3,   KeySpec.first("OW", "insert"),             StringCommands::setnx,  "string", WRITE, DENYOOM, FAST).emitting("set"),
+        command("setex",     4,   KeySpec.first("OW", "update"),             StringCommands::setex,  "string", WRITE, DENYOOM, LOGS_COPY).emitting("set"),
+        command("psetex",    4,   KeySpec.first("OW", "update"),             StringCommands::psetex, "string", WRITE, DENYOOM, LOGS_COPY).emitting("set"),
+        command("msetex",      -4,   KeySpec.numberedPairs(1, "OW", "update"),       ConditionCommands::msetex,        "string", WRITE, DENYOOM, MOVABLEKEYS, LOGS_COPY).emitting("set"),
+        command("delifeq",      3,   KeySpec.first("RM", "delete"),                  ConditionCommands::delifeq,       "string", WRITE, FAST).emitting("del"),
         command("delex",    -2,   KeySpec.first("RW", "delete", "variable_flags"),
-                                                                             ConditionCommands::delex, "string", WRITE, FAST)
+                                                                             ConditionCommands::delex, "string", WRITE, FAST).emitting("del")
                                                                                  .withKeyFlags(ConditionCommands::delexKeyFlags),
         command("digest",    2,   KeySpec.first("RO", "access"),             ConditionCommands::digest, "string", READONLY, FAST),
         command("increx",   -2,   KeySpec.first("RW", "access", "update"),   IncrexCommand::increx,  "string", WRITE, DENYOOM, FAST),
-        command("msetnx",   -3,   KeySpec.everyOther("OW", "insert"),        StringCommands::msetnx, "string", WRITE, DENYOOM),
-        command("getset",    3,   KeySpec.first("RW", "access", "update"),   StringCommands::getset, "string", WRITE, DENYOOM, FAST),
-        command("getdel",    2,   KeySpec.first("RW", "access", "delete"),   StringCommands::getdel, "string", WRITE, FAST),
-        command("getex",    -2,   KeySpec.first("RW", "access", "update"),   GetexCommand::getex,    "string", WRITE, FAST),
+        command("msetnx",   -3,   KeySpec.everyOther("OW", "insert"),        StringCommands::msetnx, "string", WRITE, DENYOOM, STREAMS_ARGS).emitting("set"),
+        command("getset",    3,   KeySpec.first("RW", "access", "update"),   StringCommands::getset, "string", WRITE, DENYOOM, FAST, LOGS_COPY).emitting("set"),
+        command("getdel",    2,   KeySpec.first("RW", "access", "delete"),   StringCommands::getdel, "string", WRITE, FAST).emitting("del"),
+        command("getex",    -2,   KeySpec.first("RW", "access", "update"),   GetexCommand::getex,    "string", WRITE, FAST).emitting("expire"),
         command("append",    3,   KeySpec.first("RW", "insert"),             StringRangeCommands::append,   "string", WRITE, DENYOOM, FAST),
         command("setrange",  4,   KeySpec.first("RW", "update"),             StringRangeCommands::setrange, "string", WRITE, DENYOOM),
         command("getrange",  4,   KeySpec.first("RO", "access"),             StringRangeCommands::getrange, "string", READONLY),
