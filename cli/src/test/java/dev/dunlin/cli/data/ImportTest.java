@@ -105,6 +105,24 @@ class ImportTest {
     }
 
     @Test
+    void givenALogThatClearsSlots_whenImported_thenOnlyTheirEarlierKeysAreGone()
+            throws IOException {
+        // The slots of a, b, c and d are 15495, 3300, 7365 and 11298.
+        Path file =
+                log(
+                        "MSET a 1 b 1 c 1 d 1",
+                        "CLUSTER FLUSHSLOT 15495",
+                        "STANDBY CLEAR 0-4000 -1",
+                        "STANDBY CLEAR 7365 0",
+                        "STANDBY CLEAR 11298 1",
+                        "SET {b}later 1");
+
+        target.clusterctl(0, "import", file);
+
+        assertThat(target.contents()).containsOnlyKeys("d", "{b}later");
+    }
+
+    @Test
     void givenAFileThatDiffersFromItsChecksum_whenImported_thenItIsRefused() throws IOException {
         Path file = log("SET a 1");
         Files.writeString(

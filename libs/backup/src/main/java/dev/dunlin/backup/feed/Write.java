@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.feed;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import dev.dunlin.backup.log.CommandText;
+import dev.dunlin.backup.log.LoggedCommand;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.rdb.ValueCommands;
@@ -39,26 +38,20 @@ public sealed interface Write {
 
     /// {@return a command of a replication stream as a write, or null if it changes no data}
     static @Nullable Write of(int database, List<byte[]> words) {
-        return switch (CommandText.name(words)) {
-            case "PING", "REPLCONF", "PUBLISH", "SPUBLISH", "SCRIPT" -> null;
-            case "FLUSHALL", "FLUSHDB", "SWAPDB" -> new OnSlots(database, SlotSet.ALL, words);
-            case "FUNCTION" -> new OnSlots(database, SlotSet.ALL, CommandText.repeatable(words));
-            // Only FLUSHSLOT is logged.
-            case "CLUSTER" -> OnSlots.clear(SlotSet.parse(CommandText.word(words, 2)));
-            // Only CLEAR is logged, by a cluster that is a standby itself.
-            case "STANDBY" ->
-                    cleared(
-                            SlotSet.parse(new String(words.get(2), US_ASCII)),
-                            Integer.parseInt(CommandText.word(words, 3)));
-            case "BITOP", "MSETEX", "XGROUP", "LMPOP", "ZMPOP", "PFDEBUG" ->
-                    new OnKeys(database, Slot.ofKey(words.get(2)), words);
-            default -> new OnKeys(database, Slot.ofKey(words.get(1)), words);
+        String name = CommandText.name(words);
+        return switch (LoggedCommand.of(name, words)) {
+            case NOTHING, SELECT, SCRIPT -> null;
+            case ALL_DATABASES, DATABASE -> new OnSlots(database, SlotSet.ALL, words);
+            case FUNCTION -> new OnSlots(database, SlotSet.ALL, CommandText.repeatable(words));
+            case SLOTS -> cleared(LoggedCommand.cleared(words));
+            case KEYS ->
+                    new OnKeys(database, Slot.ofKey(LoggedCommand.firstKey(name, words)), words);
         };
     }
 
-    private static Write cleared(SlotSet slots, int database) {
-        return database < 0
-                ? OnSlots.clear(slots)
-                : new OnSlots(database, slots, ValueCommands.words("FLUSHDB"));
+    private static Write cleared(LoggedCommand.Cleared keys) {
+        return keys.database() < 0
+                ? OnSlots.clear(keys.slots())
+                : new OnSlots(keys.database(), keys.slots(), ValueCommands.words("FLUSHDB"));
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.backup.log.LogRecord;
+import dev.dunlin.backup.log.LoggedCommand;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
@@ -95,10 +96,9 @@ public final class LogReplay {
     public void accept(List<byte[]> command) throws IOException {
         String name = CommandText.name(command);
         try {
-            switch (name) {
-                // An earlier release logged STOREDCONFIG, after the libraries that it had changed.
-                case "PING", "REPLCONF", "PUBLISH", "SPUBLISH", "STOREDCONFIG" -> {}
-                case "SELECT" -> select(Integer.parseUnsignedInt(CommandText.word(command, 1)));
+            switch (LoggedCommand.of(name, command)) {
+                case NOTHING -> {}
+                case SELECT -> select(Integer.parseUnsignedInt(CommandText.word(command, 1)));
                 default -> {
                     keysTaken = 0;
                     keysElsewhere = 0;
@@ -127,23 +127,20 @@ public final class LogReplay {
         if (pass.options().database() != null && crossesDatabases(name, command)) {
             throw refused(command, "involves another database than that of --database");
         }
-        switch (name) {
-            case "SCRIPT" -> {
+        LoggedCommand meaning = LoggedCommand.of(name, command);
+        switch (meaning) {
+            case SCRIPT -> {
                 if (CommandText.word(command, 1).equals("LOAD")) {
                     sendToAll(0, command);
                 }
             }
-            case "FUNCTION" -> {
+            case FUNCTION -> {
                 if (pass.options().takesFunctions()) {
                     sendToAll(0, CommandText.repeatable(command));
                 }
             }
-            case "CLUSTER" -> flushSlot(command);
-            case "FLUSHALL", "SWAPDB" -> wholeDatabase(0, command);
-            case "RESTORE-ASKING" ->
-                    write(
-                            "RESTORE",
-                            ValueCommands.words("RESTORE", command.subList(1, command.size())));
+            case SLOTS -> clearSlots(command);
+            case ALL_DATABASES -> wholeDatabase(0, command);
             default -> {
                 if (database == Pass.LEFT_OUT) {
                     pass.tally().skipped().increment();
@@ -161,6 +158,8 @@ public final class LogReplay {
                                     CommandText.shown(command));
                 } else if (ofValkey && name.startsWith("JSON.")) {
                     jsonOfValkey(name, command);
+                } else if (meaning == LoggedCommand.DATABASE) {
+                    wholeDatabase(database, command);
                 } else if (SPLIT.contains(name)) {
                     transaction.begin();
                     inDatabase(name, command);
@@ -174,7 +173,10 @@ public final class LogReplay {
 
     private void inDatabase(String name, List<byte[]> command) throws IOException {
         switch (name) {
-            case "FLUSHDB" -> wholeDatabase(database, command);
+            case "RESTORE-ASKING" ->
+                    inDatabase(
+                            "RESTORE",
+                            ValueCommands.words("RESTORE", command.subList(1, command.size())));
             case "DEL", "UNLINK" -> {
                 for (byte[] key : command.subList(1, command.size())) {
                     send(key, List.of(command.getFirst(), key));
@@ -228,17 +230,21 @@ public final class LogReplay {
         transaction.end();
     }
 
-    private void flushSlot(List<byte[]> command) throws IOException {
-        if (!CommandText.word(command, 1).equals("FLUSHSLOT")) {
-            throw refused(command, "names no key");
-        }
+    private void clearSlots(List<byte[]> command) throws IOException {
         if (pass.options().merges()) {
             throw refused(command, OTHER_KEYS);
         }
-        int slot = Integer.parseInt(CommandText.word(command, 2));
-        if (Slot.valid(slot) && input.slots().contains(slot)) {
+        LoggedCommand.Cleared keys;
+        try {
+            keys = LoggedCommand.cleared(command);
+        } catch (IllegalArgumentException _) {
+            throw refused(command, "lacks a number");
+        }
+        SlotSet slots = keys.slots().intersect(input.slots());
+        boolean all = keys.database() < 0;
+        if (!slots.isEmpty() && (all || pass.database(keys.database()) != Pass.LEFT_OUT)) {
             transaction.flush();
-            out.clear(SlotSet.of(slot), Output.ALL_DATABASES);
+            out.clear(slots, all ? Output.ALL_DATABASES : pass.database(keys.database()));
         }
     }
 
