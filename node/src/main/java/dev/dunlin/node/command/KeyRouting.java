@@ -143,7 +143,7 @@ public final class KeyRouting {
     /// {@return whether a key of the command, or of the queued commands that it executes, is in one of `slots`}
     public boolean namesSlot(
             CommandContext ctx, Client client, Command command, Args args, SlotSet slots) {
-        if (command.isExec() && !client.transaction().isOpen()) {
+        if (slots.isEmpty() || (command.isExec() && !client.transaction().isOpen())) {
             return false;
         }
         scanKeys(ctx, client, command, args, false);

@@ -22,9 +22,14 @@ import dev.dunlin.node.lossless.StopLimit;
 import dev.dunlin.node.resp.RespError;
 import org.jspecify.annotations.Nullable;
 
-/// Decides for each command whether it runs, waits or is refused. The checks come in Redis's order:
-/// authentication, ACL permissions, slot ownership, memory, the disk, the node's role, and whether
-/// its data is complete.
+/// Decides for each command whether it waits, is refused or runs. Refusals come in Redis's order:
+///
+/// 1. the client: authentication and ACL permissions;
+/// 2. its keys: the port, the slot's owner, and held or stopped slots ([#refusalOfKeys]);
+/// 3. memory, the disk and the node's role;
+/// 4. whether the data is complete.
+///
+/// A command of a script passes step 2 again. It has its own errors for steps 3 and 4.
 ///
 /// Thread: owned by the node's loop.
 final class NodeGuards implements Guards, PrimaryLease {
@@ -64,11 +69,6 @@ final class NodeGuards implements Guards, PrimaryLease {
         this.settings = settings;
         this.state = state;
         this.stallGuard = new StallGuard(state);
-    }
-
-    /// As in Redis, PING fails when the disk refuses writes, so that monitoring notices.
-    private static boolean isPing(Command command) {
-        return command.name().equals("ping");
     }
 
     void join(ClusterMember joined) {
@@ -186,17 +186,15 @@ final class NodeGuards implements Guards, PrimaryLease {
             return true;
         }
         ClusterMember joined = member;
-        if (joined != null && concernsLosslessData(joined, command)) {
-            if (isStopped(ctx, joined, client, command, args)) {
+        if (joined != null && concernsLosslessData(command)) {
+            if (joined.isPrimary() && isStopped(ctx, joined, client, command, args)) {
                 return mayWaitWhileStopped(ctx, joined.view())
                         && !isForAnotherNode(ctx, client, command, args);
             }
-            if (!command.concernsKeys() && !joined.mayServe()) {
+            if ((joined.isPrimary() && !command.concernsKeys() && !joined.mayServe())
+                    || stallGuard.mustWait(ctx, client, command, args)) {
                 return true;
             }
-        }
-        if (stallGuard.mustWait(ctx, client, command, args)) {
-            return true;
         }
         if (routing.mayWrite(client, command) && state.holdsWrites() && !stallGuard.isStalled()) {
             return true;
@@ -214,8 +212,8 @@ final class NodeGuards implements Guards, PrimaryLease {
         return true;
     }
 
-    private boolean concernsLosslessData(ClusterMember joined, Command command) {
-        return state.inSync().isLossless() && command.showsData() && joined.isPrimary();
+    private boolean concernsLosslessData(Command command) {
+        return state.inSync().isLossless() && command.showsData();
     }
 
     /// {@return whether this primary of a lossless shard must not run the command now} It has no term, or a migration
@@ -228,8 +226,7 @@ final class NodeGuards implements Guards, PrimaryLease {
         if (!command.concernsKeys()) {
             return joined.keepsOtherSlots() && command.has(Flag.WRITE);
         }
-        SlotSet stopped = joined.stoppedSlots();
-        return !stopped.isEmpty() && routing.namesSlot(ctx, client, command, args, stopped);
+        return routing.namesSlot(ctx, client, command, args, joined.stoppedSlots());
     }
 
     private boolean mayWaitWhileStopped(CommandContext ctx, ClusterView view) {
@@ -315,33 +312,9 @@ final class NodeGuards implements Guards, PrimaryLease {
         if (client.replica() && command.hasKeys()) {
             return RespError.REPLICA_HAS_NO_KEYSPACE;
         }
-        if (client.usesReplicaPort() && routing.writes(client, command)) {
-            return RespError.READ_ONLY;
-        }
-        ClusterMember joined = member;
-        if (joined != null && command.concernsKeys()) {
-            RespError redirect = routing.refusal(ctx, joined, client, command, args);
-            if (redirect != null) {
-                if (state.wasRefusedForMemory(client)) {
-                    return RespError.OOM;
-                }
-                if (redirect.prefix().equals(MOVED)) {
-                    redirectedMs = ctx.steadyMs();
-                }
-                return redirect;
-            }
-            RespError loading = loadingSlot(ctx, client, command, args);
-            if (loading != null) {
-                return loading;
-            }
-        }
-        if (listsHeldKeys(client, command)) {
-            return HeldSlots.REFUSAL;
-        }
-        if (joined != null
-                && concernsLosslessData(joined, command)
-                && isStopped(ctx, joined, client, command, args)) {
-            return RespError.CLUSTER_DOWN;
+        RespError ofKeys = refusalOfKeys(ctx, client, command, args, false);
+        if (ofKeys != null) {
+            return ofKeys;
         }
         if (client.followsRedirects()) {
             RespError redirect = redirect(client, command);
@@ -355,17 +328,17 @@ final class NodeGuards implements Guards, PrimaryLease {
                     ? RespError.STANDBY
                     : RespError.OOM;
         }
-        RespError diskError = state.writeError();
-        if (diskError != null && (isPing(command) || routing.writes(client, command))) {
-            return diskError;
+        RespError refusal = null;
+        if (routing.writes(client, command)) {
+            refusal = writeRefusal();
+        } else if (command.has(Flag.DENY_DISK_ERROR)) {
+            refusal = state.writeError();
+        } else if (stallGuard.isStalled()) {
+            refusal = stallGuard.readRefusal(ctx, client, command, args);
         }
-        RespError roleError =
-                routing.writes(client, command)
-                        ? roleError()
-                        : stallGuard.readRefusal(ctx, client, command, args);
         // A standby's own migrations write to it.
-        if (roleError != null && !(roleError.equals(RespError.STANDBY) && client.copiesExpired())) {
-            return roleError;
+        if (refusal != null && !(refusal.equals(RespError.STANDBY) && client.copiesExpired())) {
+            return refusal;
         }
         RespError subscribed = refusalOfSubscriber(client, command);
         if (subscribed != null) {
@@ -385,15 +358,52 @@ final class NodeGuards implements Guards, PrimaryLease {
         return refusalWhileBusy(ctx, command);
     }
 
+    private @Nullable RespError refusalOfKeys(
+            CommandContext ctx, Client client, Command command, Args args, boolean ofScript) {
+        if (client.usesReplicaPort() && routing.writes(client, command)) {
+            return RespError.READ_ONLY;
+        }
+        ClusterMember joined = member;
+        if (joined == null) {
+            return null;
+        }
+        if (command.concernsKeys()) {
+            RespError redirect = routing.refusal(ctx, joined, client, command, args);
+            if (redirect != null) {
+                return ofScript ? inScript(redirect, command) : redirected(ctx, client, redirect);
+            }
+            RespError loading = loadingSlot(ctx, client, command, args);
+            if (loading != null) {
+                return loading;
+            }
+        } else if (command.has(Flag.LISTS_KEYS) && holdsOwnSlots() && !isLoader(client)) {
+            return HeldSlots.REFUSAL;
+        }
+        if (ofScript) {
+            boolean stopped = routing.namesSlot(ctx, client, command, args, joined.stoppedSlots());
+            return stopped ? RespError.FOREIGN_KEY_IN_SCRIPT : null;
+        }
+        boolean lossless = concernsLosslessData(command) && joined.isPrimary();
+        return lossless && isStopped(ctx, joined, client, command, args)
+                ? RespError.CLUSTER_DOWN
+                : null;
+    }
+
+    private RespError redirected(CommandContext ctx, Client client, RespError redirect) {
+        if (state.wasRefusedForMemory(client)) {
+            return RespError.OOM;
+        }
+        if (redirect.prefix().equals(MOVED)) {
+            redirectedMs = ctx.steadyMs();
+        }
+        return redirect;
+    }
+
     /// {@return whether slots of this node's shard wait for a backup}
     boolean holdsOwnSlots() {
         SlotSet held = heldSlots.current().slots();
         ClusterMember joined = member;
         return !held.isEmpty() && joined != null && joined.view().myShardSlots().intersects(held);
-    }
-
-    private boolean listsHeldKeys(Client client, Command command) {
-        return holdsOwnSlots() && command.has(Flag.LISTS_KEYS) && !isLoader(client);
     }
 
     private boolean isLoader(Client client) {
@@ -440,11 +450,9 @@ final class NodeGuards implements Guards, PrimaryLease {
     @Override
     public @Nullable RespError writeRefusal() {
         RespError diskError = state.writeError();
-        return diskError != null ? diskError : roleError();
-    }
-
-    /// {@return why the node's role or its replicas forbid writes now, or null}
-    private @Nullable RespError roleError() {
+        if (diskError != null) {
+            return diskError;
+        }
         if (settings.replicasToWriteMin() > 0 && !state.enoughReplicas()) {
             return RespError.NO_REPLICAS;
         }
@@ -463,26 +471,9 @@ final class NodeGuards implements Guards, PrimaryLease {
         if (client.fromPrimary()) {
             return null;
         }
-        if (client.usesReplicaPort() && command.has(Flag.WRITE)) {
-            return RespError.READ_ONLY;
-        }
-        ClusterMember joined = member;
-        if (joined != null && command.concernsKeys()) {
-            RespError redirect = routing.refusal(ctx, joined, client, command, args);
-            if (redirect != null) {
-                return inScript(redirect, command);
-            }
-            RespError loading = loadingSlot(ctx, client, command, args);
-            if (loading != null) {
-                return loading;
-            }
-            if (!joined.stoppedSlots().isEmpty()
-                    && routing.namesSlot(ctx, client, command, args, joined.stoppedSlots())) {
-                return RespError.FOREIGN_KEY_IN_SCRIPT;
-            }
-        }
-        if (listsHeldKeys(client, command)) {
-            return HeldSlots.REFUSAL;
+        RespError ofKeys = refusalOfKeys(ctx, client, command, args, true);
+        if (ofKeys != null) {
+            return ofKeys;
         }
         if (!settings.servesStaleData() && !state.isDataCurrent() && !command.has(Flag.STALE)) {
             return RespError.STALE_IN_SCRIPT;

@@ -56,9 +56,9 @@ final class StallGuard {
                         && mayShowUncommitted(ctx, client, command, args));
     }
 
-    /// {@return why a command that does not write is refused, or null}
+    /// {@return why a command that does not write is refused during a stall, or null}
     @Nullable RespError readRefusal(CommandContext ctx, Client client, Command command, Args args) {
-        if (command.has(Flag.READONLY) && command.has(Flag.MAY_REPLICATE) && isStalled()) {
+        if (command.has(Flag.READONLY) && command.has(Flag.MAY_REPLICATE)) {
             // PFCOUNT logs the count that it caches.
             return writeRefusal();
         }

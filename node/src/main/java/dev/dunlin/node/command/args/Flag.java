@@ -31,6 +31,8 @@ public enum Flag {
 
     /// A read that may still change something and log it, such as PFCOUNT.
     MAY_REPLICATE,
+    /// Fails while the disk refuses writes, although it is no write, so that monitoring notices.
+    DENY_DISK_ERROR,
     /// Runs at once, even after MULTI.
     NOT_QUEUED,
     /// Allowed for a subscribed RESP2 client, which cannot tell other replies from messages.

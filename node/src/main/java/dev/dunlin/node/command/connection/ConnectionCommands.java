@@ -5,6 +5,7 @@ import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.args.Flag.ALLOW_BUSY;
 import static dev.dunlin.node.command.args.Flag.ALLOW_INTERNAL;
 import static dev.dunlin.node.command.args.Flag.ALLOW_SUBSCRIBED;
+import static dev.dunlin.node.command.args.Flag.DENY_DISK_ERROR;
 import static dev.dunlin.node.command.args.Flag.FAST;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
@@ -43,7 +44,7 @@ public final class ConnectionCommands {
         command("echo",      2,   ConnectionCommands::echo,   "connection", LOADING, STALE, FAST),
         command("hello",    -1,   ConnectionCommands::hello,  "connection", NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
                                                                       .hiding(Secrets.after("auth", 2, 2)),
-        command("ping",     -1,   ConnectionCommands::ping,   "connection", FAST, ALLOW_SUBSCRIBED),
+        command("ping",     -1,   ConnectionCommands::ping,   "connection", FAST, ALLOW_SUBSCRIBED, DENY_DISK_ERROR),
         command("quit",     -1,   ConnectionCommands::quit,   "connection", NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY, ALLOW_INTERNAL, ALLOW_SUBSCRIBED, NOT_QUEUED),
         command("reset",     1,   ConnectionCommands::reset,  "connection", NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY, ALLOW_INTERNAL, ALLOW_SUBSCRIBED, NOT_QUEUED),
         command("select",    2,   ConnectionCommands::select, "connection", LOADING, STALE, FAST)
