@@ -6,6 +6,7 @@ import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.sentinel.Sentinel;
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /// Closes the connections that belong in the other region, when the node's cluster stops being the active one.
 ///
@@ -26,6 +27,14 @@ final class Demotions {
         this.sentinel = sentinel;
         this.clients = clients;
         this.checkBlocked = checkBlocked;
+    }
+
+    /// Acts after the running command. The next tick would also close the clients that have connected since.
+    void demoted(Executor loop) {
+        if (!policy.isLoading()) {
+            wasActive = true;
+            loop.execute(this::tick);
+        }
     }
 
     void tick() {

@@ -26,6 +26,7 @@ final class NodeDuties {
         var demotions =
                 new Demotions(
                         parts.policy, parts.sentinel, parts.clients, () -> checkBlocked(parts));
+        parts.keyspace.feed().onRefusal(() -> demotions.demoted(parts::offer));
         var idleClients = new IdleClients(parts.settings, parts.clients, parts.context.monitors());
         return new Duties()
                 .add("observation", this::observe)

@@ -17,10 +17,16 @@ public final class FeedData {
     private boolean on;
     private SlotSet incomplete = SlotSet.EMPTY;
     private volatile boolean refusesWrites;
+    private Runnable onRefusal = () -> {};
 
     /// @param inCluster a single server has no feed, also if it loads the file of a standby. No command could make it writable again
     FeedData(boolean inCluster) {
         this.inCluster = inCluster;
+    }
+
+    /// Sets what is called when a feed that is on begins to refuse writes. A command or a load may be running then.
+    public void onRefusal(Runnable listener) {
+        onRefusal = listener;
     }
 
     public FeedState state() {
@@ -28,10 +34,14 @@ public final class FeedData {
     }
 
     public void state(FeedState next) {
+        boolean wasActive = on && !refusesWrites;
         state = next;
         on = next.isOn();
         refusesWrites = next.pairing().refusesWrites();
         position(on ? position : StandbyPosition.NONE);
+        if (wasActive && refusesWrites) {
+            onRefusal.run();
+        }
     }
 
     public boolean isOn() {

@@ -49,9 +49,11 @@ class DemotionTest {
         TestNodes.awaitInfo(primary, "blocked_clients", "1");
 
         assertThat(operator.call("STANDBY", "DEMOTE", "p,demoted,1,false")).isEqualTo("+OK");
+        RawConnection later = after(primary.port(), "SUBSCRIBE", "paid");
 
         assertThat(worker.reply()).startsWith("-READONLY");
         assertThat(moving).allMatch(RawConnection::isClosedByPeer);
+        assertThat(later.call("PING")).contains("pong");
         assertThat(reader.call("GET", "a")).isEqualTo("$2");
         assertThat(operator.call("WAIT", "2", "0")).isEqualTo(":2");
         for (int node = 0; node < 3; node++) {
