@@ -39,14 +39,21 @@ class FeedForksTest {
             assertThat(state.endOf(history)).isPositive();
             assertThat(state.hasLeftAutomatically(history)).as("forced").isFalse();
 
+            // The in-sync set still looks complete before the former primary has reconnected.
+            Await.until(
+                    "the former primary has the new history",
+                    () ->
+                            cluster.ask(0, "ROLE").contains("$connected")
+                                    && cluster.ask(0, "CHANGEFEED", "STATE")
+                                            .contains(awaitServing(cluster, 3).history()));
             cluster.awaitComplete();
             history = awaitServing(cluster, 3).history();
             cluster.stop(3);
             state = awaitServing(cluster, 0);
             assertThat(state.hasLeftAutomatically(history)).as("elected").isTrue();
 
-            history = state.history();
             cluster.run(List.of(0), "SET", LosslessCluster.TAG, "1");
+            history = awaitServing(cluster, 0).history();
             cluster.stop(0);
             cluster.start(0);
             state = awaitServing(cluster, 0);

@@ -4,11 +4,13 @@ package dev.dunlin.node.server.cluster;
 import static dev.dunlin.node.server.TestNodes.ask;
 import static dev.dunlin.node.server.TestNodes.info;
 import static dev.dunlin.node.server.TestNodes.line;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.CopyAge;
 import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
@@ -42,7 +44,7 @@ class KnownCopiesTest {
                         "",
                         "port " + port,
                         "cluster-enabled yes",
-                        "cluster-node-timeout 500",
+                        "cluster-node-timeout 1000",
                         "appendonly yes"));
     }
 
@@ -71,9 +73,11 @@ class KnownCopiesTest {
         share(lost, other);
         String id = TestNodes.id(lost);
         String address = "127.0.0.1:" + lost.port();
-        long pings = Long.parseLong(pongs(other));
-        Await.until("it has announced its keys", () -> Long.parseLong(pongs(other)) > pings + 3);
-        assertThat(known(other, KnownCopy.Kind.LAST_SERVED)).isEmpty();
+        Await.until(
+                "its size is known, and not shown while it serves",
+                () ->
+                        hasHeardOfKeys(other, 2)
+                                && known(other, KnownCopy.Kind.LAST_SERVED).isEmpty());
         lost.close();
 
         Await.until(
@@ -93,9 +97,10 @@ class KnownCopiesTest {
                 });
     }
 
-    private static String pongs(Node node) {
-        return line(node, "CLUSTER INFO")
-                .replaceAll("(?s).*cluster_stats_messages_pong_received:(\\d+).*", "$1");
+    private static boolean hasHeardOfKeys(Node node, long keys) {
+        return requireNonNull(node.services().cluster()).bus().view().nodes().values().stream()
+                .map(NodeView::size)
+                .anyMatch(size -> size != null && size.keys() == keys);
     }
 
     @Test

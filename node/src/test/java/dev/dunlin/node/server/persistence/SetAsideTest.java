@@ -43,7 +43,9 @@ class SetAsideTest {
         return Programs.words(
                 "port " + Ports.free(),
                 "cluster-enabled yes",
-                "cluster-node-timeout 500",
+                // SAVE waits for the disk, and a primary that stalls for this long declares itself
+                // failed.
+                "cluster-node-timeout 10000",
                 "repl-diskless-sync-delay 0",
                 more);
     }
@@ -252,7 +254,7 @@ class SetAsideTest {
         replica.close();
         primary.close();
         Files.deleteIfExists(dir.resolve("primary/dump.rdb"));
-        Node empty = start(dir.resolve("primary"), (Object[]) ofPrimary);
+        Node empty = start(dir.resolve("primary"), ofPrimary, "cluster-node-timeout 1000");
         Await.until("it serves alone", () -> line(empty, "SET new 1").equals("+OK"));
 
         Node back = start(dir.resolve("replica"), (Object[]) ofReplica);

@@ -178,7 +178,7 @@ class FullNodeTest {
     private static void awaitSpill(ServerProcess primary) {
         Await.until(
                 "the log has left memory",
-                () -> Long.parseLong(primary.info("mem_total_replication_buffers")) < 9 << 20);
+                () -> Long.parseLong(primary.info("mem_total_replication_buffers")) < 8 << 20);
     }
 
     @Test
