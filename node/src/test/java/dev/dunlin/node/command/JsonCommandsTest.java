@@ -3,8 +3,17 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
+import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
+import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.node.testkit.SnapshotFiles;
+import dev.dunlin.testkit.Seeds;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -138,6 +147,54 @@ class JsonCommandsTest {
     void givenAPathThatRepeatsALongArray_whenElementsWouldMove_thenItIsRefused() {
         call("JSON.SET j $ [" + array("0", 200_000) + "]");
         assertRefused("JSON.ARRPOP j $" + array("0", 10_000) + " 0", "steps");
+    }
+
+    @Test
+    void givenALimitAfterSomeKeys_whenReadInATransaction_thenTheReplyIsOnlyTheError() {
+        call("JSON.SET j $ " + array("0", 200_000));
+        call("MULTI");
+        call("JSON.MGET " + "j ".repeat(200) + "$.*.none");
+        call("PING");
+        assertThat(node.call(client, "EXEC").toString())
+                .startsWith("*[-ERR the JSON path needs more than")
+                .endsWith(", +PONG]");
+    }
+
+    @Test
+    void givenARunningSnapshot_whenDocumentsChange_thenItHasTheirOldState() {
+        Seeds.forEach(
+                200,
+                random -> {
+                    IntStream.range(0, 10)
+                            .forEach(_ -> node.call(client, JsonGenerator.next(random)));
+                    String before = call("DEBUG DIGEST");
+                    var snapshot =
+                            KeyspaceSnapshot.begin(
+                                    node.keyspace,
+                                    SnapshotFiles.form(DataFormat.COMMON),
+                                    node.nowMs,
+                                    () -> {});
+                    IntStream.range(0, 10)
+                            .forEach(_ -> node.call(client, JsonGenerator.next(random)));
+                    var file = new ByteArrayOutputStream();
+                    while (!snapshot.ended()) {
+                        ByteBuf slice = snapshot.next(1 << 16);
+                        assertThat(snapshot.failure()).isNull();
+                        if (slice != null) {
+                            file.writeBytes(ByteBufUtil.getBytes(slice));
+                            slice.release();
+                        }
+                    }
+                    snapshot.close();
+
+                    call("FLUSHALL");
+                    var loader = new KeyspaceLoader(node.keyspace, node.context.values());
+                    var limits =
+                            new RdbLimits(
+                                    RdbLimits.STRING_BYTES_MAX, CommandHarness.DATABASES, true);
+                    SnapshotFiles.load(file.toByteArray(), loader, limits, 1 << 16, 100);
+                    assertThat(call("DEBUG DIGEST")).hasSize(40).isEqualTo(before);
+                });
     }
 
     @Test
