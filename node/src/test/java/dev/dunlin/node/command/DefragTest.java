@@ -30,6 +30,7 @@ class DefragTest {
                 TestNodes.start(
                         folder,
                         "activedefrag no",
+                        "enable-debug-command yes",
                         "active-defrag-ignore-bytes 1",
                         "active-defrag-cycle-min 50",
                         "active-defrag-cycle-max 99");
@@ -78,6 +79,9 @@ class DefragTest {
         // About a tenth of some 18 MB is in use.
         assertThat(client.info("allocator_resident")).isGreaterThan(used + 8_000_000);
         assertThat(client.info("active_defrag_running")).isZero();
+        assertThat(client.info("total_active_defrag_time")).isZero();
+        String digest = client.call("DEBUG", "DIGEST").text();
+        assertThat(digest).matches("[0-9a-f]{40}");
 
         client.call("CONFIG", "SET", "activedefrag", "yes");
 
@@ -87,7 +91,7 @@ class DefragTest {
                 () -> client.info("allocator_resident") < used + 150 * 65_536L + 1_000_000);
         assertThat(client.info("active_defrag_hits")).isPositive();
         assertThat(client.info("active_defrag_key_hits")).isPositive();
-        assertThat(client.info("total_active_defrag_time")).isNotNegative();
+        assertThat(client.call("DEBUG", "DIGEST").text()).isEqualTo(digest);
         for (int i = 0; i < KEYS; i += 10) {
             assertThat(client.call("EXISTS", "key:" + i).integer()).isEqualTo(1);
         }

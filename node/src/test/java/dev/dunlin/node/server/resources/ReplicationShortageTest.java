@@ -27,7 +27,28 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// `-Dshortage.rounds=100` is the long form.
 @SystemTest
-@ExpectedErrors("") // An allocation may fail in any part of a node.
+// Work may fail, and a node may end. A damaged file, a torn snapshot or a failed start is a bug.
+@ExpectedErrors({
+    Shortage.MESSAGE,
+    "internal_error",
+    "internal error",
+    "had to stop",
+    "unexpected error",
+    "thread has failed",
+    "periodic task failed",
+    "event loop step failed",
+    "Failed to submit a listener",
+    "replication link failed",
+    "full sync failed",
+    "data set not loaded",
+    "diverged",
+    "== CRITICAL ==",
+    "primary has older data",
+    "append-only file cannot be written",
+    "append-only file not",
+    "append-only file is not complete",
+    "cannot create the append-only file"
+})
 class ReplicationShortageTest {
     private static final int ROUNDS = Integer.getInteger("shortage.rounds", 1);
     private static final int COMMANDS = 150;
