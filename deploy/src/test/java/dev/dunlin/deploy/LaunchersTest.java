@@ -47,7 +47,7 @@ class LaunchersTest {
     @Test
     void givenThePoms_whenALauncherLooksForChanges_thenItReadsTheModulesThatItRuns()
             throws Exception {
-        String modules = shell.run("root=$CHECKOUT; . \"$root/bin/lib/build.sh\"; sources_of cli");
+        String modules = shell.run("root=$CHECKOUT; . \"$root/bin/lib/java.sh\"; sources_of cli");
 
         assertThat(modules.lines())
                 .contains("cli", "controlplane", "libs/backup", "libs/base", "libs/formats")
