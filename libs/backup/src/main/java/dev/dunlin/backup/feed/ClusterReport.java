@@ -82,8 +82,12 @@ public record ClusterReport(List<NodeReport> primaries, @Nullable BackupExceptio
 
     /// {@return why it is not whole}
     public BackupException notWhole() {
-        return problem != null
-                ? problem
-                : Servers.unsettled("some slots have no primary that serves them");
+        if (problem != null) {
+            return problem;
+        }
+        return Servers.unsettled(
+                primaries.isEmpty()
+                        ? "no primary has answered yet"
+                        : "some slots have no primary that serves them");
     }
 }
