@@ -12,6 +12,7 @@ import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Task;
+import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.backup.store.StoreProbe;
@@ -36,8 +37,8 @@ public final class Archiver {
 
     private static final Duration RESTART_PAUSE = Duration.ofSeconds(1);
 
-    /// A follower that is stopped has so long to store what was written until then.
-    private static final Duration FINISH_TIME_MAX = Duration.ofSeconds(5);
+    /// A follower that is stopped has so long to store what was written until then. Kubernetes kills it after 30 s.
+    private static final Duration FINISH_TIME_MAX = Duration.ofSeconds(15);
 
     /// @param keep how far back times stay restorable
     /// @param basePeriod the time between two base backups
@@ -218,12 +219,20 @@ public final class Archiver {
         reportedNs = System.nanoTime();
         for (NodeReport primary : report.primaries()) {
             if (primary.feed().serves() && primary.state().isOn()) {
-                cluster.servers()
-                        .ask(
-                                primary.address(),
-                                link -> link.call("CHANGEFEED", "ARCHIVED", untilMs));
+                cluster.servers().ask(primary.address(), link -> reportTo(link, untilMs));
             }
         }
+    }
+
+    /// {@return false if the primary does not serve now} That is usual right after a slot migration.
+    static boolean reportTo(Link primary, long untilMs) throws IOException {
+        if (!(primary.attempt("CHANGEFEED", "ARCHIVED", untilMs) instanceof Link.Refusal refusal)) {
+            return true;
+        }
+        if (refusal.text().startsWith("TRYAGAIN")) {
+            return false;
+        }
+        throw primary.error("CHANGEFEED", refusal);
     }
 
     private boolean follow(ClusterWatch cluster) throws IOException {
