@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.cli.Cli;
 import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
 import dev.dunlin.testkit.Words;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,7 +79,9 @@ class ArchiveTest {
         Instant time = between();
         source.each("FLUSHALL");
         Instant flushed = between();
-        assertThat(archive.stop()).doesNotContain("copying", "warning");
+        // On a busy machine, its start may take long enough for a warning.
+        assertThat(archive.stop().replace("warning: no primary has answered yet", ""))
+                .doesNotContain("copying", "warning");
 
         assertThat(target.clusterctl(0, "backup", place, "--list", "-o", "json"))
                 .contains("restorable");
@@ -128,15 +132,19 @@ class ArchiveTest {
             throws Exception {
         Path place = temp.resolve("archive");
         Background first = open.add(source.start("archive", place)).awaitOutput(BASE_MADE);
-        Background second =
-                open.add(source.start("archive", place)).awaitOutput("takes over when that stops");
+        Background second = open.add(source.start("archive", place));
+        // If the disk stalls for some seconds, the second archiver replaces the first.
+        second.await("one of them waits", () -> waits(first) || waits(second));
+        boolean replaced = waits(first);
+        Background waiting = replaced ? first : second;
         source.run("INCR count");
-        first.close();
+        (replaced ? second : first).close();
         source.run("INCR count");
         Instant whileNoneWrote = between();
         source.run("INCR count");
 
-        assertThat(second.awaitOutput("continuing").stop()).doesNotContain("copying");
+        waiting.await("it takes over", () -> !waits(waiting));
+        assertThat(waiting.stop()).contains("continuing").doesNotContain("copying");
         target.clusterctl(0, "restore", place, "--to-time", whileNoneWrote);
         assertThat(target.run("GET count")).isEqualTo("2");
 
@@ -145,6 +153,26 @@ class ArchiveTest {
         source.clusterctl(0, "archive", "--end");
         assertThat(source.each("INFO", "everything"))
                 .noneMatch(info -> info.contains("archive_lag_ms"));
+    }
+
+    private static boolean waits(Background archiver) throws IOException {
+        String output = archiver.output();
+        return output.lastIndexOf("takes over when that stops") > output.lastIndexOf("continuing");
+    }
+
+    @Test
+    @Tag(Repetition.TAG)
+    void givenALogThatStallsForSeconds_whenTheArchiverIsStopped_thenTheTimeOfTheStopIsRestorable()
+            throws Exception {
+        Path place = temp.resolve("archive");
+        Background archive = open.add(source.start("archive", place)).awaitOutput(BASE_MADE);
+        source.run("INCR count", "CLIENT PAUSE 6000 WRITE");
+        Instant stopped = between();
+
+        archive.stop();
+
+        target.clusterctl(0, "restore", place, "--to-time", stopped);
+        assertThat(target.run("GET count")).isEqualTo("1");
     }
 
     @Test

@@ -55,7 +55,8 @@ class PairMembersTest {
             awaitPair(first, west, east);
         }
         int http = Ports.free();
-        TestServers rebuilt = cluster("--http-port", http, "--standby-ask-partner", "yes");
+        TestServers rebuilt =
+                cluster("--http-port", http, "--standby-ask-partner", "yes").expectingDemotions();
         rebuilt.run("SET early 1");
         assertThat(active(http)).isEqualTo(503);
         west.run("ACL SETUSER link on >secret " + StandbyTest.rightsInTheManual());
@@ -94,7 +95,7 @@ class PairMembersTest {
             throws Exception {
         TestServers east = cluster();
         TestServers west = cluster();
-        TestServers third = cluster();
+        TestServers third = cluster().expectingDemotions();
         Background first = follow(west, east);
         awaitPair(first, west, east);
         third.run("SET precious 1");

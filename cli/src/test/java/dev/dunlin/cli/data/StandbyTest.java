@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.backup.run.Resources;
+import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.testkit.Authority;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Checkout;
@@ -42,8 +43,8 @@ class StandbyTest {
     @Test
     void givenAllTypesAndMigrationsOnBothSides_whenFollowedAndSwitchedOver_thenBothStayEqual()
             throws Exception {
-        TestServers east = open.add(TestServers.ofDunlins(temp, 3));
-        TestServers west = open.add(TestServers.ofDunlins(temp, 2));
+        TestServers east = open.add(TestServers.ofDunlins(temp, 3)).expectingDemotions();
+        TestServers west = open.add(TestServers.ofDunlins(temp, 2)).expectingDemotions();
         east.fill();
         east.fillWithTheRest();
         east.each("ACL", "SETUSER", "app", "on", ">secret", "~*", "+@read");
@@ -163,6 +164,12 @@ class StandbyTest {
                 "FLUSHALL");
         east.call("SET", "large", "x".repeat(4 << 20));
         east.run("DEL large");
+        Await.until(
+                "a tick has shortened the backlog",
+                () -> {
+                    FeedReport log = FeedReport.parse(east.run("CHANGEFEED STATE"));
+                    return log.offset() - log.backlogStart() < (4 << 20);
+                });
         open.add(west.start("standby", "follow", "--from", east.address()))
                 .awaitOutput("The source may have lost its data")
                 .close();
@@ -238,13 +245,14 @@ class StandbyTest {
         List<Integer> ports = Ports.free(3);
         TestServers east =
                 open.add(
-                        TestServers.ofOneShard(
-                                temp,
-                                "--tls-port",
-                                ports.get(0),
-                                tls.serverOptions(),
-                                "--http-port",
-                                ports.get(1)));
+                                TestServers.ofOneShard(
+                                        temp,
+                                        "--tls-port",
+                                        ports.get(0),
+                                        tls.serverOptions(),
+                                        "--http-port",
+                                        ports.get(1)))
+                        .expectingDemotions();
         TestServers west = open.add(TestServers.ofOneShard(temp, "--http-port", ports.get(2)));
         east.run("ACL SETUSER link on >secret " + rightsInTheManual(), "SET a 1", "SET b 2");
         Object[] link = {
@@ -267,8 +275,9 @@ class StandbyTest {
         assertThat(east.run("WAIT 1 1")).as("a follower is no replica").isEqualTo("0");
         assertThat(List.of(active(ports.get(1)), active(ports.get(2)))).containsExactly(200, 503);
         assertThat(east.run("ACL LOG")).isEmpty();
-        assertThat(west.clusterctl(7, "standby", "switchover", "--yes", link))
-                .contains("nothing was changed");
+        var denied = west.switchover(link);
+        assertThat(denied.status()).as(denied.err()).isEqualTo(7);
+        assertThat(denied.err()).contains("nothing was changed");
         east.run("ACL LOG RESET");
         follower.close();
         east.run("SET unshipped 1");

@@ -31,8 +31,10 @@ class SwitchoverTest {
     void
             givenAWeakerStandbyWithItsOwnUser_whenSwitchedThereAndBack_thenItWarnsKeepsTheUserAndFinishes()
                     throws Exception {
-        TestServers east = open.add(TestServers.ofDunlins(temp, 2, "--appendonly", "yes"));
-        TestServers west = open.add(TestServers.ofDunlins(temp, 2));
+        TestServers east =
+                open.add(TestServers.ofDunlins(temp, 2, "--appendonly", "yes"))
+                        .expectingDemotions();
+        TestServers west = open.add(TestServers.ofDunlins(temp, 2)).expectingDemotions();
         Path password = Files.writeString(temp.resolve("password"), "secret\n");
         west.clusterctl(
                 0,

@@ -36,6 +36,7 @@ final class TestServers implements Closeable {
     private final Path nodeProgram;
     private final int firstPort;
     private final int size;
+    private boolean demotable;
 
     private TestServers(Path temp, int size) throws IOException {
         this.directory = Files.createTempDirectory(temp, "flock");
@@ -85,6 +86,10 @@ final class TestServers implements Closeable {
                 () ->
                         flock.at(0, "INFO", "replication").contains("master_link_status:up")
                                 && flock.at(0, "CLUSTER", "INFO").contains("cluster_state:ok"));
+        Await.until(
+                "its primary lists it",
+                DEADLINE_MS,
+                () -> !primary.at(0, "CLUSTER", "REPLICAS", id).isEmpty());
         return flock;
     }
 
@@ -159,9 +164,24 @@ final class TestServers implements Closeable {
         Await.until(
                 "the cluster is up",
                 DEADLINE_MS,
-                () ->
-                        each("CLUSTER", "INFO").stream()
-                                .allMatch(info -> info.contains("cluster_state:ok")));
+                () -> each("CLUSTER", "INFO").stream().allMatch(this::isFormed));
+        // One node draws the id when the cluster is up, and the others hear of it later.
+        if (at(0, "INFO", "server").contains("dunlin_version:")) {
+            Await.until(
+                    "all nodes have the cluster's id",
+                    DEADLINE_MS,
+                    () ->
+                            each("CLUSTER", "INFO").stream()
+                                    .allMatch(info -> info.contains("cluster_id:")));
+        }
+    }
+
+    /// A handshake counts as a further node. Its MEET could undo a CLUSTER RESET.
+    private boolean isFormed(String clusterInfo) {
+        return clusterInfo
+                .lines()
+                .toList()
+                .containsAll(List.of("cluster_state:ok", "cluster_known_nodes:" + size));
     }
 
     /// {@return a time that is clear of the writes before and after it}
@@ -183,11 +203,22 @@ final class TestServers implements Closeable {
         return directory.resolve("" + node);
     }
 
-    /// Connects again if the node has closed the connection, as it does at a demotion.
+    /// From now on, a command is sent once more if the node has closed the connection.
+    ///
+    /// A node closes the connections of writers some time after its cluster has stopped being active. It answers each
+    /// command that it has run before that, so none runs twice.
+    synchronized TestServers expectingDemotions() {
+        demotable = true;
+        return this;
+    }
+
     synchronized String at(int node, Object... command) throws IOException {
         try {
             return clients.get(node).call(command);
-        } catch (EOFException | SocketException _) {
+        } catch (EOFException | SocketException e) {
+            if (!demotable) {
+                throw e;
+            }
             var client = new RespClient(port(node));
             open.add(client::close);
             clients.set(node, client);
@@ -334,6 +365,20 @@ final class TestServers implements Closeable {
         var result = cli().run(Programs.words(arguments, "--seed", address()));
         assertThat(result.status()).as(result.err()).isEqualTo(status);
         return result.out() + result.err();
+    }
+
+    /// {@return the first switchover to these servers that is not refused for their lag} A busy machine causes a lag.
+    Cli.Result switchover(Object... options) {
+        String[] words =
+                Programs.words("standby", "switchover", "--yes", options, "--seed", address());
+        List<Cli.Result> results = new ArrayList<>();
+        Await.until(
+                "the standby is in sync",
+                () -> {
+                    results.add(cli().run(words));
+                    return !results.getLast().err().contains("the standby is not in sync: lag");
+                });
+        return results.getLast();
     }
 
     /// Starts a clusterctl on these servers that goes on running.

@@ -60,9 +60,16 @@ class RecoverTest {
 
     /// Waits until the first finding is `cause`, and runs its remedy. {@return the plan}
     private JsonNode followAdvice(String cause) {
-        Await.until("check names " + cause, () -> firstFinding().path("id").asText().equals(cause));
         List<String> remedy = new ArrayList<>();
-        firstFinding().path("remedyArguments").forEach(word -> remedy.add(word.asText()));
+        // While a node has not noticed the failure, the remedy is only to watch.
+        Await.until(
+                "check advises a recovery for " + cause,
+                () -> {
+                    JsonNode finding = firstFinding();
+                    remedy.clear();
+                    finding.path("remedyArguments").forEach(word -> remedy.add(word.asText()));
+                    return finding.path("id").asText().equals(cause) && remedy.contains("recover");
+                });
         assertThat(remedy.removeFirst()).isEqualTo("clusterctl");
         Await.until(
                 "all nodes have noticed",
