@@ -5,20 +5,34 @@ import static dev.dunlin.cli.data.TestServers.between;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.dunlin.backup.archive.Archiver;
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
+import dev.dunlin.backup.run.Task;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.backup.store.DirectoryStore;
+import dev.dunlin.backup.store.Store;
+import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.Cli;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
 import dev.dunlin.testkit.Words;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -196,6 +210,66 @@ class ArchiveTest {
                 .contains("missing", "still restorable");
         target.clusterctl(0, "restore", place, "--to-time", "latest");
         assertThat(target.run("GET count")).isEqualTo("2");
+    }
+
+    @Test
+    void givenNoRightToDeleteAndAnUnfinishedBase_whenArchived_thenTheNewBaseCounts()
+            throws Exception {
+        Path place = temp.resolve("archive");
+        Path unfinished =
+                Files.createDirectories(place.resolve("20200101T000000.000Z"))
+                        .resolve("shard-0.rdb");
+        Files.createFile(unfinished);
+        source.run("INCR count");
+        var lines = new CopyOnWriteArrayList<String>();
+        var servers =
+                open.add(
+                        new Servers(
+                                List.of(source.address()),
+                                new NodeLogin("", "", null, null),
+                                Duration.ofMillis(TestServers.DEADLINE_MS)));
+        Duration day = Duration.ofDays(1);
+        var options = new Archiver.Options(day, day, new Archiver.Verification(day, 1 << 20));
+        var archiver =
+                new Archiver(
+                        servers,
+                        withoutDeletes(new DirectoryStore(place)),
+                        options,
+                        temp,
+                        new Progress(lines::add));
+
+        try (var running = new Task<>(archiver::run)) {
+            Await.until(
+                    "it has a base",
+                    () -> running.isDone() || lines.toString().contains(BASE_MADE));
+            archiver.stop();
+            assertThat(running.result()).hasSize(1);
+        }
+
+        assertThat(lines.toString())
+                .contains("the store does not delete")
+                .containsOnlyOnce(BASE_MADE);
+        assertThat(unfinished).exists();
+        target.clusterctl(0, "restore", place, "--to-time", "latest");
+        assertThat(target.run("GET count")).isEqualTo("1");
+    }
+
+    private static Store withoutDeletes(Store store) {
+        InvocationHandler handler =
+                (_, method, arguments) -> {
+                    if (method.getName().startsWith("delete")) {
+                        throw new BackupException(
+                                BackupException.Kind.DENIED, "cannot delete", "allow it");
+                    }
+                    try {
+                        return method.invoke(store, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getTargetException();
+                    }
+                };
+        return (Store)
+                Proxy.newProxyInstance(
+                        Store.class.getClassLoader(), new Class<?>[] {Store.class}, handler);
     }
 
     private static void damageEachSegmentButTheLast(Path place) throws IOException {
