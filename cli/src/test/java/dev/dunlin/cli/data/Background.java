@@ -29,6 +29,8 @@ final class Background implements Closeable {
                                         Path.of(System.getProperty("java.home"), "bin", "java"),
                                         "-XX:TieredStopAtLevel=1",
                                         "-XX:+UseSerialGC",
+                                        "--enable-native-access=ALL-UNNAMED",
+                                        "--sun-misc-unsafe-memory-access=allow",
                                         "-cp",
                                         System.getProperty("java.class.path"),
                                         ClusterCtl.class.getName(),
