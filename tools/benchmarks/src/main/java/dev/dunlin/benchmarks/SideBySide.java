@@ -40,6 +40,7 @@ import dev.dunlin.benchmarks.run.ThroughputBenchmark;
 import dev.dunlin.benchmarks.run.ThroughputResult;
 import dev.dunlin.benchmarks.server.ServerProcess;
 import dev.dunlin.benchmarks.server.ServerSpec;
+import dev.dunlin.benchmarks.server.TlsPeers;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -274,7 +275,8 @@ public final class SideBySide implements Callable<Integer> {
     @Option(
             names = "--tls",
             description =
-                    "Measure commands over TLS 1.3. Leaves out the other tests; needs openssl.")
+                    "Measure commands over TLS 1.3. Leaves out the other tests, and peers without TLS."
+                            + " Needs openssl.")
     private boolean tls;
 
     @Option(
@@ -349,7 +351,8 @@ public final class SideBySide implements Callable<Integer> {
                     .run(specs, effort.rounds(), arguments, file);
         } else {
             pinning.pinThisProcess();
-            ResultFile.write(file, measure(pinning, specs, effort, cells));
+            List<ServerSpec> measured = tls ? TlsPeers.choose(specs, out::println) : specs;
+            ResultFile.write(file, measure(pinning, measured, effort, cells));
         }
         out.println();
         out.println("written to " + file);
@@ -365,7 +368,6 @@ public final class SideBySide implements Callable<Integer> {
         List<ThroughputResult> throughput = new ArrayList<>();
         StallResult stall = null;
         List<LongOperationResult> longOperations = new ArrayList<>();
-        List<EvictionResult> eviction = new ArrayList<>();
         List<ServerProcess> running = new ArrayList<>();
         try {
             for (ServerSpec each : specs) {
@@ -405,14 +407,16 @@ public final class SideBySide implements Callable<Integer> {
                     longOperations.addAll(results);
                 }
             }
-            if (asksFor(EVICTION)) {
-                eviction.addAll(new EvictionBenchmark(running, effort).run());
-                report.eviction(eviction);
-            }
+
         } finally {
             for (ServerProcess server : running.reversed()) {
                 server.close();
             }
+        }
+        List<EvictionResult> eviction = new ArrayList<>();
+        if (asksFor(EVICTION)) {
+            eviction.addAll(new EvictionBenchmark(pinning, effort).run(specs));
+            report.eviction(eviction);
         }
         if (deployed) {
             throughput.addAll(

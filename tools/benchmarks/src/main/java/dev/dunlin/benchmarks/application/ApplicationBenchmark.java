@@ -7,6 +7,7 @@ import dev.dunlin.benchmarks.run.Report;
 import dev.dunlin.benchmarks.run.ResultFile;
 import dev.dunlin.benchmarks.server.ServerProcess;
 import dev.dunlin.benchmarks.server.ServerSpec;
+import dev.dunlin.benchmarks.server.TlsPeers;
 import dev.dunlin.benchmarks.traffic.Mix;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,7 +67,9 @@ public final class ApplicationBenchmark {
             }
         }
         for (Setup setup : options.setups()) {
-            var comparison = new Comparison(measure(setup, specs, rounds));
+            List<ServerSpec> measured =
+                    setup == Setup.TLS ? TlsPeers.choose(specs, report::note) : specs;
+            var comparison = new Comparison(measure(setup, measured, rounds));
             new ApplicationReport(report).summary(comparison);
             run.trials().addAll(comparison.trials());
             ResultFile.write(file, run);

@@ -48,7 +48,7 @@ public final class ChurnBenchmark {
             for (int round = 0; round < ROUNDS; round++) {
                 write(client, random, keys / 5, SMALLEST_BYTES << (round % SIZES));
             }
-            server.control().ask("FLUSHALL");
+            server.flush();
             settle(server);
             var measure = new Measure(server);
             for (int round = 0; round < ROUNDS; round++) {

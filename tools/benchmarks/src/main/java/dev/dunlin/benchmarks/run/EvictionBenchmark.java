@@ -3,7 +3,9 @@ package dev.dunlin.benchmarks.run;
 
 import dev.dunlin.benchmarks.load.BatchClient;
 import dev.dunlin.benchmarks.load.ZipfKeys;
+import dev.dunlin.benchmarks.os.Pinning;
 import dev.dunlin.benchmarks.server.ServerProcess;
+import dev.dunlin.benchmarks.server.ServerSpec;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,21 +27,25 @@ public final class EvictionBenchmark {
     private static final int LOOK_BATCHES = 256;
     private static final long SEED = 42;
 
-    private final List<ServerProcess> servers;
+    private final Pinning pinning;
     private final Effort effort;
 
-    /// @param servers running servers, the judged one last
-    public EvictionBenchmark(List<ServerProcess> servers, Effort effort) {
-        this.servers = List.copyOf(servers);
+    public EvictionBenchmark(Pinning pinning, Effort effort) {
+        this.pinning = pinning;
         this.effort = effort;
     }
 
     /// {@return one result for each policy and server}
-    public List<EvictionResult> run() throws IOException {
+    ///
+    /// Each is from a new process, because memory that an earlier test has left would raise the limit.
+    public List<EvictionResult> run(List<ServerSpec> specs)
+            throws IOException, InterruptedException {
         List<EvictionResult> results = new ArrayList<>();
         for (String policy : POLICIES) {
-            for (ServerProcess server : servers) {
-                results.add(run(server, policy));
+            for (ServerSpec spec : specs) {
+                try (var server = ServerProcess.start(spec, pinning)) {
+                    results.add(run(server, policy));
+                }
             }
         }
         return results;
@@ -68,17 +74,12 @@ public final class EvictionBenchmark {
                     load.hits,
                     Long.parseLong(server.control().info("stats", "evicted_keys")),
                     Math.max(0, most - 1));
-        } finally {
-            server.control().ask("CONFIG", "SET", "maxmemory", "0");
-            server.control().ask("CONFIG", "SET", "maxmemory-policy", "noeviction");
-            server.control().ask("FLUSHALL");
         }
     }
 
     /// {@return what the server uses with this many keys}
     private static long bytesOf(ServerProcess server, BatchClient client, int keys)
             throws IOException {
-        server.control().ask("FLUSHALL");
         long[] batch = new long[BATCH];
         int[] bytes = new int[BATCH];
         Arrays.fill(bytes, VALUE_BYTES);
@@ -90,7 +91,7 @@ public final class EvictionBenchmark {
             client.set(batch, count, bytes);
         }
         long used = server.usedBytes();
-        server.control().ask("FLUSHALL");
+        server.flush();
         return used;
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.benchmarks.run;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import dev.dunlin.benchmarks.load.Command;
 import dev.dunlin.benchmarks.load.Workload;
 import dev.dunlin.benchmarks.os.Pinning;
@@ -13,11 +15,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 
 /// How long servers take from the start of the process until they answer, with millions of keys to load. Files are in the page cache.
 public final class LoadTimeBenchmark {
     private static final int VALUE_BYTES = 32;
     private static final String DUMP = "dump.rdb";
+
+    /// Headers sort by age: `REDIS0010`, `REDIS0014`, `VALKEY080`.
+    private static final int HEADER_BYTES = 9;
 
     private final Pinning pinning;
     private final Effort effort;
@@ -39,14 +45,10 @@ public final class LoadTimeBenchmark {
             for (ServerSpec spec : specs) {
                 Path folder = Files.createTempDirectory("dunlin-bench-");
                 folders.add(folder);
-                if (file == LoadedFile.SAME_RDB && folders.size() > 1) {
-                    Files.copy(
-                            folders.getFirst().resolve(DUMP),
-                            folder.resolve(DUMP),
-                            StandardCopyOption.REPLACE_EXISTING);
-                } else {
-                    write(folder, spec, file);
-                }
+                write(folder, spec, file);
+            }
+            if (file == LoadedFile.SAME_RDB) {
+                shareOldestDump(folders);
             }
             return rounds(specs, file, folders, empty);
         } finally {
@@ -54,6 +56,21 @@ public final class LoadTimeBenchmark {
             for (Path folder : folders) {
                 Directories.delete(folder);
             }
+        }
+    }
+
+    /// Copies the dump with the oldest format over the others. Redis and Valkey refuse each other's newest formats.
+    static void shareOldestDump(List<Path> folders) throws IOException {
+        var byHeader = new TreeMap<String, Path>();
+        for (Path folder : folders) {
+            Path dump = folder.resolve(DUMP);
+            try (var in = Files.newInputStream(dump)) {
+                byHeader.putIfAbsent(new String(in.readNBytes(HEADER_BYTES), US_ASCII), dump);
+            }
+        }
+        Path oldest = byHeader.firstEntry().getValue();
+        for (Path folder : folders) {
+            Files.copy(oldest, folder.resolve(DUMP), StandardCopyOption.REPLACE_EXISTING);
         }
     }
 

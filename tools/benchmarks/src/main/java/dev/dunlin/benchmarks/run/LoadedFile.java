@@ -8,7 +8,7 @@ import java.util.Map;
 public enum LoadedFile {
     /// The RDB file that it wrote itself.
     RDB(false),
-    /// The RDB file of the first server, for all.
+    /// The same RDB file for all: of those that the servers write, the one with the oldest format.
     SAME_RDB(false),
     /// An append-only file of one SET for each key.
     AOF(true);

@@ -58,7 +58,7 @@ public final class LongOperationBenchmark {
 
     private static double longestWaitMillis(
             ServerProcess server, LongOperation operation, long elements) throws IOException {
-        server.control().ask("FLUSHALL");
+        server.flush();
         for (Command loader : operation.loaders()) {
             server.fill(Workload.filling(loader, VALUE_BYTES, elements));
         }

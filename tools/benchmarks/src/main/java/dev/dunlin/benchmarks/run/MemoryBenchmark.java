@@ -38,7 +38,7 @@ public final class MemoryBenchmark {
                 generator.measure(
                         effort.warmUp(), Duration.ZERO, new WindowMeter(server.pid(), pinning));
             }
-            server.control().ask("FLUSHALL");
+            server.flush();
             awaitClientsGone(server);
             long usedBase = server.usedBytes();
             long residentBase = server.residentBytes();

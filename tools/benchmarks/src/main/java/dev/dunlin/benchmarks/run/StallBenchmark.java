@@ -62,7 +62,7 @@ public final class StallBenchmark {
     }
 
     private StallResult.Round round(ServerProcess server, long keys) throws IOException {
-        server.control().ask("FLUSHALL");
+        server.flush();
         var meter = new WindowMeter(server.pid(), pinning);
         ProbeResult probe;
         var workload = new Workload(Command.SET, PIPELINE, CLIENTS, VALUE_BYTES, keys);

@@ -201,7 +201,7 @@ public final class ThroughputBenchmark {
             // Its keys are loaded by the test that sets the memory limit.
             return;
         }
-        server.control().ask("FLUSHALL");
+        server.flush();
         List<String> preparation = workload.command().preparation();
         if (!preparation.isEmpty()) {
             server.control().ask(preparation.toArray(String[]::new));

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -145,6 +146,19 @@ public final class ServerProcess implements AutoCloseable {
     public static boolean isDunlin(ServerSpec spec) throws IOException, InterruptedException {
         try (var server = start(spec, Pinning.none())) {
             return server.control.knows("client|durability");
+        }
+    }
+
+    /// {@return why this server cannot open a TLS port; empty if it can} It is started for the question.
+    static Optional<String> tlsRefusal(ServerSpec spec) throws IOException, InterruptedException {
+        try (var server = start(spec, Pinning.none())) {
+            var certificate = new SelfSigned(server.directory);
+            try {
+                certificate.serve(server.control, freePort());
+                return Optional.empty();
+            } catch (IOException refused) {
+                return Optional.of(String.valueOf(refused.getMessage()));
+            }
         }
     }
 
