@@ -10,6 +10,7 @@ import dev.dunlin.benchmarks.load.Command;
 import dev.dunlin.benchmarks.load.Workload;
 import dev.dunlin.benchmarks.os.Machine;
 import dev.dunlin.benchmarks.os.Pinning;
+import dev.dunlin.benchmarks.path.PathCount;
 import dev.dunlin.benchmarks.run.ChurnBenchmark;
 import dev.dunlin.benchmarks.run.ChurnResult;
 import dev.dunlin.benchmarks.run.ColdStartBenchmark;
@@ -270,6 +271,13 @@ public final class SideBySide implements Callable<Integer> {
                     "Measure as the Helm chart deploys: cluster mode, appendfsync everysec, maxmemory, a replica, epoll. Without --test: SET and GET from 64 bytes to 1 MB, latency at a fixed rate, and a cache with eviction. Needs 20 GB of disk.")
     private boolean deployed;
 
+    @Option(
+            names = "--path",
+            description =
+                    "Count the methods and system calls of single requests on a deployed Dunlin shard."
+                            + " Works on a busy machine. --tls adds a request over TLS; --server names other builds.")
+    private boolean path;
+
     @Mixin private ApplicationOptions application = new ApplicationOptions();
 
     @Option(
@@ -341,11 +349,21 @@ public final class SideBySide implements Callable<Integer> {
             effort = effort();
             cells = cells(effort);
             application.check(deployed || tls || namesTests());
+            if (path
+                    && (application.isWanted()
+                            || namesTests()
+                            || !beside.isEmpty()
+                            || valkey != null)) {
+                throw new IllegalArgumentException(
+                        "--path counts its own requests, and only on Dunlin");
+            }
         } catch (IllegalArgumentException e) {
             throw new ParameterException(requireNonNull(spec).commandLine(), e.getMessage());
         }
         Path file = resultFile();
-        if (application.isWanted()) {
+        if (path) {
+            ResultFile.write(file, new PathCount(new Report(out), tls).run(specs));
+        } else if (application.isWanted()) {
             Duration interval = quick ? effort.measured() : ApplicationBenchmark.INTERVAL;
             new ApplicationBenchmark(application, pinning, interval, new Report(out))
                     .run(specs, effort.rounds(), arguments, file);
@@ -484,7 +502,7 @@ public final class SideBySide implements Callable<Integer> {
                                 String.valueOf(program.getFileName()),
                                 List.of(program.toString()))));
         servers.forEach(text -> specs.add(ServerSpec.parse(text)));
-        if (specs.isEmpty()) {
+        if (specs.isEmpty() && !path) {
             specs.add(ServerSpec.parse("redis=redis-server"));
         }
         if (servers.isEmpty()) {

@@ -63,7 +63,8 @@ public final class DeployedBenchmark {
         try {
             for (ServerSpec spec : specs) {
                 shards.add(new Shard());
-                shards.getLast().formWithReplica(spec, pinning, directives(spec));
+                shards.getLast()
+                        .formWithReplica(spec, pinning, directives(ServerProcess.isDunlin(spec)));
             }
             return measure(shards.stream().map(Shard::primary).toList(), cells, whole);
         } finally {
@@ -73,13 +74,13 @@ public final class DeployedBenchmark {
         }
     }
 
-    private Map<String, String> directives(ServerSpec spec)
-            throws IOException, InterruptedException {
+    /// {@return the directives of a deployed node of Dunlin, or of a peer}
+    public static Map<String, String> directives(boolean dunlin) {
         Map<String, String> directives = new HashMap<>(PersistenceTests.appendOnly("everysec"));
         directives.put("maxmemory", MAXMEMORY);
         // A replica that lags within a round must not be dropped, or its primary would get faster.
         directives.put("client-output-buffer-limit", "replica 4gb 0 0");
-        if (ServerProcess.isDunlin(spec)) {
+        if (dunlin) {
             // The default seccomp profiles of containers forbid io_uring.
             directives.put("io-transport", "epoll");
         }

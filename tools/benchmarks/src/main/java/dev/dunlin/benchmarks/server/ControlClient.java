@@ -25,8 +25,12 @@ public final class ControlClient implements AutoCloseable {
 
     /// Connects to 127.0.0.1:`port`.
     public ControlClient(int port) throws IOException {
+        this(new Socket(), port);
+    }
+
+    ControlClient(Socket socket, int port) throws IOException {
         var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-        client = RespClient.connect(new Socket(), address, TIMEOUT_MS, REPLY_BYTES_MAX);
+        client = RespClient.connect(socket, address, TIMEOUT_MS, REPLY_BYTES_MAX);
     }
 
     /// {@return the reply to a command, without its type and length}

@@ -185,6 +185,14 @@ public final class ServerProcess implements AutoCloseable {
         tls = certificate.clientEngines();
     }
 
+    /// Opens a TLS port, and connects to it.
+    public ControlClient connectOverTls() throws IOException {
+        int tlsPort = freePort();
+        var certificate = new SelfSigned(directory);
+        certificate.serve(control, tlsPort);
+        return new ControlClient(certificate.clientSockets().createSocket(), tlsPort);
+    }
+
     /// Lets [#connect] use another port that leads to this server.
     void loadThrough(int otherPort) {
         loadPort = otherPort;
