@@ -15,6 +15,9 @@ final class StreamAhead {
     /// Hashing a longer key twice would cost more than prefetching it saves.
     private static final int KEY_BYTES_MAX = 256;
 
+    /// Fewer bytes hold too few commands to gain from parsing them twice.
+    private static final int STREAM_BYTES_MIN = 256;
+
     private final Keyspace keyspace;
     private final Args args;
     private final KeysAhead keys;
@@ -31,6 +34,9 @@ final class StreamAhead {
     ///
     /// @return how many of the bytes were looked at
     int load(int db, long address, int bytes) {
+        if (bytes < STREAM_BYTES_MIN) {
+            return bytes;
+        }
         parser.forget();
         long end = parser.parse(requests, address, address + bytes, bytes, true);
         Database database = keyspace.database(db);

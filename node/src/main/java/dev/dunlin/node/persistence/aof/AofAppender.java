@@ -84,7 +84,7 @@ final class AofAppender implements AutoCloseable {
     /// Sets whether written batches stay in memory until they are on disk.
     void keepUntilSynced(boolean keep) {
         keeps = keep;
-        if (!keep) {
+        if (!keep && !unsynced.isEmpty()) {
             drop(unsynced);
         }
     }
