@@ -58,7 +58,7 @@ final class OutgoingReplies {
         this.socket = socket;
         this.room = room;
         this.channel = socket.channel();
-        this.direct = new DirectSend(channel, socket.tls() != null);
+        this.direct = new DirectSend(channel);
     }
 
     /// Takes the replies that `reply` holds.
@@ -108,7 +108,7 @@ final class OutgoingReplies {
             }
             ByteBuf reply = queued.get(safe++);
             writtenBytes += reply.readableBytes();
-            if (count == 1 && direct.trySend(reply)) {
+            if (count == 1 && !needsSlices(reply) && direct.trySend(reply)) {
                 queued.clear();
                 count(0);
                 reply.release();
@@ -131,6 +131,13 @@ final class OutgoingReplies {
         return decision;
     }
 
+    /// {@return whether the reply must pass [SlicedWrites], which limits the memory of encrypted copies}
+    private boolean needsSlices(ByteBuf reply) {
+        return socket.tls() != null
+                && (BufferMemory.isShared(reply)
+                        || (shared != null && shared.unencryptedBytes() > 0));
+    }
+
     private void write(ByteBuf reply) {
         if (BufferMemory.isShared(reply)) {
             if (shared == null) {
@@ -146,7 +153,7 @@ final class OutgoingReplies {
 
     /// {@return whether [#sendAhead] is possible: no earlier reply is waiting}
     boolean maySendAhead() {
-        return queued.isEmpty() && direct.isPossible();
+        return queued.isEmpty() && direct.takesPieces();
     }
 
     /// Sends the beginning of the next reply, which the barrier has let pass; see [DirectSend#trySend(long, int)].

@@ -3,12 +3,12 @@ package dev.dunlin.node.replication;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.node.loop.BufferMemory;
 import dev.dunlin.node.loop.DirectSend;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -48,7 +48,7 @@ final class PeerSocket {
     /// @return whether [#flush] must follow
     boolean write(ByteBuf bytes) {
         if (direct == null) {
-            direct = new DirectSend(channel, channel.pipeline().get(SslHandler.class) != null);
+            direct = new DirectSend(channel);
         }
         if (direct.trySend(bytes)) {
             bytes.release();
@@ -77,7 +77,11 @@ final class PeerSocket {
         for (String word : words) {
             text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
         }
-        send(text.toString());
+        // A lossless replica acknowledges in each turn, so this uses the direct way too.
+        ByteBuf bytes = BufferMemory.required(text.length());
+        if (write(bytes.writeBytes(text.toString().getBytes(ISO_8859_1)))) {
+            flush();
+        }
     }
 
     private static void closed(Future<?> closing) {
