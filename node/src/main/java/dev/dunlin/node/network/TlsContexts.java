@@ -130,12 +130,16 @@ final class TlsContexts {
             sessions.setSessionIdContext(sessionPeriod());
         }
         SSLEngine engine = context.newEngine(allocator);
-        SSLParameters parameters = engine.getSSLParameters();
+        // Asking the engine for its parameters would translate all names of ciphers. New ones keep
+        // the
+        // context's ciphers and protocols, but not its client authentication.
+        var parameters = new SSLParameters();
         parameters.setUseCipherSuitesOrder(options.ownOrder());
-        // Null keeps those of the context.
-        parameters.setCipherSuites(null);
-        parameters.setProtocols(null);
-        parameters.setNamedGroups(null);
+        switch (auth) {
+            case REQUIRE -> parameters.setNeedClientAuth(true);
+            case OPTIONAL -> parameters.setWantClientAuth(true);
+            case NONE -> {}
+        }
         engine.setSSLParameters(parameters);
         return engine;
     }

@@ -58,10 +58,13 @@ public final class TlsHandler extends SslHandler {
                 : Math.max(handshakeBytes, internalBuffer().capacity());
     }
 
-    /// {@return the names in the peer's certificate; empty if it presented none}
+    /// {@return the names in the peer's certificate; empty if it presented none, or none is wanted}
     ///
     /// @param field a value of `tls-auth-clients-user`
     public List<String> peerNames(String field) {
+        if (field.equals("off")) {
+            return List.of();
+        }
         try {
             return CertificateNames.of(
                     (X509Certificate) engine().getSession().getPeerCertificates()[0], field);
