@@ -11,6 +11,7 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.Addresses;
+import dev.dunlin.node.loop.DirectReceive;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.network.Network;
 import dev.dunlin.node.network.TlsHandler;
@@ -129,6 +130,7 @@ public final class Admission {
                 new ClientConnection(registry, processor, socket, unauthenticated, loop.steadyMs());
         registry.add(connection.client());
         socket.channel().pipeline().addLast(connection);
+        DirectReceive.start(socket.channel(), connection);
         TlsHandler tls = socket.tls();
         if (tls != null) {
             tls.handshakeFuture()

@@ -9,6 +9,7 @@ import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.durability.ReplyBarrier.Decision;
 import dev.dunlin.node.loop.BufferMemory;
+import dev.dunlin.node.loop.DirectReceive;
 import dev.dunlin.node.replication.PrimaryFeed;
 import dev.dunlin.node.replication.ReplicaSession;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// run yet is copied into `rest`, and completed there by later reads. The replies to all requests of one read are sent in one write.
 ///
 /// Thread: owned by the node's loop.
-final class ClientConnection extends ChannelInboundHandlerAdapter implements ClientLink {
+final class ClientConnection extends ChannelInboundHandlerAdapter
+        implements ClientLink, DirectReceive.Receiver {
     /// How long a client may take to read its last replies before its connection is closed.
     private static final long LAST_WORDS_MS_MAX = 5000;
 
@@ -133,20 +135,41 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf received = (ByteBuf) message;
-        processor.countReceived(received.readableBytes());
-        if (processor.busy().isActive()) {
-            processor.busy().receive(this, received);
-        } else {
-            read(received);
-            processor.sendIfMuch();
-            if (rest != null) {
-                processor.limitKeptInput();
+        if (borrowsBytes()) {
+            try {
+                onReceived(received);
+            } finally {
+                received.release();
             }
+        } else {
+            processor.countReceived(received.readableBytes());
+            processor.busy().receive(this, received);
+        }
+    }
+
+    @Override
+    public boolean borrowsBytes() {
+        return !processor.busy().isActive();
+    }
+
+    @Override
+    public void onReceived(ByteBuf received) {
+        int bytes = received.readableBytes();
+        processor.countReceived(bytes);
+        receive(received.memoryAddress() + received.readerIndex(), bytes);
+        processor.sendIfMuch();
+        if (rest != null) {
+            processor.limitKeptInput();
         }
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
+        onReadComplete();
+    }
+
+    @Override
+    public void onReadComplete() {
         activeAtMs = processor.steadyMs();
         countUnauthenticated(isUnauthenticated() && !closed ? client.memoryBytes() : 0);
     }
@@ -287,7 +310,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
     /// Runs the bytes received in this turn at once, without waiting for other clients.
     private void processArrived() {
-        if (!processing && !processor.busy().isActive()) {
+        if (hasArrived && !processing && !processor.busy().isActive()) {
             processRemaining();
         }
     }

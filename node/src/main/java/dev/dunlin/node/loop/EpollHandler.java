@@ -14,8 +14,12 @@ import io.netty.channel.epoll.EpollIoOps;
 /// Netty 4.2.18 removes such a socket and never adds it again, so its next read, or a write that has to wait, fails with ENOENT. A connection
 /// gets there when its peer has closed the sending side.
 ///
+/// It also puts [DirectReceive] before each connection.
+///
 /// Thread: the event loop's; any thread may call [#wakeup].
 final class EpollHandler extends ForwardingHandler {
+    private final DirectReceive.LoopBuffer buffer = new DirectReceive.LoopBuffer();
+
     private EpollHandler(IoHandler netty) {
         super(netty);
     }
@@ -27,7 +31,7 @@ final class EpollHandler extends ForwardingHandler {
 
     @Override
     public IoRegistration register(IoHandle handle) throws Exception {
-        return new Registration(super.register(handle));
+        return new Registration(super.register(DirectReceive.around(handle, buffer)));
     }
 
     private static final class Registration implements IoRegistration {

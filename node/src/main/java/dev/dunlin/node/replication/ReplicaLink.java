@@ -9,6 +9,7 @@ import dev.dunlin.formats.replication.RdbTransferParser;
 import dev.dunlin.formats.replication.ReplicaStreamParser;
 import dev.dunlin.formats.replication.ReplicatedCommand;
 import dev.dunlin.formats.replication.SnapshotSink;
+import dev.dunlin.node.loop.DirectReceive;
 import dev.dunlin.node.loop.Failures;
 import dev.dunlin.node.loop.ReceiveBuffers;
 import io.netty.bootstrap.Bootstrap;
@@ -51,7 +52,7 @@ import org.slf4j.LoggerFactory;
 /// Thread: the node's loop; files are written and names resolved in the background. Memory: one command or transaction, and what
 /// waits to be written to the temporary file.
 final class ReplicaLink extends ChannelInboundHandlerAdapter
-        implements ReplicaStreamParser.Handler, SnapshotSink {
+        implements ReplicaStreamParser.Handler, SnapshotSink, DirectReceive.Receiver {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLink.class);
     private static final int DATABASE_DIGITS_MAX = 9;
 
@@ -356,6 +357,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         if (!closed) {
+            DirectReceive.start(ctx.channel(), this);
             enter(LinkState.HANDSHAKE);
             heardMs = host.steadyMs();
             act(handshake.step(new PsyncHandshake.Event.Connected(heardMs)));
@@ -394,6 +396,21 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
             ReferenceCountUtil.release(message);
             throw Invariant.broken("not bytes: " + message.getClass());
         }
+        try {
+            onReceived(in);
+        } finally {
+            in.release();
+        }
+    }
+
+    /// The bytes of a data set are kept until they are in the temporary file.
+    @Override
+    public boolean borrowsBytes() {
+        return linkState == LinkState.CONNECTED;
+    }
+
+    @Override
+    public void onReceived(ByteBuf in) {
         heardMs = host.steadyMs();
         state.stats().bytesReceived += in.readableBytes();
         try {
@@ -402,13 +419,16 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
             // As in Redis: if the primary's stream cannot be parsed, what we have applied of it may
             // be wrong too.
             fail("protocol error: " + violation.getMessage());
-        } finally {
-            in.release();
         }
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
+        onReadComplete();
+    }
+
+    @Override
+    public void onReadComplete() {
         if (!inTransaction) {
             state.log().publish();
             sendAckIfDue();
