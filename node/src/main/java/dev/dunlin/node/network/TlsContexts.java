@@ -131,8 +131,7 @@ final class TlsContexts {
         }
         SSLEngine engine = context.newEngine(allocator);
         // Asking the engine for its parameters would translate all names of ciphers. New ones keep
-        // the
-        // context's ciphers and protocols, but not its client authentication.
+        // the context's ciphers and protocols, but not its client authentication.
         var parameters = new SSLParameters();
         parameters.setUseCipherSuitesOrder(options.ownOrder());
         switch (auth) {

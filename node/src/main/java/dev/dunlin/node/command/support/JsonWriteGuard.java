@@ -20,9 +20,7 @@ public final class JsonWriteGuard {
     private @Nullable ClusterView checked;
 
     /// Call this before a JSON command changes anything.
-    @SuppressWarnings(
-            "ReferenceEquality") // Views are immutable, and comparing them takes longer than the
-    // check.
+    @SuppressWarnings("ReferenceEquality") // Views are immutable, and equals is slow.
     public void check(CommandContext ctx, Args args) {
         ClusterView view = viewToCheck(ctx);
         if (view != null && view != checked) {
