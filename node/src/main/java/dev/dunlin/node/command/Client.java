@@ -57,6 +57,7 @@ public final class Client {
     private boolean crossesSlots;
     private PortKind port = PortKind.ORDINARY;
     private boolean fromPrimary;
+    private boolean replaysValkey;
     private boolean replica;
     private boolean script;
     private @Nullable Client scriptSender;
@@ -420,6 +421,15 @@ public final class Client {
 
     public void fromPrimary(boolean yes) {
         fromPrimary = yes;
+    }
+
+    /// {@return whether its commands come from an append-only file that Valkey has written}
+    public boolean replaysValkey() {
+        return replaysValkey;
+    }
+
+    public void replaysValkey(boolean yes) {
+        replaysValkey = yes;
     }
 
     /// {@return whether a script sends the commands}

@@ -319,6 +319,11 @@ final class AofLoad {
             }
         }
         awaitApplied();
+        // A node puts checksums into the manifest before it appends its own commands.
+        if (loader[0].isOfValkey()
+                && files.manifest().toLoad().stream().allMatch(file -> file.sum() == null)) {
+            submit(commands::ofValkey);
+        }
         loader[0]
                 .cut()
                 .ifPresent(cut -> {

@@ -11,6 +11,9 @@ public interface CommandReplay {
     /// The next command is the first of a file. Each file begins in database 0.
     void beginFile();
 
+    /// Says that Valkey has written all commands.
+    void ofValkey();
+
     /// Runs all commands of a block.
     ///
     /// @return why the replay has stopped at a command that must not be skipped, or null

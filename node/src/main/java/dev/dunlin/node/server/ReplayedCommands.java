@@ -10,6 +10,7 @@ import dev.dunlin.node.command.PropagationErrors;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.link.ClientLink;
 import dev.dunlin.node.command.log.LogWriter;
+import dev.dunlin.node.command.support.JsonWriteGuard;
 import dev.dunlin.node.persistence.CommandReplay;
 import dev.dunlin.node.replication.ReplicationLog;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -29,14 +30,16 @@ final class ReplayedCommands implements CommandReplay {
     private static final String REWRITE_FIRST =
             "; run BGREWRITEAOF on the server that wrote it, and copy the directory again";
 
-    /// Errors that mean: the command has an option or a payload of a newer server. Skipping it would lose its write.
+    /// Errors that mean: the command has an option, a payload or a result of another server. Skipping it would
+    /// lose its write.
     private static final List<String> NOT_UNDERSTOOD =
             List.of(
                     "ERR syntax error",
                     "ERR wrong number of arguments",
                     "ERR Invalid stream ID",
                     "ERR Bad data format",
-                    "ERR DUMP payload version");
+                    "ERR DUMP payload version",
+                    JsonWriteGuard.OF_VALKEY);
 
     private final CommandTable commands;
     private final CommandRunner runner;
@@ -77,6 +80,11 @@ final class ReplayedCommands implements CommandReplay {
     @Override
     public void beginFile() {
         client.database(0);
+    }
+
+    @Override
+    public void ofValkey() {
+        client.replaysValkey(true);
     }
 
     @Override

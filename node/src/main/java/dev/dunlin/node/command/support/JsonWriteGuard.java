@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: the node's loop.
 public final class JsonWriteGuard {
+    /// The beginning of the error for a write that has another result in Valkey.
+    public static final String OF_VALKEY = "ERR the logged command ";
+
     /// The last view in which all members had JSON. It saves a pass over the members for each write.
     private @Nullable ClusterView checked;
 
@@ -27,7 +30,8 @@ public final class JsonWriteGuard {
             requireMembers(view);
             checked = view;
         }
-        if (ctx.client().fromPrimary() && ctx.services().followsValkeyJson()) {
+        if (ctx.client().fromPrimary()
+                && (ctx.client().replaysValkey() || ctx.services().followsValkeyJson())) {
             requireResultOfValkey(ctx, args);
         }
     }
@@ -67,15 +71,17 @@ public final class JsonWriteGuard {
     private static void requireResultOfValkey(CommandContext ctx, Args args) {
         String refusal = ValkeyJsonRules.refusal(args.count(), args::text);
         if (refusal != null) {
-            throw new CommandException(RespError.of("ERR the command " + refusal));
+            throw refused(args, refusal);
         }
         for (int key : ValkeyJsonRules.keysLosingTtl(args.count(), args::text)) {
             int ref = ctx.write(args, key);
             if (ref != CommandContext.MISSING && Entry.expires(ctx.entry(ref))) {
-                throw new CommandException(
-                        RespError.of(
-                                "ERR the command removes the key's TTL in Valkey, but not here"));
+                throw refused(args, "removes the key's TTL in Valkey, but not here");
             }
         }
+    }
+
+    private static CommandException refused(Args args, String reason) {
+        return new CommandException(RespError.of(OF_VALKEY + args.text(0) + " " + reason));
     }
 }

@@ -81,6 +81,7 @@ public final class KeyspaceLoader {
     private long historyOffset = -1;
     private int streamDatabase;
     private long usedMemoryThen;
+    private boolean ofValkey;
     private long keys;
     private long keysExpired;
 
@@ -110,6 +111,11 @@ public final class KeyspaceLoader {
     /// {@return keys that were left out because they had expired}
     public long keysExpired() {
         return keysExpired;
+    }
+
+    /// {@return whether Valkey has written the file}
+    public boolean isOfValkey() {
+        return ofValkey;
     }
 
     /// {@return how much memory the writer of the file used, in bytes; 0 when the file does not say}
@@ -233,6 +239,7 @@ public final class KeyspaceLoader {
             case OpenSlots.NAME -> keyspace.openSlots().read(value);
             case FeedMarks.STATE, FeedMarks.POSITION -> keyspace.feed().read(name, value);
             case MigratingSlots.REDIS_TASK -> keyspace.moving().readRedisTask(value, _ -> true);
+            case "valkey-ver" -> ofValkey = true;
             case "used-mem" -> usedMemoryThen = Math.max(0, number(value));
             default -> {}
         }

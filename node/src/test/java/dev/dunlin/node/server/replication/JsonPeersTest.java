@@ -4,6 +4,7 @@ package dev.dunlin.node.server.replication;
 import static dev.dunlin.node.server.TestNodes.info;
 import static dev.dunlin.node.server.TestNodes.line;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
@@ -20,6 +21,7 @@ import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.RedisServer;
+import dev.dunlin.testkit.RespClient;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -28,6 +30,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,6 +127,44 @@ class JsonPeersTest {
 
             Await.until("it is applied", () -> line(replica, "JSON.GET k").equals("$[]"));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"JSON.CLEAR k", "MULTI;PEXPIREAT k 4000000000000;JSON.SET k $ [];EXEC"})
+    @ExpectedErrors({"== CRITICAL ==", "not loaded", "not started"})
+    void givenValkeysAppendOnlyFile_whenAWriteWouldDiffer_thenTheStartIsRefusedByName(String writes)
+            throws Exception {
+        Path files = filesOfValkey("JSON.SET k $ [1];" + writes);
+
+        assertThatThrownBy(() -> TestNodes.ready(files, "appendonly yes").close())
+                .hasMessageContainingAll("Valkey", "BGREWRITEAOF")
+                .hasMessageFindingMatch("JSON.(CLEAR|SET)");
+    }
+
+    @Test
+    void givenValkeysAppendOnlyFile_whenTheNodeHasAddedSuchAWrite_thenItStartsAgain()
+            throws Exception {
+        Path files = filesOfValkey("JSON.SET k $ [1]");
+        try (Node node = TestNodes.ready(files, "appendonly yes")) {
+            assertThat(line(node, "JSON.CLEAR k")).isEqualTo(":1");
+        }
+
+        try (Node node = TestNodes.ready(files, "appendonly yes")) {
+            assertThat(line(node, "JSON.GET k")).isEqualTo("$[]");
+        }
+    }
+
+    /// Valkey writes the base and the manifest. It has no module, so the commands are appended here.
+    private Path filesOfValkey(String commands) throws IOException {
+        Path files = Files.createDirectory(dir.resolve("valkey"));
+        Judge.VALKEY_9_1.start(files, "--appendonly", "yes").close();
+        for (String command : commands.split(";", -1)) {
+            Files.writeString(
+                    files.resolve("appendonlydir/appendonly.aof.1.incr.aof"),
+                    RespClient.request((Object[]) command.split(" ", -1)),
+                    StandardOpenOption.APPEND);
+        }
+        return files;
     }
 
     private RedisServer primary(Judge judge) throws IOException {
