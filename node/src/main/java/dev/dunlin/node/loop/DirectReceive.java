@@ -25,11 +25,12 @@ import org.jspecify.annotations.Nullable;
 /// This is possible for a connection without TLS under epoll. It handles only the event that bytes have arrived. The
 /// channel handles all others: the end of the input, a hang-up, and room for writing.
 ///
+/// [#start] is called with every transport, so no static field may need epoll's native library.
+///
 /// Thread: owned by the event loop.
 public final class DirectReceive implements EpollIoHandle {
     private static final AttributeKey<DirectReceive> OF_CHANNEL =
             AttributeKey.valueOf(DirectReceive.class, "handle");
-    private static final int READABLE = EpollIoOps.EPOLLIN.value();
     private static final int BUFFER_BYTES = 64 * 1024;
 
     /// The channel's handler. It still gets some reads, and all exceptions, through the pipeline.
@@ -92,7 +93,7 @@ public final class DirectReceive implements EpollIoHandle {
     public void handle(IoRegistration registration, IoEvent event) {
         Receiver target = receiver;
         if (target == null
-                || ((EpollIoEvent) event).ops().value() != READABLE
+                || ((EpollIoEvent) event).ops().value() != EpollIoOps.EPOLLIN.value()
                 || !mayRead(target)
                 || !receive(target)) {
             netty.handle(registration, event);
