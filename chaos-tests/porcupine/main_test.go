@@ -87,6 +87,8 @@ func TestGivenHistory_whenChecked_thenOnlyTheBadEndingIsIllegal(t *testing.T) {
 		{"expiry", "read>; set 50>OK; read>x; read>;", "read>", "read>x"},
 		{"expiry", "read>;", "set 50>info; read>; read>x", "read>x"},
 		{"replica-reads", "push a>1; push b>2;", "read>a,b", "read>b,a"},
+		{"json", "push 7>1; push 8>2;", "read>7,8", "read>8,7"},
+		{"json", "push 7>1;", "push 8>2", "push 8>2|1"},
 		{"blocking-queue", "blocking-take 1 200; push a>1; >a; done 0 a>0;", "read>||a", "read>|a|"},
 		{"blocking-stream", "blocking-take 1 200; add a>1-0; >1-0=a;", "read>1-0=a|1-0:1; ack 1-0>1", "read>1-0=a|1-0:0"},
 		// Concurrent, failed and open operations.
