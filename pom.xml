@@ -67,7 +67,7 @@
     <!-- JVM options of tests. Most would not win back the CPU time of the optimising compiler. -->
     <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.options>
 
-    <!-- Classes of tests that run at a time, each in a process of its own that has `test.fork` 1, 2, 3. -->
+    <!-- How many test classes of a module may run at a time, each in its own JVM. -->
     <test.forks>1</test.forks>
     <test.timeout>15m</test.timeout>
 
@@ -329,6 +329,11 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.9.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-help-plugin</artifactId>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>

@@ -10,7 +10,7 @@ import java.util.List;
 /// Ports for the servers that tests start. Each was free a moment ago, and is not given out again soon.
 ///
 /// They are below the range that the kernel uses for outgoing connections, and test processes that run at the same time
-/// have separate ranges. So nobody else takes a port between the check and the bind. Maven numbers its test processes
+/// have separate ranges. So nobody else takes a port between the check and the bind. Test processes are numbered
 /// from 1 (`test.fork`).
 ///
 /// All ranges end at 18000. The chaos suite's `ProcessTarget` takes the ports above.

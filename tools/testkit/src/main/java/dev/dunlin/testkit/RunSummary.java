@@ -18,7 +18,7 @@ import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
-/// Records what failed, what was left out, and the time of each class. bin/lib/stage prints the summary.
+/// Records what failed, what was left out, and the time of each class. bin/lib/tests prints the summary.
 ///
 /// The file that `-Dtest.summary` names gets one line for each, with tabs between the fields. All test processes append to it.
 public final class RunSummary implements TestExecutionListener {

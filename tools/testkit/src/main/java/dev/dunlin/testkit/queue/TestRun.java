@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.testkit.queue;
+
+import dev.dunlin.testkit.Checkout;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/// Runs one tier of the tests in several JVMs, and prints a line for each class. bin/lib/tests starts it.
+///
+/// @param tier names the output files
+/// @param tags a tag expression of JUnit
+/// @param properties further options for each JVM
+public record TestRun(String tier, String tags, List<String> properties, PrintStream out) {
+    /// @param args the effective POM, the number of JVMs, the tier, its tag expression, and system properties
+    public static void main(String[] args) throws IOException {
+        var queue = new ClassQueue(
+                EffectivePom.read(Path.of(args[0])),
+                Files.readAllLines(Checkout.path("tools/testkit/longest-classes.txt")));
+        Runtime.getRuntime().addShutdownHook(
+                new Thread(() -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroy)));
+        var run = new TestRun(args[2], args[3], List.of(args).subList(4, args.length), System.out);
+        Counts counts = run.all(queue, Integer.parseInt(args[1]));
+        System.out.println(counts);
+        System.exit(counts.failed() == 0 && counts.passed() > 0 ? 0 : 1);
+    }
+
+    Counts all(ClassQueue queue, int jvms) {
+        try (var threads = Executors.newFixedThreadPool(jvms)) {
+            List<CompletableFuture<Counts>> running = IntStream.rangeClosed(1, jvms)
+                    .mapToObj(number -> CompletableFuture.supplyAsync(() -> modules(queue, number), threads))
+                    .toList();
+            return running.stream().map(CompletableFuture::join).reduce(Counts.NONE, Counts::plus);
+        }
+    }
+
+    private Counts modules(ClassQueue queue, int number) {
+        Counts counts = Counts.NONE;
+        for (var module = queue.join(); module.isPresent(); module = queue.join()) {
+            // After a crash, the other classes get a new JVM.
+            for (var first = queue.take(module.get()); first.isPresent(); first = queue.take(module.get())) {
+                counts = counts.plus(inOneJvm(queue, module.get(), first.get(), number));
+            }
+        }
+        return counts;
+    }
+
+    private Counts inOneJvm(ClassQueue queue, TestModule module, String first, int number) {
+        Path output = module.reports().resolve(tier + "-" + number + "-output.txt");
+        Counts counts = Counts.NONE;
+        String name = first;
+        try (var fork = new Fork(module, number, tags, properties, output)) {
+            for (var next = Optional.of(first); next.isPresent(); next = queue.take(module)) {
+                name = next.get();
+                Path report = module.reports().resolve(tier + "-" + name + ".txt");
+                long startNs = System.nanoTime();
+                Counts result = fork.run(name, report);
+                counts = counts.plus(result);
+                if (!result.equals(Counts.NONE)) {
+                    long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs);
+                    out.printf("[%3d left] %s: %s in %d s%n", queue.size(), name, result, seconds);
+                }
+                if (result.failed() > 0) {
+                    out.printf("%sAll output is in %s%n", Files.readString(report), output);
+                }
+            }
+        } catch (IOException e) {
+            out.printf("FAILED: the JVM of %s was lost (%s); see %s%n", name, e, output);
+            return counts.plus(Counts.ONE_FAILED);
+        }
+        return counts;
+    }
+}
