@@ -6,6 +6,7 @@ from pathlib import Path
 
 from application import Application
 from job_queue import JobQueue
+from shell import Shell
 
 HOST = "127.0.0.1"
 DUNLIN, REDIS = "dunlin-node", "redis-server"
@@ -125,6 +126,17 @@ def new_cluster(shards, blocks, shell, keys):
         olds = news
 
 
+def scan(shell: Shell, keys: int) -> tuple[float, None]:
+    (old,), news = addresses(6379, 1), addresses(7001, 3)
+    start(shell, REDIS, [old])
+    application = Application(old, keys)
+    shell.run(f"at {old} acl setuser default -psync -sync -replconf '-config|get'")
+    start(shell, DUNLIN, news)
+    shell.paste("rehearse-scan", "refuse", "scan", OLD=old, NEW=news[0], PRIMARIES=old)
+    application.address = news[0]
+    return application.check(DUNLIN), None
+
+
 WAYS = {
     "replication": replication,
     "sentinel": sentinel,
@@ -135,4 +147,5 @@ WAYS = {
     "import": partial(new_cluster, 1, ["import", "refuse", "finish"]),
     "cluster-import": partial(new_cluster, 3, ["import", "refuse", "finish"]),
     "dumps": partial(new_cluster, 3, ["refuse", "dumps"]),
+    "scan": scan,
 }

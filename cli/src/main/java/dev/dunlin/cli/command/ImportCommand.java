@@ -43,7 +43,8 @@ import picocli.CommandLine.Parameters;
             "  clusterctl import --check dump.rdb --config redis.conf",
             "  clusterctl import dump.rdb",
             "  clusterctl import a/appendonlydir b/appendonlydir c/appendonlydir",
-            "  clusterctl import --from 10.0.0.9:6379 --follow"
+            "  clusterctl import --from 10.0.0.9:6379 --follow",
+            "  clusterctl import --from 10.0.0.9:6379 --scan"
         })
 final class ImportCommand implements Callable<Integer> {
     private final Session session;
@@ -84,6 +85,11 @@ final class ImportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (source.scan && (source.address == null || source.follows())) {
+            throw CliException.usage(
+                    "--scan copies a running server once, and cannot follow it",
+                    "clusterctl import --from HOST:PORT --scan");
+        }
         if (check) {
             return check();
         }
@@ -149,7 +155,7 @@ final class ImportCommand implements Callable<Integer> {
             checked.add(configuration.toString());
         }
         if (source.address != null) {
-            checker.server(sourceServers(run));
+            checker.server(sourceServers(run), source.scan);
         } else if (!files.isEmpty()) {
             checker.files(open(run));
         }
@@ -197,6 +203,9 @@ final class ImportCommand implements Callable<Integer> {
                         load,
                         DataOptions.scratch(session.environment()),
                         run.progress());
+        if (source.scan) {
+            return live.scan();
+        }
         if (!source.follows() || target.dryRun) {
             return live.copy();
         }

@@ -72,7 +72,7 @@ public final class ImportCheck {
         finish(survey);
     }
 
-    public void server(Servers source) throws IOException {
+    public void server(Servers source, boolean scan) throws IOException {
         var configuration =
                 source.withRetries(run.progress(), () -> SourceConfiguration.of(source));
         sharded = configuration.cluster();
@@ -101,7 +101,7 @@ public final class ImportCheck {
                             : line);
         }
         Survey survey = survey();
-        survey.read(source, scratch);
+        survey.read(source, scratch, scan);
         finish(survey);
     }
 

@@ -103,9 +103,12 @@ final class TestServers implements Closeable {
 
     /// Starts one Redis 8.8, or skips the calling test.
     static TestServers ofNewestRedis(Path temp) throws Exception {
+        return of(temp, Judge.REDIS_8_8);
+    }
 
+    static TestServers of(Path temp, Judge judge, String... options) throws Exception {
         var flock = new TestServers(temp, 1);
-        flock.start(List.of(Judge.REDIS_8_8.program().toString()), 0, List.of());
+        flock.start(List.of(judge.program().toString()), 0, List.of(options));
         return flock.join();
     }
 

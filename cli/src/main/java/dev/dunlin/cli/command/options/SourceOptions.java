@@ -24,6 +24,13 @@ public final class SourceOptions {
             description = "Follow, and stop after this many seconds without a write.")
     public @Nullable Integer quietSeconds;
 
+    @Option(
+            names = "--scan",
+            description =
+                    "Copy with SCAN and DUMP, from a hosted Redis that forbids PSYNC."
+                            + " Stop its writers first, or the copy can miss their changes.")
+    public boolean scan;
+
     @Mixin public SourceLoginOptions login = new SourceLoginOptions();
 
     public boolean follows() {

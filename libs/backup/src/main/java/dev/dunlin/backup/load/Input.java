@@ -16,6 +16,11 @@ public interface Input {
     /// {@return the slots whose keys count} Other keys are copies that a slot migration has made.
     SlotSet slots();
 
+    /// {@return whether a key can come twice, as with SCAN} The later value counts.
+    default boolean repeatsKeys() {
+        return false;
+    }
+
     /// Passes everything to `replay`, and counts the bytes in `phase`.
     void read(Replay replay, Progress.Phase phase) throws IOException;
 

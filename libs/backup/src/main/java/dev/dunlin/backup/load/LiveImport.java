@@ -12,6 +12,7 @@ import dev.dunlin.backup.server.Shard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// Imports from a running server or cluster, to which it looks like one more replica of each
-/// primary.
+/// Imports from a running server or cluster. Unless it scans, it looks like one more replica of each primary.
 ///
 /// Thread: the caller's, which watches those of the [ServerInput]s.
 public final class LiveImport {
@@ -53,11 +53,23 @@ public final class LiveImport {
     public LoadCounts copy() throws IOException {
         requireApart(load.target());
         try (var open = new Resources()) {
-            List<ServerInput> inputs;
-            try (ClusterSnapshot clusterSnapshot =
-                    ClusterSnapshot.take(source, ClusterSnapshot.Content.DATA, progress)) {
-                inputs = ServerInput.download(clusterSnapshot, scratch, open, progress, _ -> {});
+            return load.run(ServerInput.download(source, scratch, open, progress));
+        }
+    }
+
+    /// Copies the keys one by one, from a source that forbids replication.
+    public LoadCounts scan() throws IOException {
+        requireApart(load.target());
+        try (var open = new Resources()) {
+            List<ScanInput> inputs = ScanInput.download(source, scratch, open, progress);
+            List<String> doubts = new ArrayList<>();
+            for (ScanInput input : inputs) {
+                input.doubt(source).ifPresent(doubts::add);
             }
+            progress.note(
+                    doubts.isEmpty()
+                            ? "the source has counted no write during the scan; later writes are not copied"
+                            : "warning: " + doubts.getFirst() + ", so " + ScanRules.MAY_MISS);
             return load.run(inputs);
         }
     }

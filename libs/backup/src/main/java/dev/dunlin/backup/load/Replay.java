@@ -147,7 +147,7 @@ public final class Replay {
             } else {
                 keys.writeIfAbsent(key, value);
             }
-        } else if (pass.options().merges()) {
+        } else if (pass.options().merges() || input.repeatsKeys()) {
             keys.replace(key, entry.value() instanceof RdbValue.StringBytes, value);
         } else {
             value.write(key);

@@ -51,6 +51,14 @@ final class ServerInput implements Input {
         open.add(() -> writes.close());
     }
 
+    /// {@return an input for each shard, without its later writes}
+    static List<ServerInput> download(
+            Servers source, Path scratch, Resources open, Progress progress) throws IOException {
+        try (var cluster = ClusterSnapshot.take(source, ClusterSnapshot.Content.DATA, progress)) {
+            return download(cluster, scratch, open, progress, _ -> {});
+        }
+    }
+
     /// {@return an input for each shard, once its snapshot is on disk}
     ///
     /// @param then gets each input as soon as it has its snapshot

@@ -4,7 +4,6 @@ package dev.dunlin.backup.load;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
-import dev.dunlin.backup.server.ClusterSnapshot;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
@@ -81,17 +80,16 @@ public final class Survey {
     /// Reads the statistics of a running server's commands, its search indexes, and a snapshot of its data.
     ///
     /// @param scratch the folder for temporary files
-    public void read(Servers source, Path scratch) throws IOException {
+    /// @param scan whether to read the keys one by one instead
+    public void read(Servers source, Path scratch, boolean scan) throws IOException {
         for (Shard shard : source.withRetries(progress, source::shards)) {
             readCommands(source, shard);
         }
         try (var open = new Resources()) {
-            List<ServerInput> inputs;
-            try (var snapshot =
-                    ClusterSnapshot.take(source, ClusterSnapshot.Content.DATA, progress)) {
-                inputs = ServerInput.download(snapshot, scratch, open, progress, _ -> {});
-            }
-            read(inputs);
+            read(
+                    scan
+                            ? ScanInput.download(source, scratch, open, progress)
+                            : ServerInput.download(source, scratch, open, progress));
         } catch (BackupException e) {
             note(e);
         }

@@ -192,7 +192,7 @@ public final class Link implements Closeable {
         };
     }
 
-    BackupException notRedis() {
+    public BackupException notRedis() {
         return new BackupException(
                 BackupException.Kind.FAILED,
                 address + " does not answer as Redis does",

@@ -56,14 +56,7 @@ public final class Snapshot {
         }
         keys = before.keys();
         boolean withWrites = content == ClusterSnapshot.Content.DATA_AND_WRITES;
-        if (withWrites || content == ClusterSnapshot.Content.DATA) {
-            link.call("REPLCONF", "capa", "eof");
-        }
-        LogLink.announce(link, content == ClusterSnapshot.Content.FOR_FOLLOWER);
-        if (!withWrites) {
-            link.attempt("REPLCONF", "rdb-only", 1);
-        }
-        Matcher answer = FULL_SYNC.matcher(link.call("PSYNC", "?", -1).toString());
+        Matcher answer = FULL_SYNC.matcher(request(link, content));
         if (!answer.matches()) {
             throw link.notRedis();
         }
@@ -72,6 +65,31 @@ public final class Snapshot {
             throw Servers.unsettled(
                     shard.address()
                             + " offers an older snapshot, which it is making for a replica");
+        }
+    }
+
+    /// {@return the reply to PSYNC}
+    private static String request(Link link, ClusterSnapshot.Content content) throws IOException {
+        boolean withWrites = content == ClusterSnapshot.Content.DATA_AND_WRITES;
+        boolean streamed = withWrites || content == ClusterSnapshot.Content.DATA;
+        try {
+            if (streamed) {
+                link.call("REPLCONF", "capa", "eof");
+            }
+            LogLink.announce(link, content == ClusterSnapshot.Content.FOR_FOLLOWER);
+            if (!withWrites) {
+                link.attempt("REPLCONF", "rdb-only", 1);
+            }
+            return link.call("PSYNC", "?", -1).toString();
+        } catch (BackupException e) {
+            if (!streamed || e.mayPass()) {
+                throw e;
+            }
+            throw new BackupException(
+                    e.kind(),
+                    String.valueOf(e.getMessage()),
+                    e.next()
+                            + "; from a hosted service that forbids replication, import with --scan");
         }
     }
 
@@ -136,6 +154,10 @@ public final class Snapshot {
 
     /// {@return the error for data of this server that makes no sense}
     public BackupException unreadable(Exception cause) {
+        return unreadable(shard, cause);
+    }
+
+    public static BackupException unreadable(Shard shard, Exception cause) {
         if (cause instanceof RdbFormatException format && format.nextStep() != null) {
             return new BackupException(
                     BackupException.Kind.PRECONDITION,

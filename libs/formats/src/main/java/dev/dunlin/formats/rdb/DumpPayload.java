@@ -119,7 +119,7 @@ public final class DumpPayload {
                 && stated == Crc64.update(Crc64.START, payload, index, bytes - Crc64.BYTES);
     }
 
-    private static int version(byte[] payload, int index, int bytes) {
+    static int version(byte[] payload, int index, int bytes) {
         int footer = index + bytes - FOOTER_BYTES;
         return (payload[footer] & 0xff) | ((payload[footer + 1] & 0xff) << 8);
     }

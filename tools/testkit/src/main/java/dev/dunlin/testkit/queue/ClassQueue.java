@@ -48,7 +48,8 @@ final class ClassQueue {
     }
 
     synchronized Optional<String> take(TestModule module) {
-        Optional<Entry> next = waiting.stream().filter(entry -> entry.module().equals(module)).findFirst();
+        Optional<Entry> next =
+                waiting.stream().filter(entry -> entry.module().equals(module)).findFirst();
         next.ifPresent(waiting::remove);
         return next.map(Entry::name);
     }

@@ -49,14 +49,17 @@ final class EffectivePom {
     private static TestModule module(Node project, Path sources) throws IOException {
         Node surefire =
                 all(project, "build/plugins/plugin").stream()
-                        .filter(plugin -> text(plugin, "artifactId").equals("maven-surefire-plugin"))
+                        .filter(plugin ->
+                                text(plugin, "artifactId").equals("maven-surefire-plugin"))
                         .findFirst()
                         .orElseThrow();
         String executions = "executions/execution/configuration/";
         Path target = Path.of(text(project, "build/directory"));
         var includes = new ArrayList<>(INCLUDES);
-        all(surefire, executions + "includes/include").forEach(each -> includes.add(each.getTextContent()));
-        var options = new ArrayList<>(List.of(text(surefire, "configuration/argLine").split("\\s+", -1)));
+        all(surefire, executions + "includes/include")
+                .forEach(each -> includes.add(each.getTextContent()));
+        var options =
+                new ArrayList<>(List.of(text(surefire, "configuration/argLine").split("\\s+", -1)));
         variables(surefire, executions + "systemPropertyVariables/*")
                 .forEach((name, value) -> options.add("-D" + name + "=" + value));
         String classPath =
@@ -76,7 +79,8 @@ final class EffectivePom {
     }
 
     private static List<String> classes(Path sources, List<String> includes) throws IOException {
-        var included = sources.getFileSystem().getPathMatcher("glob:{" + String.join(",", includes) + "}");
+        var included =
+                sources.getFileSystem().getPathMatcher("glob:{" + String.join(",", includes) + "}");
         try (Stream<Path> files = Files.walk(sources)) {
             return files.filter(included::matches)
                     .map(file -> sources.relativize(file).toString())
@@ -99,10 +103,12 @@ final class EffectivePom {
     private static List<Node> all(Node from, String path) {
         Stream<Node> nodes = Stream.of(from);
         for (String name : path.split("/", -1)) {
-            nodes = nodes.map(Node::getChildNodes)
-                    .flatMap(list -> IntStream.range(0, list.getLength()).mapToObj(list::item))
-                    .filter(Element.class::isInstance)
-                    .filter(node -> name.equals("*") || name.equals(node.getNodeName()));
+            nodes =
+                    nodes.map(Node::getChildNodes)
+                            .flatMap(list ->
+                                    IntStream.range(0, list.getLength()).mapToObj(list::item))
+                            .filter(Element.class::isInstance)
+                            .filter(node -> name.equals("*") || name.equals(node.getNodeName()));
         }
         return nodes.toList();
     }

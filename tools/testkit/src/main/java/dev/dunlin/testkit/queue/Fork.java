@@ -27,7 +27,8 @@ final class Fork implements Closeable {
 
     /// @param number differs from that of all other running forks, because it chooses the range of ports
     /// @param output gets all that the JVM prints
-    Fork(TestModule module, int number, String tags, List<String> properties, Path output) throws IOException {
+    Fork(TestModule module, int number, String tags, List<String> properties, Path output)
+            throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         for (String option : module.jvmOptions()) {
@@ -42,9 +43,10 @@ final class Fork implements Closeable {
             command.add(excluded.isEmpty() ? tags : "(" + tags + ") & !(" + excluded + ")");
             var builder = new ProcessBuilder(command).directory(module.directory().toFile());
             builder.environment().putAll(module.environment());
-            process = builder.redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
-                    .start();
+            process =
+                    builder.redirectErrorStream(true)
+                            .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
+                            .start();
             socket = accept(listener, process);
             socket.setTcpNoDelay(true);
         }

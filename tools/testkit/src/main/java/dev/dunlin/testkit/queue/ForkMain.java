@@ -66,8 +66,10 @@ public final class ForkMain {
             }
             out.writeLong(summary.getTestsSucceededCount());
             out.writeLong(summary.getTotalFailureCount());
-            out.writeLong(summary.getTestsSkippedCount() + summary.getTestsAbortedCount()
-                    + summary.getContainersAbortedCount());
+            out.writeLong(
+                    summary.getTestsSkippedCount()
+                            + summary.getTestsAbortedCount()
+                            + summary.getContainersAbortedCount());
         }
     }
 }

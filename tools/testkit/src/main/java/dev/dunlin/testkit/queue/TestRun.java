@@ -21,11 +21,16 @@ import java.util.stream.IntStream;
 public record TestRun(String tier, String tags, List<String> properties, PrintStream out) {
     /// @param args the effective POM, the number of JVMs, the tier, its tag expression, and system properties
     public static void main(String[] args) throws IOException {
-        var queue = new ClassQueue(
-                EffectivePom.read(Path.of(args[0])),
-                Files.readAllLines(Checkout.path("tools/testkit/longest-classes.txt")));
-        Runtime.getRuntime().addShutdownHook(
-                new Thread(() -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroy)));
+        var queue =
+                new ClassQueue(
+                        EffectivePom.read(Path.of(args[0])),
+                        Files.readAllLines(Checkout.path("tools/testkit/longest-classes.txt")));
+        Runtime.getRuntime()
+                .addShutdownHook(
+                        new Thread(() ->
+                                ProcessHandle.current()
+                                        .descendants()
+                                        .forEach(ProcessHandle::destroy)));
         var run = new TestRun(args[2], args[3], List.of(args).subList(4, args.length), System.out);
         Counts counts = run.all(queue, Integer.parseInt(args[1]));
         System.out.println(counts);
@@ -34,9 +39,12 @@ public record TestRun(String tier, String tags, List<String> properties, PrintSt
 
     Counts all(ClassQueue queue, int jvms) {
         try (var threads = Executors.newFixedThreadPool(jvms)) {
-            List<CompletableFuture<Counts>> running = IntStream.rangeClosed(1, jvms)
-                    .mapToObj(number -> CompletableFuture.supplyAsync(() -> modules(queue, number), threads))
-                    .toList();
+            List<CompletableFuture<Counts>> running =
+                    IntStream.rangeClosed(1, jvms)
+                            .mapToObj(number ->
+                                    CompletableFuture.supplyAsync(
+                                            () -> modules(queue, number), threads))
+                            .toList();
             return running.stream().map(CompletableFuture::join).reduce(Counts.NONE, Counts::plus);
         }
     }
@@ -45,7 +53,9 @@ public record TestRun(String tier, String tags, List<String> properties, PrintSt
         Counts counts = Counts.NONE;
         for (var module = queue.join(); module.isPresent(); module = queue.join()) {
             // After a crash, the other classes get a new JVM.
-            for (var first = queue.take(module.get()); first.isPresent(); first = queue.take(module.get())) {
+            for (var first = queue.take(module.get());
+                    first.isPresent();
+                    first = queue.take(module.get())) {
                 counts = counts.plus(inOneJvm(queue, module.get(), first.get(), number));
             }
         }

@@ -66,28 +66,48 @@ class TestRunTest {
     }
 
     private TestModule module(int forks, String... classes) {
-        var options = List.of("-XX:TieredStopAtLevel=1", "-Dtest.fork=${surefire.forkNumber}", "-cp",
-                System.getProperty("java.class.path"));
-        return new TestModule(temp, List.of(classes), forks, options, Map.of("COLOUR", "red"), "docker,repetition");
+        var options =
+                List.of(
+                        "-XX:TieredStopAtLevel=1",
+                        "-Dtest.fork=${surefire.forkNumber}",
+                        "-cp",
+                        System.getProperty("java.class.path"));
+        return new TestModule(
+                temp,
+                List.of(classes),
+                forks,
+                options,
+                Map.of("COLOUR", "red"),
+                "docker,repetition");
     }
 
     private Counts run(TestModule module, String... options) {
-        return new TestRun("quick", "!system", List.of(options), new PrintStream(printed, true, UTF_8))
+        return new TestRun(
+                        "quick", "!system", List.of(options), new PrintStream(printed, true, UTF_8))
                 .all(new ClassQueue(List.of(module), List.of()), 1);
     }
 
     @Test
     void givenEachKindOfFailure_whenRun_thenEachIsCountedAndLaterClassesRun() {
-        Counts counts = run(module(1, Crashing.class.getName(), BrokenSetUp.class.getName(), Mixed.class.getName(), "Missing"));
+        Counts counts =
+                run(
+                        module(
+                                1,
+                                Crashing.class.getName(),
+                                BrokenSetUp.class.getName(),
+                                Mixed.class.getName(),
+                                "Missing"));
 
         assertThat(counts).as(printed.toString(UTF_8)).isEqualTo(new Counts(1, 4, 1));
         assertThat(printed.toString(UTF_8))
-                .containsSubsequence("Crashing was lost", "planted in a set-up", "planted in a test", "Missing");
+                .containsSubsequence(
+                        "Crashing was lost", "planted in a set-up", "planted in a test", "Missing");
     }
 
     @Test
     void givenAJvmThatCannotStart_whenRun_thenItsClassFails() {
-        assertThat(run(module(1, Mixed.class.getName()), "-Xnonsense")).isEqualTo(Counts.ONE_FAILED);
+        assertThat(run(module(1, Mixed.class.getName()), "-Xnonsense"))
+                .isEqualTo(Counts.ONE_FAILED);
         assertThat(printed.toString(UTF_8)).contains("did not start");
     }
 
@@ -107,9 +127,11 @@ class TestRunTest {
     }
 
     @Test
-    void givenAnExecutionForIntegrationTests_whenThePomIsRead_thenItsClassesAndVariablesAreAdded() throws IOException {
+    void givenAnExecutionForIntegrationTests_whenThePomIsRead_thenItsClassesAndVariablesAreAdded()
+            throws IOException {
         for (String name : List.of("OneTest", "JarIT", "Fixture")) {
-            Files.createFile(Files.createDirectories(temp.resolve("src/a")).resolve(name + ".java"));
+            Files.createFile(
+                    Files.createDirectories(temp.resolve("src/a")).resolve(name + ".java"));
         }
         Files.createFile(Files.createDirectory(temp.resolve("target")).resolve("libraries.txt"));
         String pom =
@@ -127,8 +149,12 @@ class TestRunTest {
                 </build></project></projects>
                 """;
 
-        TestModule module = EffectivePom.read(
-                Files.writeString(temp.resolve("pom.xml"), pom.replace("HOME", temp.toString()))).getFirst();
+        TestModule module =
+                EffectivePom.read(
+                                Files.writeString(
+                                        temp.resolve("pom.xml"),
+                                        pom.replace("HOME", temp.toString())))
+                        .getFirst();
 
         assertThat(module.classes()).containsExactly("a.JarIT", "a.OneTest");
         assertThat(module.jvmOptions()).startsWith("-Xmx1g", "-Xss1m", "-Djar=a b.jar", "-ea");
