@@ -4,6 +4,7 @@ package dev.dunlin.cli;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Where this run of clusterctl takes place.
@@ -69,5 +70,11 @@ public record Environment(Path workingDirectory, Path home, Map<String, String> 
                         ? Path.of(System.getProperty("user.home", "."), ".local", "state")
                         : Path.of(state);
         return base.resolve("dunlin").resolve("seed-" + seed.replaceAll("[^A-Za-z0-9.-]", "_"));
+    }
+
+    /// {@return the directory for temporary files}
+    public Path scratch() {
+        return Objects.requireNonNullElse(
+                file(null, "TMPDIR"), Path.of(System.getProperty("java.io.tmpdir", "/tmp")));
     }
 }

@@ -45,6 +45,12 @@ public record Terminal(
         return color ? style.code + text + RESET : text;
     }
 
+    /// Prints a line that is only for people.
+    public void note(String line) {
+        err.println(line);
+        err.flush();
+    }
+
     /// Asks for a password without showing it. {@return it, empty when nobody is there}
     public Optional<String> password(String prompt) {
         if (!interactive) {

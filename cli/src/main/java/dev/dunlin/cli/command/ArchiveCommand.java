@@ -161,7 +161,7 @@ final class ArchiveCommand implements Callable<Integer> {
                                     hours(baseHours),
                                     new Archiver.Verification(
                                             hours(verifyHours), (long) verifyMegabytes << 20)),
-                            DataOptions.scratch(session.environment()),
+                            session.environment().scratch(),
                             run.progress());
             stop.accept(archiver::stop);
             return Results.withArchive(

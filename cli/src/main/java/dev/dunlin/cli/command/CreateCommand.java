@@ -80,7 +80,7 @@ final class CreateCommand implements Callable<Integer> {
                         .setAcceptNoFailover(acceptNoFailover)
                         .setOptions(ChangeOptions.planOnly())
                         .build();
-        NodeLogin login = password.login(session, nodeTls.files(session.environment()));
+        NodeLogin login = session.login(password, nodeTls);
         try (Connection connection = session.inProcess(addresses, login)) {
             Plan plan = connection.call(c -> c.cluster().create(request)).getPlan();
             var flow = new ChangeFlow(session, connection, format.output, change);

@@ -146,7 +146,7 @@ final class ImportCommand implements Callable<Integer> {
                 new ImportCheck(
                         node.command(environment),
                         environment.workingDirectory(),
-                        DataOptions.scratch(environment),
+                        environment.scratch(),
                         target.acceptsNewerVersions(),
                         run);
         List<String> checked = new ArrayList<>(sources());
@@ -201,7 +201,7 @@ final class ImportCommand implements Callable<Integer> {
                 new LiveImport(
                         sourceServers(run),
                         load,
-                        DataOptions.scratch(session.environment()),
+                        session.environment().scratch(),
                         run.progress());
         if (source.scan) {
             return live.scan();

@@ -7,7 +7,6 @@ import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;
 import dev.dunlin.cli.command.options.CommonOptions;
-import dev.dunlin.cli.command.options.DataOptions;
 import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.command.options.StoreOptions;
 import dev.dunlin.cli.command.session.BackupRecovery;
@@ -146,7 +145,7 @@ final class RecoverCommand implements Callable<Integer> {
                                                             null),
                                                     login,
                                                     skipMemoryCheck,
-                                                    DataOptions.scratch(session.environment()),
+                                                    session.environment().scratch(),
                                                     new NodeOptions()
                                                             .staging(
                                                                     session.environment(),

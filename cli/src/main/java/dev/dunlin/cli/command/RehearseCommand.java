@@ -114,7 +114,7 @@ final class RehearseCommand implements Callable<Integer> {
                 PointInTime.open(
                         place.store(environment, run),
                         null,
-                        DataOptions.scratch(environment),
+                        environment.scratch(),
                         run.open(),
                         run.progress());
         return Rehearsal.run(newest, owner, node.staging(environment, replay.memoryMb, run));

@@ -123,7 +123,7 @@ final class RestoreCommand implements Callable<Integer> {
                         : PointInTime.open(
                                 store,
                                 instant,
-                                DataOptions.scratch(session.environment()),
+                                session.environment().scratch(),
                                 run.open(),
                                 run.progress());
         StoredBackup backup = point == null ? new Catalog(store).chosenWhole() : point.backup();

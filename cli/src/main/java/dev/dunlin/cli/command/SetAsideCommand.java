@@ -225,7 +225,7 @@ final class SetAsideCommand implements Callable<Integer> {
         ListedCopy copy = wanted.isMemory() ? source.saveMemory() : wanted;
         Path fetched =
                 CopyMerge.temporaryDirectory(
-                        DataOptions.scratch(session.environment()), run.open());
+                        session.environment().scratch(), run.open());
         source.fetch(copy, fetched);
         return merge(servers, fetched, Words.printable(copy.name()) + " of " + copy.node(), run);
     }

@@ -222,7 +222,7 @@ final class StandbyCommand implements Callable<Integer> {
                         acceptSourceUntil == null ? -1 : acceptSourceUntil.toEpochMilli(),
                         keys -> approveFlush(run, keys));
         Servers own = cluster.servers(session, run);
-        Path scratch = DataOptions.scratch(session.environment());
+        Path scratch = session.environment().scratch();
         run.stateNow(() -> "both clusters keep their roles and their data");
         var _ =
                 service.run(
@@ -347,7 +347,7 @@ final class StandbyCommand implements Callable<Integer> {
                         cluster.servers(session, run),
                         other,
                         options,
-                        DataOptions.scratch(session.environment()),
+                        session.environment().scratch(),
                         run.progress(),
                         run::stateNow)
                 .map(StandbyResults::rejoined)

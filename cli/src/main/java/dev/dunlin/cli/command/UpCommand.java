@@ -148,7 +148,7 @@ final class UpCommand implements Callable<Integer> {
             known.ifPresent(state -> requireSame(existing, state));
             ClusterState state = known.orElseGet(this::fresh);
             state = directives.applyTo(state, LocalCluster.hasRunningNode(directory, state));
-            NodeLogin login = password.login(session, null);
+            NodeLogin login = password.login(session.terminal(), session.environment(), null);
             var secrets = new ClusterSecrets(directory);
             if (password.isOwn(session.environment())) {
                 usePassword(secrets, login, known.isEmpty());
@@ -200,7 +200,7 @@ final class UpCommand implements Callable<Integer> {
                         "a new cluster has only the user \"default\"",
                         "clusterctl up without --user and DUNLIN_USER");
             }
-            secrets.create(PasswordOptions.newPassword(session, login));
+            secrets.create(PasswordOptions.newPassword(session.terminal(), login));
         } else if (!secrets.exist()) {
             session.note(
                     "this cluster was made without a password: only its control plane gets this one, the nodes stay as they are");

@@ -7,6 +7,7 @@ import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.options.CommonOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.session.WorkflowWatcher;
+import dev.dunlin.cli.command.view.WorkflowView;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.OutputFormat;
 import dev.dunlin.cli.output.Table;
@@ -173,7 +174,7 @@ public final class WorkflowCommand implements Callable<Integer> {
             table.row(
                     workflow.getId(),
                     Words.kind(workflow.getKind()),
-                    state(workflow),
+                    WorkflowView.state(workflow),
                     progress.getStepsDone() + "/" + progress.getStepsTotal(),
                     progress.getSlotsTotal() == 0
                             ? "-"
@@ -203,7 +204,7 @@ public final class WorkflowCommand implements Callable<Integer> {
     }
 
     private void print(Workflow workflow) {
-        var text = new StringBuilder(line(workflow)).append('\n');
+        var text = new StringBuilder(WorkflowView.line(workflow)).append('\n');
         if (verb == Verb.show) {
             text.append("  started: ")
                     .append(Words.time(workflow.getCreatedMs()))
@@ -233,42 +234,5 @@ public final class WorkflowCommand implements Callable<Integer> {
             text.append("  next:   ").append(workflow.getError().getNextCommand()).append('\n');
         }
         session.print(common.output, text.toString(), Document.of(workflow));
-    }
-
-    private static String state(Workflow workflow) {
-        return workflow.getPaused() ? "PAUSED" : Words.state(workflow.getState());
-    }
-
-    /// {@return a workflow on one line}
-    public static String line(Workflow workflow) {
-        var progress = workflow.getProgress();
-        var line =
-                new StringBuilder()
-                        .append(workflow.getId())
-                        .append(' ')
-                        .append(Words.kind(workflow.getKind()))
-                        .append(' ')
-                        .append(state(workflow))
-                        .append("  step ")
-                        .append(progress.getStepsDone())
-                        .append('/')
-                        .append(progress.getStepsTotal());
-        if (progress.getSlotsTotal() > 0) {
-            line.append("  slots ")
-                    .append(progress.getSlotsDone())
-                    .append('/')
-                    .append(progress.getSlotsTotal());
-        }
-        if (workflow.getSlotsPerSecondMax() > 0) {
-            line.append("  limit ").append(workflow.getSlotsPerSecondMax()).append(" slots/s");
-        }
-        boolean advances = !WorkflowWatcher.ended(workflow) && !workflow.getPaused();
-        if (progress.hasEta() && advances) {
-            line.append("  ETA ").append(Words.duration(progress.getEta().getSeconds()));
-        }
-        if (!progress.getStallReason().isEmpty() && advances) {
-            line.append("  waiting: ").append(progress.getStallReason());
-        }
-        return line.toString();
     }
 }

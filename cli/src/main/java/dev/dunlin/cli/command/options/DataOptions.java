@@ -7,17 +7,14 @@ import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ClusterLabel;
 import dev.dunlin.cli.Connection;
-import dev.dunlin.cli.Environment;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.local.ClusterDirectory;
 import dev.dunlin.cli.local.ClusterSecrets;
 import dev.dunlin.cli.local.ClusterState;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -87,7 +84,7 @@ public final class DataOptions extends LocalOptions {
 
     private Access find(Session session, DataRun run) {
         NodeLogin login =
-                run.ask(() -> password.login(session, nodeTls.files(session.environment())));
+                run.ask(() -> session.login(password, nodeTls));
         if (seed != null) {
             return new Access(addresses(seed), login);
         }
@@ -120,12 +117,5 @@ public final class DataOptions extends LocalOptions {
 
     static List<String> addresses(ClusterState local) {
         return local.nodePorts().stream().map(port -> "127.0.0.1:" + port).toList();
-    }
-
-    /// {@return the folder for temporary files}
-    public static Path scratch(Environment environment) {
-        return Objects.requireNonNullElse(
-                environment.file(null, "TMPDIR"),
-                Path.of(System.getProperty("java.io.tmpdir", "/tmp")));
     }
 }

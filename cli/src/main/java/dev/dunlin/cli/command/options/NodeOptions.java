@@ -63,7 +63,7 @@ public final class NodeOptions {
     ///
     /// @param memoryMb for that node's data; null for a share of this machine's memory
     public Staging staging(Environment environment, @Nullable Integer memoryMb, DataRun run) {
-        Path scratch = DataOptions.scratch(environment);
+        Path scratch = environment.scratch();
         return new Staging(
                 open ->
                         open.add(

@@ -7,7 +7,7 @@ import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Environment;
 import dev.dunlin.cli.ExitCode;
-import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.Terminal;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -46,33 +46,32 @@ public final class PasswordOptions {
     }
 
     /// {@return the login, whose password is the first of the file if there is one}
-    public NodeLogin login(Session session, @Nullable TlsFiles tls) {
-        var environment = session.environment();
+    public NodeLogin login(Terminal terminal, Environment environment, @Nullable TlsFiles tls) {
         Path path = file == null ? null : environment.workingDirectory().resolve(file);
         return new NodeLogin(
                 user == null ? environment.variable("DUNLIN_USER") : user,
-                path == null ? password(session) : firstPassword(session, path),
+                path == null ? password(terminal, environment) : firstPassword(terminal, path),
                 path,
                 tls);
     }
 
     /// {@return the password of this login, for a cluster that is to get it}
-    public static String newPassword(Session session, NodeLogin login) {
+    public static String newPassword(Terminal terminal, NodeLogin login) {
         Path path = login.passwordFile();
         try {
             return path == null
                     ? login.password()
-                    : Passwords.readNew(path, session::note).all().getFirst();
+                    : Passwords.readNew(path, terminal::note).all().getFirst();
         } catch (IOException e) {
             throw CliException.usage(String.valueOf(e.getMessage()), "clusterctl up --help");
         }
     }
 
-    private static String firstPassword(Session session, Path path) {
+    private static String firstPassword(Terminal terminal, Path path) {
         try {
             new NodeLogin("", "", path, null)
                     .warning()
-                    .ifPresent(text -> session.note("warning: " + text));
+                    .ifPresent(text -> terminal.note("warning: " + text));
             return Passwords.read(path).all().getFirst();
         } catch (IOException e) {
             throw CliException.usage(
@@ -81,10 +80,9 @@ public final class PasswordOptions {
         }
     }
 
-    private String password(Session session) {
-        var environment = session.environment();
+    private String password(Terminal terminal, Environment environment) {
         if (ask) {
-            return session.terminal()
+            return terminal
                     .password("Password of the nodes: ")
                     .orElseThrow(() ->
                             new CliException(

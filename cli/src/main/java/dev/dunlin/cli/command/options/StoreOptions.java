@@ -58,7 +58,7 @@ public final class StoreOptions {
                             place,
                             options,
                             environment.variables(),
-                            DataOptions.scratch(environment)));
+                            environment.scratch()));
         }
         if (place.isEmpty() || !options.equals(S3Options.NONE)) {
             throw CliException.usage(

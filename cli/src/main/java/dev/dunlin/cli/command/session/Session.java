@@ -9,6 +9,8 @@ import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.Terminal;
 import dev.dunlin.cli.command.options.CommonOptions;
 import dev.dunlin.cli.command.options.LocalOptions;
+import dev.dunlin.cli.command.options.NodeTlsOptions;
+import dev.dunlin.cli.command.options.PasswordOptions;
 import dev.dunlin.cli.local.ClusterDirectory;
 import dev.dunlin.cli.local.ClusterSecrets;
 import dev.dunlin.cli.local.ClusterState;
@@ -65,7 +67,12 @@ public record Session(Terminal terminal, Environment environment) {
         var local = new ClusterDirectory(directory(options));
         return isLocal(options) && !options.password.isGiven() && local.load().isPresent()
                 ? new ClusterSecrets(local).nodeLogin()
-                : options.password.login(this, options.nodeTls.files(environment));
+                : login(options.password, options.nodeTls);
+    }
+
+    /// {@return the login that these options give} It may ask for the password.
+    public NodeLogin login(PasswordOptions password, NodeTlsOptions tls) {
+        return password.login(terminal, environment, tls.files(environment));
     }
 
     private static List<String> seeds(CommonOptions options, String text) {
@@ -154,8 +161,7 @@ public record Session(Terminal terminal, Environment environment) {
 
     /// Prints a line that is only for people.
     public void note(String line) {
-        terminal.err().println(line);
-        terminal.err().flush();
+        terminal.note(line);
     }
 
     /// Prints one of a series of results. A document in JSON takes one line.

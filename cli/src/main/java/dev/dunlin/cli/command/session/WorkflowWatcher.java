@@ -5,6 +5,7 @@ import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.Terminal;
+import dev.dunlin.cli.command.view.WorkflowView;
 import dev.dunlin.cli.output.ProgressBar;
 import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.GetWorkflowRequest;
@@ -55,7 +56,7 @@ public final class WorkflowWatcher {
             var seen = new SeenProgress();
             Workflow last = seen.with(started);
             long awaySinceNs = 0;
-            while (!ended(last)) {
+            while (!WorkflowView.ended(last)) {
                 try {
                     var changes = stub(deadlineNs).watch(request(last));
                     while (changes.hasNext()) {
@@ -109,17 +110,6 @@ public final class WorkflowWatcher {
         return deadlineNs == Long.MAX_VALUE
                 ? stub
                 : stub.withDeadlineAfter(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
-    }
-
-    public static boolean ended(Workflow workflow) {
-        return switch (workflow.getState()) {
-            case WORKFLOW_STATE_SUCCEEDED, WORKFLOW_STATE_FAILED, WORKFLOW_STATE_CANCELLED -> true;
-            case WORKFLOW_STATE_RUNNING,
-                    WORKFLOW_STATE_CANCELLING,
-                    WORKFLOW_STATE_UNSPECIFIED,
-                    UNRECOGNIZED ->
-                    false;
-        };
     }
 
     /// A hook that tells the user, after Ctrl-C, what happens to the work: it goes on, unless it

@@ -4,7 +4,6 @@ package dev.dunlin.cli.command.view;
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.cli.ClusterLabel;
 import dev.dunlin.cli.Terminal;
-import dev.dunlin.cli.command.WorkflowCommand;
 import dev.dunlin.cli.output.Health;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
@@ -74,7 +73,7 @@ public final class StatusView {
         }
         text.append(standbyAndArchive(status));
         for (Workflow workflow : status.getRunningList()) {
-            text.append("Work     ").append(WorkflowCommand.line(workflow)).append('\n');
+            text.append("Work     ").append(WorkflowView.line(workflow)).append('\n');
         }
         if (!status.getUpkeep().isEmpty()) {
             text.append("Upkeep   ").append(status.getUpkeep()).append('\n');
