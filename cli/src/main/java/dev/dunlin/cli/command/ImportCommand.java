@@ -10,11 +10,11 @@ import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ExitCode;
-import dev.dunlin.cli.command.options.DataOptions;
 import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.command.options.SourceOptions;
-import dev.dunlin.cli.command.options.TargetOptions;
 import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.command.transfer.DataOptions;
+import dev.dunlin.cli.command.transfer.TargetOptions;
 import dev.dunlin.cli.data.CheckReport;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.ImportCheck;
@@ -199,10 +199,7 @@ final class ImportCommand implements Callable<Integer> {
     private LoadCounts fromServer(Load load, DataRun run) throws IOException {
         var live =
                 new LiveImport(
-                        sourceServers(run),
-                        load,
-                        session.environment().scratch(),
-                        run.progress());
+                        sourceServers(run), load, session.environment().scratch(), run.progress());
         if (source.scan) {
             return live.scan();
         }

@@ -12,9 +12,9 @@ import dev.dunlin.backup.setaside.CopySearch;
 import dev.dunlin.backup.setaside.ListedCopy;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ExitCode;
-import dev.dunlin.cli.command.options.DataOptions;
 import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.command.transfer.DataOptions;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.Results;
 import dev.dunlin.cli.data.SetAsideResults;
@@ -223,9 +223,7 @@ final class SetAsideCommand implements Callable<Integer> {
         }
         run.stateNow("no key was written");
         ListedCopy copy = wanted.isMemory() ? source.saveMemory() : wanted;
-        Path fetched =
-                CopyMerge.temporaryDirectory(
-                        session.environment().scratch(), run.open());
+        Path fetched = CopyMerge.temporaryDirectory(session.environment().scratch(), run.open());
         source.fetch(copy, fetched);
         return merge(servers, fetched, Words.printable(copy.name()) + " of " + copy.node(), run);
     }

@@ -82,8 +82,7 @@ public final class PasswordOptions {
 
     private String password(Terminal terminal, Environment environment) {
         if (ask) {
-            return terminal
-                    .password("Password of the nodes: ")
+            return terminal.password("Password of the nodes: ")
                     .orElseThrow(() ->
                             new CliException(
                                     ExitCode.USAGE,

@@ -54,11 +54,7 @@ public final class StoreOptions {
         var options = new S3Options(endpoint, addressing, sse, kmsKeyId);
         if (place.contains("://")) {
             return open.add(
-                    new S3Store(
-                            place,
-                            options,
-                            environment.variables(),
-                            environment.scratch()));
+                    new S3Store(place, options, environment.variables(), environment.scratch()));
         }
         if (place.isEmpty() || !options.equals(S3Options.NONE)) {
             throw CliException.usage(

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.cli.command.options;
+package dev.dunlin.cli.command.transfer;
 
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.command.options.SourceLoginOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.local.ClusterDirectory;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.cli.command.options;
+package dev.dunlin.cli.command.transfer;
 
 import dev.dunlin.backup.load.ChosenSlots;
 import dev.dunlin.backup.load.KeyPattern;

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.cli.command.options;
+package dev.dunlin.cli.command.transfer;
 
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.Terminal;
+import dev.dunlin.cli.command.options.ChangeOptions;
 import dev.dunlin.cli.command.session.ChangeFlow;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.output.OutputFormat;

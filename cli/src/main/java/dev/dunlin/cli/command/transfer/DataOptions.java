@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.cli.command.options;
+package dev.dunlin.cli.command.transfer;
 
 import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.server.Servers;
@@ -7,6 +7,9 @@ import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ClusterLabel;
 import dev.dunlin.cli.Connection;
+import dev.dunlin.cli.command.options.LocalOptions;
+import dev.dunlin.cli.command.options.NodeTlsOptions;
+import dev.dunlin.cli.command.options.PasswordOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.local.ClusterDirectory;
@@ -83,8 +86,7 @@ public final class DataOptions extends LocalOptions {
     }
 
     private Access find(Session session, DataRun run) {
-        NodeLogin login =
-                run.ask(() -> session.login(password, nodeTls));
+        NodeLogin login = run.ask(() -> session.login(password, nodeTls));
         if (seed != null) {
             return new Access(addresses(seed), login);
         }
