@@ -307,7 +307,7 @@ export async function incident(tab, filesUrl) {
     };
     await tab.page.reload();
     await tab.button('Review the plan').click();
-    await tab.page.getByLabel('Blank nodes').fill(address(9));
+    await tab.page.getByLabel('Empty nodes').fill(address(9));
     assert.match(tab.errors.pop() ?? '', /409/);
     await tab.check('incident-shard-lost');
     api['DurabilityService/Recover'] = { plan: PLAN };

@@ -64,7 +64,7 @@ export function dataLossCard(status) {
       h(
         'p',
         {},
-        'Otherwise these slots can start empty, and the other shards keep their data. In lossless mode, each such shard needs a blank node.',
+        'Otherwise these slots can start empty, and the other shards keep their data. In lossless mode, each such shard needs an empty node.',
       ),
       form(
         (value) =>
@@ -75,7 +75,7 @@ export function dataLossCard(status) {
                 .filter(Boolean),
             ),
           ),
-        field('Blank nodes (optional)', 'spares', { placeholder: '10.0.0.9:6379' }),
+        field('Empty nodes (optional)', 'spares', { placeholder: '10.0.0.9:6379' }),
         action('Plan without these keys…', 'admin', undefined),
       ),
     )

@@ -27,9 +27,9 @@ import picocli.CommandLine.Parameters;
             "Refused (exit 4) while the shard has a working primary.",
             "",
             "Examples:",
-            "  clusterctl accept-loss 10.0.0.4:6379   go on with the data of this node",
+            "  clusterctl accept-loss 10.0.0.4:6379   promote this node, with its data",
             "  clusterctl accept-loss 10.0.0.9:6379 --in-place-of 3f1a",
-            "        no node of the shard is left: a blank node starts it without data"
+            "        no node of the shard is left: an empty node starts it without data"
         })
 final class AcceptLossCommand implements Callable<Integer> {
     private final Session session;
@@ -38,19 +38,19 @@ final class AcceptLossCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "NODE",
-            description = "The node that is to lead the shard: HOST:PORT or id.")
+            description = "The node to promote to primary: HOST:PORT or id.")
     String node = "";
 
     @Option(
             names = "--in-place-of",
             paramLabel = "NODE",
             defaultValue = "",
-            description = "The lost primary, if the new one is a blank node.")
+            description = "The lost primary, if the new one is an empty node.")
     String lost = "";
 
     @Option(
             names = "--older-copy",
-            description = "Go on although another node that answers has newer data.")
+            description = "Promote it although another node that answers has newer data.")
     boolean olderCopy;
 
     @Mixin CommonOptions common = new CommonOptions();

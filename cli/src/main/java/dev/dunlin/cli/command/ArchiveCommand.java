@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "archive",
         description = {
-            "Keep every write of a cluster, so that any second can be restored.",
+            "Archive every write of a cluster, for point-in-time recovery.",
             "It runs until it is stopped, and writes base backups and a log. After a restart it continues where it ended."
         },
         footer = {
@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  clusterctl archive archive --keep-days 7",
             "  clusterctl archive s3://bucket/shop --seed 10.0.0.5:6379",
-            "  clusterctl backup archive --list     the times that can be restored",
+            "  clusterctl backup archive --list     the restore points",
             "  clusterctl restore archive --to-time 2026-03-01T10:15:00Z",
             "  clusterctl archive --end             this cluster has no archive any more"
         })
@@ -49,14 +49,14 @@ final class ArchiveCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "PLACE",
             arity = "0..1",
-            description = "A directory, or s3://BUCKET/PREFIX, as for backup.")
+            description = "The archive's location: s3://BUCKET/PREFIX, or a directory.")
     @Nullable String place;
 
     @Option(
             names = "--keep-days",
             paramLabel = "N",
             defaultValue = "7",
-            description = "How far back times stay restorable. Default: ${DEFAULT-VALUE}.")
+            description = "How long restore points are kept. Default: ${DEFAULT-VALUE}.")
     double keepDays;
 
     @Option(

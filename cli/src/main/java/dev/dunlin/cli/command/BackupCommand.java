@@ -65,8 +65,7 @@ final class BackupCommand implements Callable<Integer> {
 
     @Option(
             names = "--list",
-            description =
-                    "Only list the backups in PLACE, and the times that its archive can restore.")
+            description = "Only list the backups in PLACE, and the restore points of its archive.")
     boolean list;
 
     @Option(
@@ -149,7 +148,7 @@ final class BackupCommand implements Callable<Integer> {
                         BackupException.Kind.USAGE,
                         store.address("")
                                 + " has an archive, whose base backups --keep would delete",
-                        "leave out --keep and --keep-days, or use another place");
+                        "leave out --keep and --keep-days, or use another location");
             }
             made = Backup.take(cluster.servers(session, run), store, partial, run.progress());
         } catch (IOException e) {

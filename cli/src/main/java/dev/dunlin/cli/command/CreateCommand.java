@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "create",
         description = {
-            "Form a cluster from blank nodes that run already.",
+            "Form a cluster from running, empty nodes.",
             "Each node needs cluster-enabled yes. The nodes of a shard are put on different machines and zones where possible. No control plane is needed."
         },
         footer = {

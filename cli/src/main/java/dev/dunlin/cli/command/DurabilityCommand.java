@@ -76,7 +76,9 @@ final class DurabilityCommand implements Callable<Integer> {
             names = "--strength",
             paramLabel = "STRENGTH",
             description =
-                    "disk (appendfsync always) or memory (everysec), set on every node with appendonly yes. Default: disk; a lossless cluster keeps its strength.")
+                    "The fsync level: disk (appendfsync always) or memory (everysec)."
+                            + " It is set on every node, with appendonly yes."
+                            + " Default: disk; a lossless cluster keeps its strength.")
     @Nullable Strength strength;
 
     @Mixin CommonOptions common = new CommonOptions();

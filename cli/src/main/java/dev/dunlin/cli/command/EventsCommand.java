@@ -44,7 +44,7 @@ final class EventsCommand implements Callable<Integer> {
 
     @Option(
             names = {"-w", "--watch"},
-            description = "Go on with each new event, until Ctrl-C.")
+            description = "Keep printing new events, until Ctrl-C.")
     boolean watch;
 
     @Option(

@@ -29,7 +29,9 @@ import picocli.CommandLine.Option;
         name = "history",
         description = {
             "Find writes in the log of an archive.",
-            "It prints their times, and the restore that takes their keys back. Commands appear as they were replicated: a script as its writes, and an expiry as DEL or UNLINK."
+            "It prints their times, and the command that restores their keys."
+                    + " Commands appear as they were replicated:"
+                    + " a script as its writes, and an expiry as DEL or UNLINK."
         },
         footer = {
             "",

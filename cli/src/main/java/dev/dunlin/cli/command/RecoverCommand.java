@@ -32,7 +32,8 @@ import picocli.CommandLine.Option;
         name = "recover",
         description = {
             "Serve all slots again without the nodes that are down.",
-            "Use it only if they are gone for good: they can never rejoin with their data. Each shard goes on with its newest copy. It needs the role admin."
+            "Use it only if they are gone for good: they can never rejoin with their data."
+                    + " The newest copy of each shard is promoted. It needs the role admin."
         },
         footer = {
             "",
@@ -70,14 +71,16 @@ final class RecoverCommand implements Callable<Integer> {
     @Option(
             names = "--accept-data-loss",
             description =
-                    "Go on without a backup: shards without a copy start empty, and others with what their nodes have.")
+                    "Use no backup: shards without a copy start empty,"
+                            + " and others with what their nodes have.")
     boolean acceptDataLoss;
 
     @Option(
             names = "--spare",
             paramLabel = "HOST:PORT",
             description =
-                    "A blank node for such a shard; repeat it for more. Without one, another shard takes the slots, which lossless mode does not allow.")
+                    "An empty node that takes the slots of a lost shard; repeat it for more."
+                            + " Without one, another shard takes the slots, which lossless mode does not allow.")
     List<String> spares = new ArrayList<>();
 
     @Mixin CommonOptions common = new CommonOptions();

@@ -30,8 +30,8 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "rehearse",
         description = {
-            "Prove that the newest time of an archive can be restored.",
-            "It restores that time into a temporary node on this machine, part by part, and prints the duration."
+            "Test the restore of an archive, and measure how long it takes.",
+            "It loads the newest restore point into a temporary node on this machine, part by part."
                     + " It changes no data. Only with --seed or --dir, it reports the result to that cluster,"
                     + " and clusterctl check shows it."
         },
@@ -39,7 +39,7 @@ import picocli.CommandLine.Mixin;
             "",
             "$TMPDIR needs room for the log since the newest base backup.",
             "",
-            "Exit status: 4 when the archive has no time, is another cluster's, or has a",
+            "Exit status: 4 when the archive is empty, is another cluster's, or has a",
             "slot that does not fit into memory; 5 when the archive is damaged.",
             "",
             "Examples:",

@@ -74,7 +74,7 @@ final class RestartCommand implements Callable<Integer> {
     @Option(
             names = "--accept-changes",
             description =
-                    "Go on if a node comes back without some of its users, or without its append-only file.")
+                    "Continue if a node comes back without some of its users, or without its append-only file.")
     boolean acceptChanges;
 
     @Mixin ChangeOptions change = new ChangeOptions();

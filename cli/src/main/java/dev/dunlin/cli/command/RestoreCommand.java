@@ -64,7 +64,8 @@ final class RestoreCommand implements Callable<Integer> {
             names = "--to-time",
             paramLabel = "TIME",
             description =
-                    "Restore the data as it was at this time, from the archive in PLACE. RFC 3339 with a zone, Unix seconds, or latest.")
+                    "Point-in-time recovery: restore the data as it was at this time,"
+                            + " from the archive in PLACE. RFC 3339 with a zone, Unix seconds, or latest.")
     @Nullable String time;
 
     @Option(

@@ -139,8 +139,7 @@ final class StandbyCommand implements Callable<Integer> {
 
     @Option(
             names = "--replace-standby",
-            description =
-                    "For rejoin: take the place of a standby that still follows the other cluster.")
+            description = "For rejoin: replace a standby that still follows the other cluster.")
     boolean replaceStandby;
 
     @Mixin StoreOptions store = new StoreOptions();
@@ -288,7 +287,7 @@ final class StandbyCommand implements Callable<Integer> {
                 plan -> {
                     warnings.addAll(plan.warnings());
                     String question =
-                            warnings.isEmpty() ? "Go on?" : "Go on with weaker durability?";
+                            warnings.isEmpty() ? "Continue?" : "Continue with weaker durability?";
                     confirm(run, StandbyResults.switchoverPlan(plan), "--yes", question);
                 };
         try {
@@ -366,7 +365,7 @@ final class StandbyCommand implements Callable<Integer> {
 
     /// Shows a plan on stderr, and throws unless it is approved.
     private void confirm(DataRun run, String plan, String option) {
-        confirm(run, plan, option, "Go on?");
+        confirm(run, plan, option, "Continue?");
     }
 
     private void confirm(DataRun run, String plan, String option, String question) {

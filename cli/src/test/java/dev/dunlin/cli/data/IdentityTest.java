@@ -84,7 +84,7 @@ class IdentityTest {
             assertThat(declined(servers, "call", "FLUSHALL"))
                     .contains("Cluster " + label + ": FLUSHALL");
             assertThat(declined(servers, "standby", "end"))
-                    .contains("Cluster " + label + ": Go on?");
+                    .contains("Cluster " + label + ": Continue?");
             assertThat(servers.clusterctl(0, "backup", place)).contains(label);
             assertThat(servers.clusterctl(0, "backup", place, "--list")).contains(label);
             assertThat(servers.clusterctl(0, "backup", place, "--list", "-o", "json")).contains(id);

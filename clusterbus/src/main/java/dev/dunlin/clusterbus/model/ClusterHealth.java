@@ -30,7 +30,7 @@ public record ClusterHealth(
         RECOVERING,
         /// A slot is not bound, or bound to a failed node, and full coverage is required.
         NOT_COVERED,
-        /// This node cannot reach a majority of the primaries with slots.
+        /// This node cannot reach a majority of the voters.
         MINORITY,
         /// This node is a primary that has just regained contact with the majority; it waits for
         /// cluster updates before it serves.

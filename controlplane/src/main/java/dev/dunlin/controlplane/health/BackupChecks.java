@@ -41,7 +41,9 @@ final class BackupChecks {
                                 "restore PLACE --flush --slots",
                                 slots.toString().replace(' ', ',')))
                 .noting(
-                        "unless a restore is still running; give the place and any --to-time of the one that was interrupted. clusterctl recover --accept-data-loss instead serves the keys that were loaded");
+                        "unless a restore is still running; give the backup location"
+                                + " and any --to-time of the one that was interrupted."
+                                + " clusterctl recover --accept-data-loss instead serves the keys that were loaded");
     }
 
     private static String place(BackupStatus status) {

@@ -413,7 +413,7 @@ public final class HealthChecks {
     private Remedy fix() {
         if (isBlank()) {
             return Remedy.clusterctl("create", someAddress(), "HOST:PORT...")
-                    .noting("it is a blank node; name all nodes of the new cluster");
+                    .noting("it is an empty node; name all nodes of the new cluster");
         }
         return ShardDurability.anyHasRecord(snapshot)
                 ? Remedy.clusterctl("durability")

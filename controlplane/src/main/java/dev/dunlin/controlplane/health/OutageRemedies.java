@@ -55,7 +55,7 @@ final class OutageRemedies {
         return isLocal(snapshot, primary)
                 ? Remedy.clusterctl(words, primary.name())
                 : Remedy.clusterctl(words, primary.name(), "HOST:PORT")
-                        .noting("HOST:PORT is a blank node");
+                        .noting("HOST:PORT is an empty node");
     }
 
     /// {@return whether `clusterctl up` has started the cluster of a node} Redis and earlier releases do not say, so there the address decides.

@@ -50,7 +50,7 @@ record RecoveryAdvice(Survivors survivors, Inventory inventory) {
         }
         String note =
                 survivors.silent().isEmpty()
-                        ? "each stopped shard goes on with its newest copy"
+                        ? "the newest copy of each stopped shard is promoted"
                         : START_FIRST;
         if (doubtful.isEmpty()) {
             return Remedy.clusterctl("recover").noting(note + otherCopies(shards, null));
@@ -74,7 +74,7 @@ record RecoveryAdvice(Survivors survivors, Inventory inventory) {
                         + (command.arguments().contains("--from")
                                 ? ""
                                 : "; with a backup, use --from PLACE instead")
-                        + (spares == 0 ? "" : "; HOST:PORT is a blank node")
+                        + (spares == 0 ? "" : "; HOST:PORT is an empty node")
                         + otherCopies(shards, source));
     }
 

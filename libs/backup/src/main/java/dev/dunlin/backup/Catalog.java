@@ -152,7 +152,7 @@ public final class Catalog {
             throw new BackupException(
                     BackupException.Kind.NOT_FOUND,
                     "there is no backup in " + store.address(""),
-                    "check the place; for the files of a server, use clusterctl import");
+                    "check the backup location; for the files of a server, use clusterctl import");
         }
         StoredBackup newest = all.getLast();
         if (newest.hasData()) {

@@ -55,7 +55,7 @@ public final class Readiness {
             case STARTING -> "the cluster state is fail: the node has just joined";
             case RECOVERING -> "the cluster state is fail: a replica may have newer data";
             case NOT_COVERED -> "the cluster state is fail: slots are not served";
-            case MINORITY -> "the cluster state is fail: most primaries are out of reach";
+            case MINORITY -> "the cluster state is fail: no majority of the voters is reachable";
             case REJOINING -> "the cluster state is fail: the node has just come back";
             case LOST -> "the cluster was recovered without this node";
         };

@@ -14,7 +14,9 @@ public final class PlaceOptions {
     @Parameters(
             paramLabel = "PLACE",
             description =
-                    "A directory, or s3://BUCKET/PREFIX with $AWS_REGION. Credentials come from $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY, an AWS profile or an IAM role.")
+                    "The backup location: s3://BUCKET/PREFIX with $AWS_REGION, or a directory."
+                            + " Credentials come from $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY,"
+                            + " an AWS profile or an IAM role.")
     public String place = "";
 
     @Mixin StoreOptions options = new StoreOptions();

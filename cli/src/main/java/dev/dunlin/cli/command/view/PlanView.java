@@ -59,7 +59,7 @@ public final class PlanView {
                     .append(" with ")
                     .append(Words.count(plan.getKeysToMove(), "key"))
                     .append(size(plan, slotsPerSecondMax))
-                    .append(" while clients go on.\n");
+                    .append(" while clients keep working.\n");
         }
         text.append(
                         plan.getInventoryCount() > 0
@@ -101,7 +101,7 @@ public final class PlanView {
         for (ShardCopy copy : plan.getCopiesList()) {
             String state =
                     (copy.getInSync() ? "in sync, " : "")
-                            + (copy.getChosen() ? "goes on" : "follows");
+                            + (copy.getChosen() ? "chosen" : "follows");
             if (copy.getAnswers()) {
                 table.row(
                         copy.getSlots(),

@@ -270,7 +270,7 @@ public final class WorkflowStore implements Closeable {
         if (line.length() <= CRC_CHARS
                 || !line.startsWith(crc(line.substring(CRC_CHARS + 1)) + " ")) {
             throw new IOException(
-                    file + " is damaged; move it away to go on without this workflow: " + line);
+                    file + " is damaged; move it away to start without this workflow: " + line);
         }
         return JournalCodec.read(line.substring(CRC_CHARS + 1), Entry.class);
     }

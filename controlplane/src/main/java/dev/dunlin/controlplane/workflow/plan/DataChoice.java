@@ -108,7 +108,7 @@ final class DataChoice {
                             + newer.get().text()
                             + " is newer than "
                             + Objects.requireNonNull(found.survivor()).text()
-                            + "; load it, or go on without it with --accept-data-loss",
+                            + "; load it, or recover without it with --accept-data-loss",
                     "clusterctl recover --from " + newer.get().place());
         }
     }

@@ -288,7 +288,7 @@ public final class Recover {
         if (spare == null && lossless) {
             throw new Refused(
                     Refused.Code.PRECONDITION,
-                    "the lossless shard of the slots " + slots + " needs a blank node to start on",
+                    "the lossless shard of the slots " + slots + " needs an empty node to start on",
                     "clusterctl recover "
                             + (fromBackup ? "--from PLACE" : "--accept-data-loss")
                             + " --spare HOST:PORT".repeat(withoutCopy(all)));

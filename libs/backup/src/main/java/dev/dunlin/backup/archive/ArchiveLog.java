@@ -110,7 +110,7 @@ public final class ArchiveLog {
                         new BackupException(
                                 BackupException.Kind.NOT_FOUND,
                                 "there is no archive in " + store.address(""),
-                                "name the place of clusterctl archive; a backup is restored without --to-time"));
+                                "name the archive's location; a backup is restored without --to-time"));
     }
 
     /// Gets segments in their order.

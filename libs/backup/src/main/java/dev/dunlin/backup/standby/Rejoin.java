@@ -123,7 +123,7 @@ public final class Rejoin {
         if (needed && options.store() == null) {
             throw new BackupException(
                     BackupException.Kind.USAGE,
-                    "rejoin needs a place for the data that it replaces",
+                    "rejoin needs a backup location for the data that it replaces",
                     "clusterctl standby rejoin --from HOST:PORT --save PLACE");
         }
         return needed;

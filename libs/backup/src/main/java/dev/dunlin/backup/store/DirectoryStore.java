@@ -75,7 +75,7 @@ public final class DirectoryStore implements Store {
             throw new BackupException(
                     BackupException.Kind.NOT_FOUND,
                     "there is no directory " + root,
-                    "check the place; the first backup creates it");
+                    "check the backup location; the first backup creates it");
         }
     }
 

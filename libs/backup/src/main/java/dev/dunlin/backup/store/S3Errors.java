@@ -56,7 +56,7 @@ final class S3Errors {
                     new BackupException(
                             Kind.PRECONDITION,
                             text,
-                            "the object is archived: restore the backup's objects from their storage class first");
+                            "the object is in cold storage: restore the backup from its storage class first");
             case "AccessDenied" -> new BackupException(Kind.DENIED, text, permission(verb));
             case String kms when kms.startsWith("KMS.") ->
                     new BackupException(

@@ -43,7 +43,7 @@ public final class S3Store implements Store {
         if (!parts.matches()) {
             throw new BackupException(
                     BackupException.Kind.USAGE,
-                    "the place is neither a directory nor a bucket",
+                    "the backup location is neither a directory nor a bucket",
                     "write it like s3://BUCKET/PREFIX, and name the server with --s3-endpoint");
         }
         this.bucket = parts.group(1);
