@@ -205,10 +205,10 @@ public final class CommandRunner {
                 refusal = command.wrongArity();
             } else {
                 Command judged = forGuards(client, command, args);
-                if (!willBeQueued(client, command) && guards.mustWait(ctx, client, judged, args)) {
+                refusal = guards.admit(ctx, client, judged, args, !willBeQueued(client, command));
+                if (refusal == Guards.WAIT) {
                     return false;
                 }
-                refusal = guards.refusal(ctx, client, judged, args);
                 // The checks may have evicted a key that this client has cached.
                 writeInvalidations(client, reply);
             }

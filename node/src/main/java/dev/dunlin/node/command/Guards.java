@@ -9,18 +9,26 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: called on the node's loop, once per command.
 public interface Guards {
+    /// The answer of [#admit] for a command that is retried later. No client gets it; compare it by identity.
+    RespError WAIT = RespError.of("ERR the command must wait");
+
     /// Until [#releaseState], all checks see the cluster as it is now. The cluster bus has a thread of its own, so its state could
     /// otherwise change between two checks of a command, or between two writes of a script.
     void holdState();
 
     void releaseState();
 
-    /// {@return whether the command must wait; then it is retried later, and nothing else is
-    /// checked yet}
-    boolean mustWait(CommandContext ctx, Client client, Command command, Args args);
+    /// {@return null when the command may run, [#WAIT], or why it is refused}
+    ///
+    /// @param mayWait false for a command that is only queued, or that was admitted before
+    @Nullable RespError admit(
+            CommandContext ctx, Client client, Command command, Args args, boolean mayWait);
 
-    /// {@return why the command may not run, or null when it may}
-    @Nullable RespError refusal(CommandContext ctx, Client client, Command command, Args args);
+    /// Same as [#admit], for a command that cannot wait.
+    default @Nullable RespError refusal(
+            CommandContext ctx, Client client, Command command, Args args) {
+        return admit(ctx, client, command, args, false);
+    }
 
     /// {@return why a script may not run a command, or null when it may}
     ///

@@ -22,14 +22,16 @@ import dev.dunlin.node.lossless.StopLimit;
 import dev.dunlin.node.resp.RespError;
 import org.jspecify.annotations.Nullable;
 
-/// Decides for each command whether it waits, is refused or runs. Refusals come in Redis's order:
+/// Decides for each command whether it waits, is refused or runs. [#admitToNode] has the one sequence of checks, and
+/// its refusals come in Redis's order:
 ///
-/// 1. the client: authentication and ACL permissions;
-/// 2. its keys: the port, the slot's owner, and held or stopped slots ([#refusalOfKeys]);
-/// 3. memory, the disk and the node's role;
-/// 4. whether the data is complete.
+/// 1. the client: the stored configuration, authentication and ACL permissions;
+/// 2. states that end soon, so that the command waits ([#isHeld]);
+/// 3. its keys: the port, the slot's owner, and held or stopped slots ([#refusalOfKeys]);
+/// 4. memory, the disk and the node's role;
+/// 5. whether the data is complete.
 ///
-/// A command of a script passes step 2 again. It has its own errors for steps 3 and 4.
+/// A command of a script passes step 3 again. It has its own errors for steps 4 and 5.
 ///
 /// Thread: owned by the node's loop.
 final class NodeGuards implements Guards, PrimaryLease {
@@ -158,14 +160,11 @@ final class NodeGuards implements Guards, PrimaryLease {
         }
     }
 
-    @Override
-    public boolean mustWait(CommandContext ctx, Client client, Command command, Args args) {
-        if (client.fromPrimary() || client.replica() || client.port() == PortKind.SENTINEL) {
-            return false;
-        }
-        if (configuration.mustWait(ctx, client, command, args)) {
-            return true;
-        }
+    /// {@return whether the command waits for a pause, a handover, a commit, the disk, a migration or the lease}
+    ///
+    /// @param stopped see [#isStopped]
+    private boolean isHeld(
+            CommandContext ctx, Client client, Command command, Args args, boolean stopped) {
         long steadyMs = ctx.steadyMs();
         if (pausedUntilMs > steadyMs
                 || writesPausedUntilMs > steadyMs
@@ -187,7 +186,7 @@ final class NodeGuards implements Guards, PrimaryLease {
         }
         ClusterMember joined = member;
         if (joined != null && concernsLosslessData(command)) {
-            if (joined.isPrimary() && isStopped(ctx, joined, client, command, args)) {
+            if (stopped) {
                 return mayWaitWhileStopped(ctx, joined.view())
                         && !isForAnotherNode(ctx, client, command, args);
             }
@@ -218,8 +217,11 @@ final class NodeGuards implements Guards, PrimaryLease {
 
     /// {@return whether this primary of a lossless shard must not run the command now} It has no term, or a migration
     /// has not decided yet who owns the keys. The command waits for a limited time while the cluster is up, and is refused otherwise.
-    private boolean isStopped(
-            CommandContext ctx, ClusterMember joined, Client client, Command command, Args args) {
+    private boolean isStopped(CommandContext ctx, Client client, Command command, Args args) {
+        ClusterMember joined = member;
+        if (joined == null || !concernsLosslessData(command) || !joined.isPrimary()) {
+            return false;
+        }
         if (!state.inSync().isCommitting() || !joined.view().health().ok()) {
             return true;
         }
@@ -245,13 +247,19 @@ final class NodeGuards implements Guards, PrimaryLease {
     }
 
     @Override
-    public @Nullable RespError refusal(
-            CommandContext ctx, Client client, Command command, Args args) {
+    public @Nullable RespError admit(
+            CommandContext ctx, Client client, Command command, Args args, boolean mayWait) {
+        if (client.fromPrimary()) {
+            return null;
+        }
         PortKind port = client.port();
         if (port == PortKind.SENTINEL) {
             return refusalAtSentinel(ctx, client, command);
         }
-        RespError refusal = refusalOfNode(ctx, client, command, args);
+        RespError refusal = admitToNode(ctx, client, command, args, mayWait && !client.replica());
+        if (refusal == WAIT) {
+            return WAIT;
+        }
         if ((port == PortKind.PRIMARY && mustReconnect(refusal))
                 || (port == PortKind.REPLICA && isClusterDown(refusal))) {
             client.dismiss();
@@ -293,12 +301,12 @@ final class NodeGuards implements Guards, PrimaryLease {
                 : null;
     }
 
-    private @Nullable RespError refusalOfNode(
-            CommandContext ctx, Client client, Command command, Args args) {
-        if (client.fromPrimary()) {
-            return null;
-        }
+    private @Nullable RespError admitToNode(
+            CommandContext ctx, Client client, Command command, Args args, boolean mayWait) {
         settings.refresh();
+        if (mayWait && configuration.mustWait(ctx, client, command, args)) {
+            return WAIT;
+        }
         if (ctx.access().mustLogIn(client) && !command.has(Flag.NO_AUTH)) {
             return RespError.NO_AUTH;
         }
@@ -312,9 +320,16 @@ final class NodeGuards implements Guards, PrimaryLease {
         if (client.replica() && command.hasKeys()) {
             return RespError.REPLICA_HAS_NO_KEYSPACE;
         }
+        boolean stopped = isStopped(ctx, client, command, args);
+        if (mayWait && isHeld(ctx, client, command, args, stopped)) {
+            return WAIT;
+        }
         RespError ofKeys = refusalOfKeys(ctx, client, command, args, false);
         if (ofKeys != null) {
             return ofKeys;
+        }
+        if (stopped) {
+            return RespError.CLUSTER_DOWN;
         }
         if (client.followsRedirects()) {
             RespError redirect = redirect(client, command);
@@ -379,13 +394,8 @@ final class NodeGuards implements Guards, PrimaryLease {
         } else if (command.has(Flag.LISTS_KEYS) && holdsOwnSlots() && !isLoader(client)) {
             return HeldSlots.REFUSAL;
         }
-        if (ofScript) {
-            boolean stopped = routing.namesSlot(ctx, client, command, args, joined.stoppedSlots());
-            return stopped ? RespError.FOREIGN_KEY_IN_SCRIPT : null;
-        }
-        boolean lossless = concernsLosslessData(command) && joined.isPrimary();
-        return lossless && isStopped(ctx, joined, client, command, args)
-                ? RespError.CLUSTER_DOWN
+        return ofScript && routing.namesSlot(ctx, client, command, args, joined.stoppedSlots())
+                ? RespError.FOREIGN_KEY_IN_SCRIPT
                 : null;
     }
 

@@ -133,13 +133,8 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
         }
 
         @Override
-        public boolean mustWait(CommandContext ctx, Client client, Command command, Args args) {
-            return false;
-        }
-
-        @Override
-        public @Nullable RespError refusal(
-                CommandContext ctx, Client client, Command command, Args args) {
+        public @Nullable RespError admit(
+                CommandContext ctx, Client client, Command command, Args args, boolean mayWait) {
             return null;
         }
     }

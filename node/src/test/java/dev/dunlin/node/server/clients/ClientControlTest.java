@@ -82,6 +82,20 @@ class ClientControlTest {
     }
 
     @Test
+    void givenWritesPaused_whenAClientLacksTheRightToWrite_thenItIsRefusedAtOnce() {
+        try (var admin = connect();
+                var reader = connect()) {
+            admin.call("ACL", "SETUSER", "reader", "on", ">secret", "~*", "+@read");
+            assertThat(reader.call("AUTH", "reader", "secret")).isEqualTo("+OK");
+            assertThat(admin.call("CLIENT", "PAUSE", "3600000", "WRITE")).isEqualTo("+OK");
+
+            assertThat(reader.call("SET", "k", "v")).startsWith("-NOPERM");
+
+            assertThat(admin.call("CLIENT", "UNPAUSE")).isEqualTo("+OK");
+        }
+    }
+
+    @Test
     void givenPause_whenItsTimeIsOver_thenHeldClientsGoOnByThemselves() {
         try (var admin = connect();
                 var writer = connect()) {
