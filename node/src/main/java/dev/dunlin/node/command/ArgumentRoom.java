@@ -53,8 +53,7 @@ final class ArgumentRoom {
 
     private static void requireForLongWrite(Command command, Args args, boolean logged) {
         command.forEachKey(args, key -> HeapRoom.require((long) KEY_COPIES * args.bytes(key)));
-        boolean setWithOptions = command.name().equals("set") && args.count() > 3;
-        if (logged && (setWithOptions || command.has(Flag.LOGS_COPY))) {
+        if (logged && command.has(Flag.LOGS_COPY)) {
             HeapRoom.require(UNCHECKED_BYTES + bytesOfOneCopy(args));
         }
     }

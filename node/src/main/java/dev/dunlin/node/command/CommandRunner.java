@@ -718,7 +718,7 @@ public final class CommandRunner {
             effects.writeTo(unit, log, unrelated, database, loggedArgs);
         }
         if (itself) {
-            unit.add(database, effects.formOf(args));
+            unit.add(database, effects.takeForm(args, loggedArgs));
         }
         if (!inTransaction) {
             unit.end();

@@ -56,6 +56,28 @@ public class LoggedEffectsTest {
         assertThat(logOf("EXPIRE", "k", "10")).isEmpty();
     }
 
+    @Test
+    void givenSeveralRewrittenCommands_whenTheyAreOneUnit_thenEachKeepsItsOwnWords() {
+        long now = harness.nowMs;
+        String options = " XX".repeat(20);
+        harness.call(client, "MULTI");
+        harness.call(client, "SET", "a", "1", "PX", "1000");
+        harness.call(client, ("PEXPIRE a 2000" + options).split(" ", -1));
+        harness.call(client, "PSETEX", "b", "3000", "2");
+
+        assertThat(logOf("EXEC"))
+                .containsSequence(
+                        "0: SET a 1 PXAT " + (now + 1000),
+                        "0: PEXPIREAT a " + (now + 2000) + options,
+                        "0: SET b 2 PXAT " + (now + 3000));
+        String script =
+                "redis.call('PSETEX', 'c', 1000, 3) redis.call('GET', 'a longer key')"
+                        + " redis.call('PSETEX', 'd', 2000, 4)";
+        assertThat(logOf("EVAL", script, "0"))
+                .containsSequence(
+                        "0: SET c 3 PXAT " + (now + 1000), "0: SET d 4 PXAT " + (now + 2000));
+    }
+
     /// Servers that know no conditions can be replicas too.
     @Test
     void givenAConditionOfLaterServers_whenSet_thenTheLogHasAPlainSet() {

@@ -12,6 +12,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
+import dev.dunlin.node.command.log.LoggedForm;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.Database;
@@ -89,12 +90,13 @@ public final class ExpiryCommands {
         }
         reply.integer(1);
         expireAt(ctx, args, ref, expireAtMs);
-        if (ctx.effects().listening() && !ctx.effects().isReplaced()) {
-            byte[][] words = args.copyAll();
-            if (!command.equals("pexpireat")) {
-                words[0] = PEXPIREAT;
-                words[2] = Long.toString(expireAtMs).getBytes(UTF_8);
-                ctx.effects().instead(words);
+        if (ctx.effects().listening()
+                && !ctx.effects().isReplaced()
+                && !command.equals("pexpireat")) {
+            LoggedForm absolute = ctx.effects().rewrite();
+            absolute.word(PEXPIREAT).argument(args, 1).number(expireAtMs);
+            for (int option = 3; option < args.count(); option++) {
+                absolute.argument(args, option);
             }
         }
     }

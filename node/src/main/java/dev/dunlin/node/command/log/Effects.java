@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// What is logged for a command: usually the command itself, sometimes a deterministic form of it.
 ///
 /// `SETEX k 10 v` depends on when it runs, so the log gets `SET k v PXAT <time>` instead. A handler asks for this with
-/// [#instead]. The rewritten commands are the same as in Redis, so that Redis replicas understand them.
+/// [#rewrite] or [#instead]. The rewritten commands are the same as in Redis, so that Redis replicas understand them.
 ///
 /// A handler cannot choose how its effects are grouped. All effects of a data command are one unit (ADR 49).
 ///
@@ -34,6 +34,11 @@ public final class Effects {
     /// Effects that come before those in `effects`, with their databases as tags. One command may have millions, as SPOP does.
     private final CommandQueue earlier = new CommandQueue();
 
+    /// They take turns, because a [LogUnit] holds its first effect until it has the second.
+    private final LoggedForm[] forms = {new LoggedForm(), new LoggedForm()};
+
+    private int nextForm;
+    private boolean usesNextForm;
     private @Nullable Args form;
     private boolean replaced;
     private boolean withheld;
@@ -71,7 +76,23 @@ public final class Effects {
         form = other;
     }
 
-    public Args formOf(Args ran) {
+    /// {@return an empty command, which is logged in place of the one that ran if that has changed something}
+    public LoggedForm rewrite() {
+        rewritten = true;
+        usesNextForm = true;
+        forms[nextForm].clear();
+        return forms[nextForm];
+    }
+
+    /// {@return what stands for the command that ran} The caller must add it to the unit.
+    ///
+    /// @param spare may be bound to it
+    public Args takeForm(Args ran, Args spare) {
+        if (usesNextForm) {
+            LoggedForm taken = forms[nextForm];
+            nextForm ^= 1;
+            return taken.bind(spare);
+        }
         return form == null ? ran : form;
     }
 
@@ -118,7 +139,7 @@ public final class Effects {
         return message && !withheld;
     }
 
-    /// {@return whether the handler has called [#instead]}
+    /// {@return whether the handler has called [#instead] or [#rewrite]}
     public boolean isRewritten() {
         return rewritten;
     }
@@ -170,6 +191,7 @@ public final class Effects {
             heapBytes = 0;
         }
         form = null;
+        usesNextForm = false;
         replaced = false;
         withheld = false;
         rewritten = false;

@@ -64,8 +64,7 @@ final class GetexCommand {
         ctx.database().setExpiry(args.slot(1), ref, args.hash(1), expireAtMs);
         ctx.changed(args, 1);
         if (ctx.effects().listening()) {
-            ctx.effects()
-                    .instead(PEXPIREAT, args.copy(1), Long.toString(expireAtMs).getBytes(UTF_8));
+            ctx.effects().rewrite().word(PEXPIREAT).argument(args, 1).number(expireAtMs);
         }
     }
 

@@ -4,6 +4,7 @@ package dev.dunlin.node.command.string;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.log.LoggedForm;
 import dev.dunlin.node.command.support.ExpiryTime;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
@@ -122,16 +123,14 @@ final class SetCommand {
     /// Rewrites the command for the log: with an absolute expiry time, and without GET.
     private static void rewrite(CommandContext ctx, Args args, int options, long expireAtMs) {
         if ((options & (EXPIRES | COMPARES)) != 0) {
-            Strings.log(ctx, args.copy(1), args.copy(2), expireAtMs, (options & KEEPTTL) != 0);
+            Strings.log(ctx, args, 2, expireAtMs, (options & KEEPTTL) != 0);
         } else if ((options & GET) != 0) {
-            byte[][] without = new byte[args.count()][];
-            int count = 0;
+            LoggedForm without = ctx.effects().rewrite();
             for (int i = 0; i < args.count(); i++) {
                 if (i < 3 || !args.is(i, "get")) {
-                    without[count++] = args.copy(i);
+                    without.argument(args, i);
                 }
             }
-            ctx.effects().instead(java.util.Arrays.copyOf(without, count));
         }
     }
 

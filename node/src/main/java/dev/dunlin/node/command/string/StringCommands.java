@@ -48,8 +48,8 @@ public final class StringCommands {
         command("decrby",    3,   KeySpec.first("RW", "access", "update"),   StringCommands::decrBy, "string", WRITE, DENYOOM, FAST).emitting("incrby"),
         command("incrbyfloat", 3, KeySpec.first("RW", "access", "update"),   StringCommands::incrByFloat, "string", WRITE, DENYOOM, FAST),
         command("setnx",     3,   KeySpec.first("OW", "insert"),             StringCommands::setnx,  "string", WRITE, DENYOOM, FAST).emitting("set"),
-        command("setex",     4,   KeySpec.first("OW", "update"),             StringCommands::setex,  "string", WRITE, DENYOOM, LOGS_COPY).emitting("set"),
-        command("psetex",    4,   KeySpec.first("OW", "update"),             StringCommands::psetex, "string", WRITE, DENYOOM, LOGS_COPY).emitting("set"),
+        command("setex",     4,   KeySpec.first("OW", "update"),             StringCommands::setex,  "string", WRITE, DENYOOM).emitting("set"),
+        command("psetex",    4,   KeySpec.first("OW", "update"),             StringCommands::psetex, "string", WRITE, DENYOOM).emitting("set"),
         command("msetex",      -4,   KeySpec.numberedPairs(1, "OW", "update"),       ConditionCommands::msetex,        "string", WRITE, DENYOOM, MOVABLEKEYS, LOGS_COPY).emitting("set"),
         command("delifeq",      3,   KeySpec.first("RM", "delete"),                  ConditionCommands::delifeq,       "string", WRITE, FAST).emitting("del"),
         command("delex",    -2,   KeySpec.first("RW", "delete", "variable_flags"),
@@ -58,7 +58,7 @@ public final class StringCommands {
         command("digest",    2,   KeySpec.first("RO", "access"),             ConditionCommands::digest, "string", READONLY, FAST),
         command("increx",   -2,   KeySpec.first("RW", "access", "update"),   IncrexCommand::increx,  "string", WRITE, DENYOOM, FAST),
         command("msetnx",   -3,   KeySpec.everyOther("OW", "insert"),        StringCommands::msetnx, "string", WRITE, DENYOOM, STREAMS_ARGS).emitting("set"),
-        command("getset",    3,   KeySpec.first("RW", "access", "update"),   StringCommands::getset, "string", WRITE, DENYOOM, FAST, LOGS_COPY).emitting("set"),
+        command("getset",    3,   KeySpec.first("RW", "access", "update"),   StringCommands::getset, "string", WRITE, DENYOOM, FAST).emitting("set"),
         command("getdel",    2,   KeySpec.first("RW", "access", "delete"),   StringCommands::getdel, "string", WRITE, FAST).emitting("del"),
         command("getex",    -2,   KeySpec.first("RW", "access", "update"),   GetexCommand::getex,    "string", WRITE, FAST).emitting("expire"),
         command("append",    3,   KeySpec.first("RW", "insert"),             StringRangeCommands::append,   "string", WRITE, DENYOOM, FAST),
@@ -145,7 +145,7 @@ public final class StringCommands {
         set(ctx, args, 1, 3, expireAtMs);
         reply.ok();
         if (ctx.effects().listening()) {
-            Strings.log(ctx, args.copy(1), args.copy(3), expireAtMs, false);
+            Strings.log(ctx, args, 3, expireAtMs, false);
         }
     }
 
@@ -153,7 +153,7 @@ public final class StringCommands {
         replyString(ctx, ctx.readString(args, 1), reply);
         set(ctx, args, 1, 2, Database.NO_EXPIRY);
         if (ctx.effects().listening()) {
-            Strings.log(ctx, args.copy(1), args.copy(2), Database.NO_EXPIRY, false);
+            Strings.log(ctx, args, 2, Database.NO_EXPIRY, false);
         }
     }
 

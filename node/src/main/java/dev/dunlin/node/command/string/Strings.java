@@ -10,6 +10,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.log.LoggedForm;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.ValueKind;
@@ -33,6 +34,18 @@ final class Strings {
             ctx.effects().instead(SET, key, value);
         } else {
             ctx.effects().instead(SET, key, value, PXAT, Long.toString(expireAtMs).getBytes(UTF_8));
+        }
+    }
+
+    /// Same, without copies, for a command that sets only its first argument's key.
+    ///
+    /// @param value the argument that has the value
+    static void log(CommandContext ctx, Args args, int value, long expireAtMs, boolean keepExpiry) {
+        LoggedForm set = ctx.effects().rewrite().word(SET).argument(args, 1).argument(args, value);
+        if (keepExpiry) {
+            set.word(KEEPTTL);
+        } else if (expireAtMs != Database.NO_EXPIRY) {
+            set.word(PXAT).number(expireAtMs);
         }
     }
 

@@ -23,8 +23,7 @@ class SmallHeapTest {
                     "SORT numbers BY long* GET long* STORE k",
                     "GEOSEARCH places FROMLONLAT 1 1 BYRADIUS 5 km",
                     "INCRBYFLOAT long1 1",
-                    "SETEX k 100 LONG",
-                    "SET k LONG EX 100",
+                    "MSETEX 1 k LONG EX 100",
                     "XADD k * f LONG",
                     "WATCH LONG",
                     "BLPOP LONG 1",
@@ -61,6 +60,8 @@ class SmallHeapTest {
                 assertThat(node.ask(words)).as(command).startsWith("-ERR");
             }
             assertThat(node.ask("EXISTS", "k")).isEqualTo(":0");
+            assertThat(node.ask("SETEX", "timed", "100", LONG)).isEqualTo("+OK");
+            assertThat(node.ask("SET", "timed", LONG, "EX", "100")).isEqualTo("+OK");
 
             try (var waiting =
                     new RawConnection(node.port()).send("BLMOVE queue k LEFT LEFT 0\r\n")) {
