@@ -53,10 +53,13 @@ public enum Transport {
     /// io_uring.
     private static final String ACCEPT_MANY = "io.netty.iouring.acceptMultiShotEnabled";
 
+    /// By default Netty gives each `epoll_wait` a timeout, so the kernel starts and cancels a timer for each request.
+    /// With 0, Netty sets a timerfd once for each deadline (ADR 84). It reads this before its first loop with epoll.
+    private static final String TIMEOUT_FROM_MS = "io.netty.channel.epoll.epollWaitThreshold";
+
     static {
-        if (System.getProperty(ACCEPT_MANY) == null) {
-            System.setProperty(ACCEPT_MANY, "false");
-        }
+        System.getProperties().putIfAbsent(ACCEPT_MANY, "false");
+        System.getProperties().putIfAbsent(TIMEOUT_FROM_MS, "0");
     }
 
     private final String label;
