@@ -60,6 +60,7 @@ nav:
       - docs/json.md
       - docs/testing.md
   - Operate:
+      - docs/production.md
       - Identity: docs/identity.md
       - docs/settings.md
       - docs/scaling.md

@@ -234,6 +234,11 @@ public final class Connection implements AutoCloseable {
                 .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
     }
 
+    /// For calls that ask the nodes several times. Each time, a node that hangs takes its whole timeout.
+    public CheckServiceGrpc.CheckServiceBlockingStub longChecks() {
+        return checks().withDeadlineAfter(6 * CALL_SECONDS, TimeUnit.SECONDS);
+    }
+
     /// {@return what `call` returns}
     ///
     /// Throws [CliException] with the control plane's reason when it refuses.

@@ -168,7 +168,7 @@ public final class ControlPlane implements AutoCloseable {
                         new EventService(eventLog, poller::poll),
                         new FailoverService(changes),
                         new DurabilityService(changes),
-                        new CheckService(changes, runner),
+                        new CheckService(changes, runner, client, eventLog),
                         health.getHealthService(),
                         ProtoReflectionServiceV1.newInstance());
         ServerBuilder<?> builder = listener.builder();

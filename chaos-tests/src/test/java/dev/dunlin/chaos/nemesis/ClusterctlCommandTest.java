@@ -52,6 +52,7 @@ class ClusterctlCommandTest {
             Set.of(
                     "status",
                     "check",
+                    "support-bundle",
                     "top",
                     "big-keys",
                     "locate",

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.options.CommonOptions;
 import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.command.view.ChecklistView;
 import dev.dunlin.cli.command.view.DurabilityView;
 import dev.dunlin.cli.command.view.InventoryView;
 import dev.dunlin.cli.command.view.StatusView;
@@ -12,17 +14,25 @@ import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Health;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
+import dev.dunlin.controlplane.v1.ChecklistItem;
+import dev.dunlin.controlplane.v1.GetChecklistRequest;
 import dev.dunlin.controlplane.v1.ListNodesRequest;
 import dev.dunlin.controlplane.v1.PlaceLoss;
 import dev.dunlin.controlplane.v1.RunCheckRequest;
 import dev.dunlin.controlplane.v1.RunCheckResponse;
 import dev.dunlin.controlplane.v1.Severity;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// `clusterctl check`.
 @Command(
@@ -32,11 +42,17 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Exit status: 0 when healthy, 5 when something was found that --fail-on names.",
+            "With --production: 0 if every item passes or is skipped, else 5. An item that",
+            "could not be checked is UNKNOWN, and does not pass. The nodes' user needs",
+            "+config|get and +acl|list. In a remedy, replace words such as FILE and PLACE.",
             "",
             "Examples:",
             "  clusterctl check                     errors and missing copies make it fail",
             "  clusterctl check --fail-on warn      warnings as well, for CI",
             "  clusterctl check --copies            where the data is, and how old",
+            "  clusterctl check --production        is the cluster ready for production?",
+            "  clusterctl check --production --skip persistence,backups,rehearsal",
+            "                                       the same for a cache",
             "  clusterctl check -o json"
         })
 final class CheckCommand implements Callable<Integer> {
@@ -70,6 +86,23 @@ final class CheckCommand implements Callable<Integer> {
                     "List all copies of each shard, also while the cluster serves: nodes, data that was set aside, backups, the archive and the standby.")
     boolean copies;
 
+    @Option(
+            names = "--production",
+            description =
+                    "Run the production checklist: health, authentication, debug, tls, bus, persistence,"
+                            + " memory, failover, placement, backups and rehearsal. It changes nothing.")
+    boolean production;
+
+    @Option(
+            names = "--skip",
+            paramLabel = "ITEM",
+            split = ",",
+            description =
+                    "With --production: items that need not pass, because you accept their risk.")
+    List<String> skip = new ArrayList<>();
+
+    @Spec @Nullable CommandSpec spec;
+
     @Mixin CommonOptions common = new CommonOptions();
 
     CheckCommand(Session session) {
@@ -78,6 +111,43 @@ final class CheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (production) {
+            return checklist(Objects.requireNonNull(spec).commandLine().getParseResult());
+        }
+        if (!skip.isEmpty()) {
+            throw CliException.usage(
+                    "--skip needs --production", "clusterctl check --production --skip ITEM");
+        }
+        return health();
+    }
+
+    private int checklist(CommandLine.ParseResult typed) {
+        if (copies || typed.hasMatchedOption("--fail-on")) {
+            throw CliException.usage(
+                    "--production takes neither --fail-on nor --copies",
+                    "clusterctl check --production --skip ITEM");
+        }
+        try (Connection connection = session.connect(common)) {
+            var result =
+                    connection.call(c ->
+                            c.longChecks().getChecklist(GetChecklistRequest.getDefaultInstance()));
+            List<String> names =
+                    result.getItemsList().stream().map(ChecklistItem::getName).toList();
+            if (!names.containsAll(skip)) {
+                throw CliException.usage(
+                        "--skip takes only these items: " + String.join(", ", names),
+                        "clusterctl check --help");
+            }
+            var remedies = new RemedyOptions(session, common, typed, result.getSeedsList());
+            var view =
+                    new ChecklistView(
+                            result.getItemsList().stream().map(remedies::complete).toList(), skip);
+            session.print(common.output, view.text(session.terminal()), view.document());
+            return (view.isReady() ? ExitCode.OK : ExitCode.FINDINGS).status();
+        }
+    }
+
+    private int health() {
         try (Connection connection = session.connect(common)) {
             var result = connection.call(c -> c.checks().run(RunCheckRequest.getDefaultInstance()));
             var text =

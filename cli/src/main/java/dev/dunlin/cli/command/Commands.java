@@ -61,6 +61,7 @@ public final class Commands {
                         new NameCommand(session),
                         new StatusCommand(session),
                         new CheckCommand(session),
+                        new SupportBundleCommand(session),
                         new TopCommand(session),
                         new BigKeysCommand(session),
                         new LocateCommand(session),

@@ -195,7 +195,7 @@ public final class Document {
         return map;
     }
 
-    private static List<Map<String, Object>> findings(List<Finding> findings) {
+    public static List<Map<String, Object>> findings(List<Finding> findings) {
         var list = new ArrayList<Map<String, Object>>();
         for (Finding finding : findings) {
             list.add(

@@ -22,6 +22,8 @@ final class NeededRoles {
                     V1 + "ConsoleService/Watch" ->
                     Role.VIEWER;
             case "grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
+                    V1 + "CheckService/GetChecklist",
+                    V1 + "CheckService/GetSupportBundle",
                     V1 + "CheckService/Run",
                     V1 + "ClusterService/GetStatus",
                     V1 + "ClusterService/WatchStatus",

@@ -12,6 +12,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.Holds;
+import dev.dunlin.controlplane.production.Remark;
 import dev.dunlin.controlplane.v1.ClusterIdentity;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.Eta;
@@ -224,8 +225,12 @@ final class ProtoMapper {
     }
 
     static Finding finding(dev.dunlin.controlplane.health.Finding finding) {
+        return finding(Remark.of(finding));
+    }
+
+    static Finding finding(Remark finding) {
         return Finding.newBuilder()
-                .setId(finding.check().name())
+                .setId(finding.id())
                 .setSeverity(
                         switch (finding.severity()) {
                             case INFO -> Severity.SEVERITY_INFO;

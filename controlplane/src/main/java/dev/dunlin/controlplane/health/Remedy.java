@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /// @param arguments empty if no command helps. A word in capitals, such as `HOST:PORT`, stands for the operator's choice
 /// @param note when to run it, or what else to do; may be empty
 public record Remedy(List<String> arguments, String note) {
-    static final Remedy NONE = new Remedy(List.of(), "");
+    public static final Remedy NONE = new Remedy(List.of(), "");
     static final Remedy WATCH = clusterctl("status --watch");
 
     public Remedy {
@@ -19,11 +19,11 @@ public record Remedy(List<String> arguments, String note) {
 
     /// @param words separated by spaces
     /// @param values one argument each
-    static Remedy clusterctl(String words, Object... values) {
+    public static Remedy clusterctl(String words, Object... values) {
         return of("clusterctl " + words, values);
     }
 
-    static Remedy of(String words, Object... values) {
+    public static Remedy of(String words, Object... values) {
         return new Remedy(
                 Stream.concat(
                                 Stream.of(words.split(" ", -1)),
@@ -33,11 +33,11 @@ public record Remedy(List<String> arguments, String note) {
     }
 
     /// {@return the same command with further arguments}
-    Remedy with(String... more) {
+    public Remedy with(String... more) {
         return new Remedy(Stream.concat(arguments.stream(), Stream.of(more)).toList(), note);
     }
 
-    Remedy noting(String text) {
+    public Remedy noting(String text) {
         return new Remedy(arguments, text);
     }
 

@@ -103,7 +103,15 @@ public final class ConfigurationChanges {
             findings.add(ConfigurationChecks.storedUnread(e.text()));
         }
         ClusterConfiguration now = read(snapshot, stored);
-        findings.addAll(ConfigurationChecks.run(now, previews(asking, stored)));
+        var failures = new TreeMap<HostPort, NodeException>();
+        findings.addAll(
+                ConfigurationChecks.run(
+                        now, stored.version() == 0 ? Map.of() : asking.previews(stored, failures)));
+        failures.values().stream()
+                .filter(failure -> failure.reason() == NodeException.Reason.DENIED)
+                .findFirst()
+                .ifPresent(
+                        failure -> findings.add(ConfigurationChecks.storedUnread(failure.text())));
         findings.addAll(ConfigurationChecks.unread(snapshot, now.nodes()));
         return findings;
     }

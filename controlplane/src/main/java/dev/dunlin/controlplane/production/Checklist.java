@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.production;
+
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.controlplane.health.Finding;
+import dev.dunlin.controlplane.health.Finding.Check;
+import dev.dunlin.controlplane.health.Finding.Severity;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.NodeDetails;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// The items of docs/production.md.
+public final class Checklist {
+    /// @param warnings those of plain `check` that belong here, so that skipping the item skips them too
+    private record Row(
+            String name, String requirement, Consumer<Inspection> rule, Set<Check> warnings) {
+        boolean takes(Finding finding) {
+            return finding.severity() == Severity.WARN && warnings.contains(finding.check());
+        }
+    }
+
+    private static final List<Row> ROWS =
+            List.of(
+                    row("authentication", "every client must log in", AccessItems::authentication),
+                    row(
+                            "debug",
+                            "remote clients cannot run DEBUG or change where files are written",
+                            AccessItems::debug),
+                    row(
+                            "tls",
+                            "clients, replication and the cluster bus use only TLS",
+                            AccessItems::tls),
+                    row("bus", "only nodes can join the cluster bus", AccessItems::bus),
+                    row(
+                            "persistence",
+                            "every node syncs its writes to disk",
+                            CapacityItems::persistence,
+                            Check.DISK_NEAR_LIMIT),
+                    row(
+                            "memory",
+                            "every node has a memory limit that fits its machine",
+                            CapacityItems::memory,
+                            Check.MEMORY_NEAR_LIMIT),
+                    row(
+                            "failover",
+                            "a replica takes over from each primary that fails",
+                            RedundancyItems::failover,
+                            Check.NO_AUTOMATIC_FAILOVER,
+                            Check.FAILOVER_AT_RISK,
+                            Check.MASTERAUTH_MISSING,
+                            Check.SHARD_WITHOUT_REPLICA),
+                    row(
+                            "placement",
+                            "the cluster survives the loss of any machine, or of one of several zones",
+                            RedundancyItems::placement,
+                            Check.SHARED_HOST,
+                            Check.SHARED_ZONE,
+                            Check.SINGLE_POINT_OF_FAILURE),
+                    row(
+                            "backups",
+                            "there is a recent backup, or an archive that is up to date",
+                            BackupItems::backups,
+                            Check.BACKUP_FAILED,
+                            Check.BACKUP_OLD,
+                            Check.ARCHIVE_EMPTY,
+                            Check.ARCHIVE_LAGGING,
+                            Check.ARCHIVE_DAMAGED),
+                    row(
+                            "rehearsal",
+                            "a restore was rehearsed in the last "
+                                    + BackupItems.REHEARSAL_DAYS_MAX
+                                    + " days",
+                            BackupItems::rehearsal,
+                            Check.REHEARSAL_FAILED));
+
+    /// The result of one item.
+    public record Item(String name, String requirement, List<Remark> remarks) {
+        /// {@return `pass`, `fail` or `unknown`}
+        public String result() {
+            if (remarks.stream().anyMatch(Remark::fails)) {
+                return "fail";
+            }
+            return remarks.stream().anyMatch(Remark::isUnknown) ? "unknown" : "pass";
+        }
+    }
+
+    private Checklist() {}
+
+    private static Row row(
+            String name, String requirement, Consumer<Inspection> rule, Check... warnings) {
+        return new Row(name, requirement, rule, Set.of(warnings));
+    }
+
+    /// @param details of the members that have answered
+    /// @param findings those of plain `check`
+    public static List<Item> run(
+            ClusterSnapshot snapshot, Map<HostPort, NodeDetails> details, List<Finding> findings) {
+        var items = new ArrayList<>(List.of(health(findings)));
+        for (Row row : ROWS) {
+            var inspection = new Inspection(snapshot, details);
+            findings.stream().filter(row::takes).map(Remark::of).forEach(inspection::add);
+            row.rule().accept(inspection);
+            items.add(new Item(row.name(), row.requirement(), inspection.remarks()));
+        }
+        return items;
+    }
+
+    private static Item health(List<Finding> findings) {
+        var remarks = new ArrayList<Remark>();
+        for (Finding finding : findings) {
+            if (finding.check() == Check.CONFIGURATION_UNKNOWN) {
+                remarks.add(
+                        new Remark(
+                                Remark.NOT_CHECKED,
+                                Severity.WARN,
+                                finding.object(),
+                                finding.evidence(),
+                                finding.remedy()));
+            } else if (finding.severity() != Severity.INFO
+                    && ROWS.stream().noneMatch(row -> row.takes(finding))) {
+                remarks.add(Remark.of(finding));
+            }
+        }
+        return new Item(
+                "health",
+                "clusterctl check has no error, and no warning besides those below",
+                remarks);
+    }
+}

@@ -1,0 +1,251 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.production;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.ClusterNodesParser;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Topology;
+import dev.dunlin.base.service.ReceivedReport;
+import dev.dunlin.base.service.ServiceReport;
+import dev.dunlin.controlplane.health.HealthChecks;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
+import dev.dunlin.controlplane.nodeclient.NodeDetails;
+import dev.dunlin.controlplane.nodeclient.NodeException;
+import dev.dunlin.controlplane.nodeclient.Reply;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Each test begins with three shards on three machines, with a replica each, which pass every item.
+class ChecklistTest {
+    private static final long NOW_MS = 100 * 86_400_000L;
+
+    private final Map<String, String> info =
+            pairs(
+                    "aof_enabled=1 maxmemory=1000000000 total_system_memory=4000000000 maxmemory_policy=noeviction"
+                            + " cluster_voters=all dunlin_version=1 dunlin_commit=a backup_max_age=172800"
+                            + " backup_last_success_time=8640000 server_time_usec=8640000000000");
+    private final Map<String, String> settings =
+            pairs(
+                    "port=0 tls-port=6379 tls-cluster=yes tls-replication=yes tls-auth-clients=no appendfsync=everysec"
+                            + " cluster-bus-secret-file=bus enable-debug-command=no enable-protected-configs=local");
+    private final List<String> users = new ArrayList<>(List.of("user default on #0a ~* +@all"));
+    private List<String> places = List.of("/a", "/b", "/c", "/b", "/c", "/a");
+    private String hostname = "";
+    private long rehearsedMs = NOW_MS;
+    private int down = -1;
+    private int denying = -1;
+
+    private static Map<String, String> pairs(String text) {
+        var pairs = new HashMap<String, String>();
+        Stream.of(text.split(" ", -1))
+                .map(pair -> pair.split("=", 2))
+                .forEach(pair -> pairs.put(pair[0], pair[1]));
+        return pairs;
+    }
+
+    private List<ClusterNode> view(int self) {
+        var text = new StringBuilder();
+        for (int node = 0; node < places.size(); node++) {
+            text.append(
+                    "%s 192.0.2.%d:6379@16379%s %s%s 0 0 %d connected%s\n"
+                            .formatted(
+                                    ("" + (node + 1)).repeat(40),
+                                    node + 1,
+                                    hostname,
+                                    node == self ? "myself," : "",
+                                    node < 3 ? "master -" : "slave " + ("" + (node - 2)).repeat(40),
+                                    node % 3 + 1,
+                                    node < 3
+                                            ? List.of(" 0-5460", " 5461-10922", " 10923-16383")
+                                                    .get(node)
+                                            : ""));
+        }
+        return ClusterNodesParser.parse(text.toString());
+    }
+
+    private List<Checklist.Item> run() {
+        var reports = new HashMap<HostPort, Report>();
+        var details = new HashMap<HostPort, NodeDetails>();
+        var rehearsal =
+                new ServiceReport(
+                        ServiceReport.Service.REHEARSAL,
+                        "",
+                        ServiceReport.State.EXITED,
+                        List.of(),
+                        ServiceReport.Result.NONE);
+        Reply config =
+                array(
+                        settings.entrySet().stream()
+                                .flatMap(each -> Stream.of(each.getKey(), each.getValue())));
+        Reply denied = new Reply.Failed("NOPERM");
+        for (int node = 0; node < places.size(); node++) {
+            HostPort address = Objects.requireNonNull(view(node).get(node).address());
+            var own = new HashMap<>(info);
+            own.put("announced_location", places.get(node));
+            own.putIfAbsent(
+                    "service_0", new ReceivedReport(rehearsal, rehearsedMs, rehearsedMs).encode());
+            reports.put(
+                    address,
+                    node == down
+                            ? new Report.Silent(
+                                    new NodeException(
+                                            address, NodeException.Reason.TIMEOUT, "no answer"))
+                            : new Report.Answered(view(node), own, Map.of("cluster_state", "ok")));
+            details.put(
+                    address,
+                    node == denying
+                            ? new NodeDetails(denied, denied, denied)
+                            : new NodeDetails(config, array(users.stream()), new Reply.Nil()));
+        }
+        var snapshot = new ClusterSnapshot(new Topology(view(0)), reports);
+        return Checklist.run(snapshot, details, HealthChecks.run(snapshot, false));
+    }
+
+    private static Reply array(Stream<String> texts) {
+        return new Reply.Array(texts.<Reply>map(Reply.Text::new).toList());
+    }
+
+    /// {@return each item that does not pass, with its reasons}
+    private String open() {
+        return run().stream()
+                .filter(item -> !item.result().equals("pass"))
+                .flatMap(item ->
+                        item.remarks().stream()
+                                .filter(remark -> remark.fails() || remark.isUnknown())
+                                .map(remark -> item.name() + ":" + remark.id()))
+                .distinct()
+                .collect(Collectors.joining(" "));
+    }
+
+    private List<String> remedies() {
+        return run().stream()
+                .flatMap(item -> item.remarks().stream())
+                .filter(Remark::fails)
+                .map(remark -> remark.remedy().line())
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "maxmemory_policy=allkeys-lru, ''",
+        "enable-debug-command=yes, debug:DEBUG_ENABLED",
+        "enable-protected-configs=yes, debug:DEBUG_ENABLED",
+        "tls-port=0, tls:TLS_OFF",
+        "port=6380, tls:PLAIN_PORT",
+        "primary-port=6380, tls:PLAIN_PORT",
+        "tls-replication=no, tls:PLAIN_LINKS",
+        "cluster-bus-secret-file=, ''",
+        "cluster-bus-secret-file= tls-cluster=no, tls:PLAIN_LINKS bus:BUS_OPEN",
+        "cluster-bus-secret-file= tls-auth-clients=optional, bus:BUS_OPEN_TO_CLIENTS",
+        "aof_enabled=0, persistence:AOF_OFF",
+        "appendfsync=no, persistence:AOF_NOT_SYNCED",
+        "maxmemory=0, memory:NO_MEMORY_LIMIT",
+        "maxmemory=1700000000, memory:MEMORY_OVERCOMMITTED",
+        "total_system_memory=0, memory:NOT_CHECKED",
+        "cluster_voters=primaries, placement:SINGLE_POINT_OF_FAILURE",
+        "backup_last_success_time=0, backups:NO_BACKUP",
+        "backup_last_success_time=1, backups:BACKUP_OLD",
+        "backup_last_success_time=1 backup_max_age=0, backups:NOT_CHECKED",
+        "backup_last_success_time=0 archive_lag_ms=900, ''",
+        "archive_lag_ms=90000, backups:ARCHIVE_LAGGING",
+        "service_0=, rehearsal:NOT_CHECKED",
+        "service_0= archive_lag_ms=900, rehearsal:NO_REHEARSAL",
+        "file_awaiting_repair=1, health:FILES_DAMAGED"
+    })
+    void givenOneChange_whenChecked_thenOnlyItsItemIsOpen(String change, String expected) {
+        info.putAll(pairs(change));
+        settings.putAll(pairs(change));
+        assertThat(open()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "app on nopass ~* +get, no, authentication:NO_PASSWORD",
+        "app on nopass -@all (~* +get), optional, authentication:NO_PASSWORD",
+        "app on nopass ~* +get, yes, ''",
+        "app off nopass ~* +@all, no, ''",
+        "nopass on #0a ~* +@all, no, ''",
+        "probe on nopass -@all +ping, no, ''"
+    })
+    void givenAUser_whenChecked_thenItFailsIfItNeedsNoLogin(
+            String user, String certificates, String expected) {
+        users.add("user " + user);
+        settings.put("tls-auth-clients", certificates);
+        assertThat(open()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/a /a /a /a /a /a, placement:SINGLE_POINT_OF_FAILURE",
+        "/a /b /c /a /c /b, placement:SHARED_HOST placement:SINGLE_POINT_OF_FAILURE",
+        "x/a x/b x/c y/d y/e y/f, placement:SINGLE_POINT_OF_FAILURE",
+        "x/a x/b x/c x/d x/e x/f, ''",
+        "/a /b /c, failover:TOO_FEW_REPLICAS placement:SINGLE_POINT_OF_FAILURE"
+    })
+    void givenPlaces_whenChecked_thenEachLossMustBeSurvived(String locations, String expected) {
+        info.put("maxmemory", "100000000");
+        places = List.of(locations.split(" ", -1));
+        assertThat(open()).isEqualTo(expected);
+    }
+
+    @Test
+    void givenAnOldRehearsal_whenChecked_thenItFails() {
+        rehearsedMs = NOW_MS - TimeUnit.DAYS.toMillis(35);
+        assertThat(open()).isEmpty();
+        rehearsedMs--;
+        assertThat(open()).isEqualTo("rehearsal:REHEARSAL_OLD");
+    }
+
+    @Test
+    void givenOneNodeIsDown_whenChecked_thenNoItemPasses() {
+        down = 4;
+        assertThat(run()).map(Checklist.Item::result).containsOnly("fail", "unknown");
+    }
+
+    @Test
+    void givenOneNodeDeniesItsSettings_whenChecked_thenTheirItemsAreUnknown() {
+        denying = 4;
+        assertThat(run())
+                .filteredOn(item -> item.result().equals("unknown"))
+                .map(Checklist.Item::name)
+                .containsExactly("authentication", "debug", "tls", "bus", "persistence");
+    }
+
+    @Test
+    void givenNoMemoryLimit_whenTheAdvisedOneIsTooSmallForTheData_thenNoneIsNamed() {
+        info.put("maxmemory", "0");
+        assertThat(remedies()).containsExactly("clusterctl config set maxmemory=1144mb");
+        info.put("used_memory", "1100000000");
+        assertThat(remedies()).containsExactly("clusterctl config set maxmemory=SIZE");
+    }
+
+    @Test
+    void givenPodsOfTheChart_whenAnItemFails_thenTheRemedySetsAValue() {
+        hostname = ",cache-dunlin-shard-0-1.shop.svc.cluster.local";
+        info.put("aof_enabled", "0");
+        assertThat(remedies())
+                .containsExactly(
+                        "helm upgrade RELEASE CHART --reset-then-reuse-values --set persistence.appendonly=true");
+    }
+
+    @Test
+    void givenTheManual_whenRead_thenItHasEveryItem() throws IOException {
+        assertThat(Files.readString(Path.of("../docs/production.md")))
+                .contains(run().stream().map(item -> "### `" + item.name() + "`").toList());
+    }
+}
