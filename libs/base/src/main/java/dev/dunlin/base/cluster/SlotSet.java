@@ -8,41 +8,45 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntConsumer;
-import java.util.function.LongBinaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// An immutable set of slots.
 ///
 /// The wire form is 2,048 bytes in which slot `s` is bit `s & 7`, counted from the least
-/// significant, of byte `s >> 3`. That is the little-endian form of the 256 longs kept here.
+/// significant, of byte `s >> 3`. That is the little-endian form of the longs kept here.
 public final class SlotSet {
     /// Length of the wire form.
     public static final int BYTES = Slot.COUNT / Byte.SIZE;
 
     /// No slot.
-    public static final SlotSet EMPTY = new SlotSet(new long[Slot.COUNT / Long.SIZE]);
+    public static final SlotSet EMPTY = new SlotSet(new long[0]);
 
     /// Every slot.
     public static final SlotSet ALL = EMPTY.complement();
 
     private static final int WORDS = Slot.COUNT / Long.SIZE;
 
-    /// Never written after construction.
+    /// Never written after construction. The last word is not zero, so equal sets have equal arrays.
     private final long[] words;
 
     private final int count;
-    private final int hash;
 
     /// Takes ownership of `words`.
     private SlotSet(long[] words) {
-        this.words = words;
+        int length = words.length;
+        while (length > 0 && words[length - 1] == 0) {
+            length--;
+        }
+        this.words = length == words.length ? words : Arrays.copyOf(words, length);
         int bits = 0;
-        for (long word : words) {
-            bits += Long.bitCount(word);
+        for (long word : this.words) {
+            // Slots come in ranges, so most words are empty or full.
+            if (word != 0) {
+                bits += word == -1 ? Long.SIZE : Long.bitCount(word);
+            }
         }
         this.count = bits;
-        this.hash = Arrays.hashCode(words);
     }
 
     /// {@return the set of these slots}
@@ -69,12 +73,12 @@ public final class SlotSet {
 
     /// {@return an empty builder}
     public static Builder builder() {
-        return new Builder(new long[WORDS]);
+        return EMPTY.toBuilder();
     }
 
     /// {@return a builder that starts with the slots of this set}
     public Builder toBuilder() {
-        return new Builder(words.clone());
+        return new Builder(Arrays.copyOf(words, WORDS));
     }
 
     /// {@return the wire form}
@@ -84,14 +88,8 @@ public final class SlotSet {
         return bytes;
     }
 
-    /// {@return word `index` of the set: slots `64 * index` to `64 * index + 63`, the lowest in the
-    /// lowest bit}
-    public long word(int index) {
-        return words[index];
-    }
-
     public boolean contains(int slot) {
-        return (words[slot >> 6] & 1L << slot) != 0;
+        return slot >> 6 < words.length && (words[slot >> 6] & 1L << slot) != 0;
     }
 
     /// {@return how many slots are in the set}
@@ -105,7 +103,13 @@ public final class SlotSet {
 
     /// {@return the smallest slot in the set that is `from` or greater, or -1}
     public int next(int from) {
-        return next(words, from);
+        for (int i = from >> 6; i < words.length; i++) {
+            long present = words[i] & (i == from >> 6 ? -1L << from : -1L);
+            if (present != 0) {
+                return i * Long.SIZE + Long.numberOfTrailingZeros(present);
+            }
+        }
+        return -1;
     }
 
     /// Calls `action` for each slot, ascending.
@@ -117,7 +121,7 @@ public final class SlotSet {
 
     /// {@return whether the two sets have a slot in common}
     public boolean intersects(SlotSet other) {
-        for (int i = 0; i < WORDS; i++) {
+        for (int i = sharedWords(other) - 1; i >= 0; i--) {
             if ((words[i] & other.words[i]) != 0) {
                 return true;
             }
@@ -131,22 +135,46 @@ public final class SlotSet {
     }
 
     public SlotSet union(SlotSet other) {
-        return combine(other, (a, b) -> a | b);
+        if (words.length < other.words.length) {
+            return other.union(this);
+        }
+        if (other.isEmpty() || equals(other)) {
+            return this;
+        }
+        long[] result = words.clone();
+        for (int i = 0; i < other.words.length; i++) {
+            result[i] |= other.words[i];
+        }
+        return new SlotSet(result);
     }
 
     public SlotSet minus(SlotSet other) {
-        return combine(other, (a, b) -> a & ~b);
+        if (!intersects(other)) {
+            return this;
+        }
+        long[] result = words.clone();
+        for (int i = sharedWords(other) - 1; i >= 0; i--) {
+            result[i] &= ~other.words[i];
+        }
+        return new SlotSet(result);
     }
 
     public SlotSet intersect(SlotSet other) {
-        return combine(other, (a, b) -> a & b);
+        if (!intersects(other)) {
+            return EMPTY;
+        }
+        var result = new long[sharedWords(other)];
+        for (int i = 0; i < result.length; i++) {
+            result[i] = words[i] & other.words[i];
+        }
+        return new SlotSet(result);
     }
 
     /// {@return the slots that are not in this set}
     public SlotSet complement() {
-        var result = new long[words.length];
+        long[] result = Arrays.copyOf(words, WORDS);
         for (int i = 0; i < result.length; i++) {
-            result[i] = ~words[i];
+            result[i] = ~result[i];
         }
         return new SlotSet(result);
     }
@@ -173,49 +201,30 @@ public final class SlotSet {
 
     /// {@return the first slot from `from` on that is not in the set, or [Slot#COUNT]}
     public int nextAbsent(int from) {
-        for (int i = from >> 6; i < WORDS; i++) {
+        for (int i = from >> 6; i < words.length; i++) {
             long absent = ~words[i] & (i == from >> 6 ? -1L << from : -1L);
             if (absent != 0) {
                 return i * Long.SIZE + Long.numberOfTrailingZeros(absent);
             }
         }
-        return Slot.COUNT;
+        return Math.clamp(from, words.length * Long.SIZE, Slot.COUNT);
     }
 
-    private static int next(long[] words, int from) {
-        if (from >= Slot.COUNT) {
-            return -1;
-        }
-        int i = from >> 6;
-        long word = words[i] & (-1L << from);
-        while (word == 0) {
-            if (++i == WORDS) {
-                return -1;
-            }
-            word = words[i];
-        }
-        return i * Long.SIZE + Long.numberOfTrailingZeros(word);
-    }
-
-    private SlotSet combine(SlotSet other, LongBinaryOperator operator) {
-        var result = new long[WORDS];
-        for (int i = 0; i < WORDS; i++) {
-            result[i] = operator.applyAsLong(words[i], other.words[i]);
-        }
-        return new SlotSet(result);
+    private int sharedWords(SlotSet other) {
+        return Math.min(words.length, other.words.length);
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
         return this == other
                 || (other instanceof SlotSet set
-                        && hash == set.hash
+                        && count == set.count
                         && Arrays.equals(words, set.words));
     }
 
     @Override
     public int hashCode() {
-        return hash;
+        return Arrays.hashCode(words);
     }
 
     /// {@return the slots in a text like that of [#toString]}
@@ -261,7 +270,7 @@ public final class SlotSet {
         }
 
         public Builder addAll(SlotSet set) {
-            for (int i = 0; i < WORDS; i++) {
+            for (int i = 0; i < set.words.length; i++) {
                 words[i] |= set.words[i];
             }
             return this;
@@ -280,7 +289,7 @@ public final class SlotSet {
         }
 
         public Builder removeAll(SlotSet set) {
-            for (int i = 0; i < WORDS; i++) {
+            for (int i = 0; i < set.words.length; i++) {
                 words[i] &= ~set.words[i];
             }
             return this;

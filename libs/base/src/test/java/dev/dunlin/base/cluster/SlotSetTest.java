@@ -83,6 +83,9 @@ class SlotSetTest {
 
                     int slot = random.nextInt(Slot.COUNT);
                     assertThat(a.contains(slot)).isEqualTo(modelA.get(slot));
+                    assertThat(a.next(slot)).isEqualTo(modelA.nextSetBit(slot));
+                    assertThat(a.nextAbsent(slot)).isEqualTo(modelA.nextClearBit(slot));
+                    assertThat(a.complement()).isEqualTo(SlotSet.ALL.minus(a));
                     assertThat(a.with(slot).contains(slot)).isTrue();
                     assertThat(a.without(slot).contains(slot)).isFalse();
                 });
