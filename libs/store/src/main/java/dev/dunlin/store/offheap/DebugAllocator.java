@@ -5,6 +5,7 @@ import dev.dunlin.formats.memory.Memory;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// An [Allocator] that detects writes outside a block, use after free, double frees and leaks. It is several times slower.
 ///
@@ -25,9 +26,25 @@ public final class DebugAllocator extends Allocator {
     /// How many freed blocks are held back from reuse. When there are more, the oldest are really freed.
     private static final int QUARANTINE_BLOCKS_MAX = 256;
 
+    /// A stack trace costs far more than all checks of a block, so only the first allocations record one.
+    private static final String TRACES_PROPERTY = "dunlin.debugAllocator.traces";
+
+    private static final long TRACES_MAX = Long.getLong(TRACES_PROPERTY, 100);
+
     /// @param number counts allocations; it is the number of the one that made this block
     private record Block(
-            int inner, long bytes, long capacity, long number, Throwable allocatedAt) {}
+            int inner, long bytes, long capacity, long number, @Nullable Throwable trace) {
+        Throwable allocatedAt() {
+            return trace != null
+                    ? trace
+                    : new Throwable(
+                            "-D"
+                                    + TRACES_PROPERTY
+                                    + "="
+                                    + number
+                                    + " or more shows where it was allocated");
+        }
+    }
 
     private final SlabAllocator inner;
     private final Map<Integer, Block> live = new HashMap<>();
@@ -54,10 +71,8 @@ public final class DebugAllocator extends Allocator {
         Memory.fill(start + RED_ZONE_BYTES, capacity, FRESH);
         Memory.fill(start + RED_ZONE_BYTES + capacity, RED_ZONE_BYTES, RED);
         int ref = innerRef + RED_ZONE_BYTES / GRANULE_BYTES;
-        live.put(
-                ref,
-                new Block(
-                        innerRef, bytes, capacity, ++allocations, new Throwable("allocated here")));
+        Throwable trace = ++allocations <= TRACES_MAX ? new Throwable("allocated here") : null;
+        live.put(ref, new Block(innerRef, bytes, capacity, allocations, trace));
         usedBytes += capacity;
         return ref;
     }
@@ -143,7 +158,7 @@ public final class DebugAllocator extends Allocator {
             Block leaked = live.values().iterator().next();
             throw new AssertionError(
                     live.size() + " blocks leaked, one of them " + leaked.bytes + " bytes",
-                    leaked.allocatedAt);
+                    leaked.allocatedAt());
         }
     }
 
@@ -198,10 +213,15 @@ public final class DebugAllocator extends Allocator {
     }
 
     private static void checkFilled(Block block, long from, long bytes, byte with, String damage) {
-        for (long i = 0; i < bytes; i++) {
-            if (Memory.getByte(from + i) != with) {
+        long word = (with & 0xFFL) * 0x0101_0101_0101_0101L;
+        long at = 0;
+        while (at + Long.BYTES <= bytes && Memory.getLong(from + at) == word) {
+            at += Long.BYTES;
+        }
+        for (; at < bytes; at++) {
+            if (Memory.getByte(from + at) != with) {
                 throw new AssertionError(
-                        "block of " + block.bytes + " bytes " + damage, block.allocatedAt);
+                        "block of " + block.bytes + " bytes " + damage, block.allocatedAt());
             }
         }
     }
