@@ -155,7 +155,10 @@ public final class RedisServer implements AutoCloseable {
 
     /// Sends SIGKILL.
     public void kill() {
+        // A child that writes a snapshot would go on, and keep its connections open.
+        List<ProcessHandle> children = process.children().toList();
         process.destroyForcibly().onExit().join();
+        children.forEach(ProcessHandle::destroyForcibly);
     }
 
     private void disconnect() throws IOException {
