@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.replication.SyncFailure.Reason;
 import dev.dunlin.testkit.Seeds;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -85,8 +86,8 @@ class LogSpillTest {
                 return;
             }
             left -= slice.readableBytes();
-            while (slice.isReadable()) {
-                if (slice.readByte() != byteAt(offset++)) {
+            for (byte found : ByteBufUtil.getBytes(slice)) {
+                if (found != byteAt(offset++)) {
                     throw new AssertionError("wrong byte before offset " + offset);
                 }
             }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.formats.memory.Memory;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -22,9 +23,11 @@ class EmptyingTest {
     }
 
     private static void check(SlabAllocator allocator, Block block) {
-        for (int i = 0; i < block.bytes; i++) {
-            assertThat(Memory.getByte(allocator.address(block.ref) + i)).isEqualTo(block.mark);
-        }
+        byte[] found = new byte[block.bytes];
+        Memory.copyOut(allocator.address(block.ref), found, 0, block.bytes);
+        byte[] expected = new byte[block.bytes];
+        Arrays.fill(expected, block.mark);
+        assertThat(found).isEqualTo(expected);
     }
 
     /// Does what the keyspace does: moves everything that lies in slabs being emptied.
