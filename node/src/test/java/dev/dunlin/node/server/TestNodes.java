@@ -9,6 +9,7 @@ import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.InfoField;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -91,6 +92,23 @@ public final class TestNodes {
     /// Starts a node of a cluster, and waits until it has loaded its data.
     public static Node clustered(Path dir, Object... directives) throws Exception {
         return ready(dir, "cluster-enabled", "yes", directives);
+    }
+
+    /// Starts or restarts a cluster of one node that has all slots. It serves without the delay of a start.
+    public static Node withAllSlots(Path dir, Object... directives) throws Exception {
+        Path file = Files.createDirectories(dir).resolve("nodes.conf");
+        if (!Files.exists(file)) {
+            Files.writeString(
+                    file,
+                    "a".repeat(40)
+                            + " :0@0 myself,master - 0 0 1 connected 0-16383\n"
+                            + "vars currentEpoch 1 lastVoteEpoch 0\n");
+        }
+        Settings settings = settings(dir, "cluster-enabled yes", directives);
+        settings.awaitsNews(false);
+        Node node = ready(Node.start(settings, () -> {}));
+        awaitUp(List.of(node), 1);
+        return node;
     }
 
     /// Starts a node, and waits until it has loaded its data.

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestNodes;
-import dev.dunlin.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -22,10 +21,7 @@ class BackupStateTest {
     @TempDir private Path dir;
 
     private Node start() throws Exception {
-        Node node = TestNodes.clustered(dir);
-        ask(node, "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
-        Await.until("the cluster is up", () -> TestNodes.isOk(node));
-        return node;
+        return TestNodes.withAllSlots(dir);
     }
 
     private static String hold(Node node, String serial, String slots) {

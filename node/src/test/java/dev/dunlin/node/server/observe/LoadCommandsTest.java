@@ -23,7 +23,7 @@ class LoadCommandsTest {
     @AutoClose private final Opened<Node> nodes = new Opened<>();
 
     private RawConnection connect(String... directives) throws Exception {
-        nodes.addAll(TestNodes.primaries(dir, directives, "0 16383"));
+        nodes.add(TestNodes.withAllSlots(dir, (Object[]) directives));
         return new RawConnection(nodes.getFirst().port());
     }
 

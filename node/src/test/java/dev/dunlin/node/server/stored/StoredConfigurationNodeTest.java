@@ -42,10 +42,7 @@ class StoredConfigurationNodeTest {
     }
 
     private Node startPrimary(String... directives) throws Exception {
-        Node node = start("a", directives);
-        ask(node, "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
-        Await.until("it serves", () -> TestNodes.isOk(node));
-        return node;
+        return nodes.keep(TestNodes.withAllSlots(dir.resolve("a"), (Object[]) directives));
     }
 
     private static String apply(Node node, StoredConfiguration stored) {
