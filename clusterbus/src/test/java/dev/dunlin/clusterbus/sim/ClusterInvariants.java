@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What must hold in every cluster at every instant, whatever happened to it.
@@ -165,11 +166,11 @@ final class ClusterInvariants {
             check(
                     now.current >= before.current,
                     node,
-                    "currentEpoch went back from " + before.current + " to " + now.current);
+                    () -> "currentEpoch went back from " + before.current + " to " + now.current);
             check(
                     now.config >= before.config,
                     node,
-                    "configEpoch went back from " + before.config + " to " + now.config);
+                    () -> "configEpoch went back from " + before.config + " to " + now.config);
         }
         seen.put(node.index, now);
     }
@@ -188,13 +189,12 @@ final class ClusterInvariants {
         }
         boolean replaceable = false;
         var answersMs = new ArrayList<Long>();
-        List<NodeView> members =
-                view.nodes().values().stream()
-                        .filter(other -> !other.flags().isHandshake())
-                        .filter(other -> !node.declaredLost.contains(other.id()))
-                        .toList();
+
         boolean allVote = node.config.voterSet() == VoterSet.ALL;
-        for (NodeView other : members) {
+        for (NodeView other : view.nodes().values()) {
+            if (other.flags().isHandshake() || node.declaredLost.contains(other.id())) {
+                continue;
+            }
             replaceable |= view.myself().equals(other.primary());
             if ((allVote || (other.isPrimary() && !other.slots().isEmpty()))
                     && !other.id().equals(view.myself())) {
@@ -214,14 +214,15 @@ final class ClusterInvariants {
                                 && lease.validUntilMs() <= before.lease().validUntilMs())
                         || sinceMs <= answersMs.get(needed - 1),
                 node,
-                "its lease counts from "
-                        + (sinceMs - answersMs.get(needed - 1))
-                        + " ms after the answers of a majority");
+                () ->
+                        "its lease counts from "
+                                + (sinceMs - answersMs.get(needed - 1))
+                                + " ms after the answers of a majority");
         check(
                 !replaceable
                         || lease.validUntilMs() - lease.confirmedSinceMs() <= node.config.leaseMs(),
                 node,
-                "its lease is longer than what others promise");
+                () -> "its lease is longer than what others promise");
     }
 
     /// A node that begins to serve, or serves other slots than before, is compared with all others.
@@ -261,7 +262,7 @@ final class ClusterInvariants {
                     entry.getKey() == node.index
                             || slots.intersect(entry.getValue()).minus(disputed).isEmpty(),
                     node,
-                    "epoch " + epoch + " has a second server besides n" + entry.getKey());
+                    () -> "epoch " + epoch + " has a second server besides n" + entry.getKey());
         }
         underEpoch.merge(node.index, slots, SlotSet::union);
         served.tailMap(epoch, false)
@@ -270,12 +271,13 @@ final class ClusterInvariants {
                                 check(
                                         slots.intersect(theirs).minus(disputed).isEmpty(),
                                         node,
-                                        "serves under epoch "
-                                                + epoch
-                                                + " what n"
-                                                + other
-                                                + " has served under "
-                                                + newer)));
+                                        () ->
+                                                "serves under epoch "
+                                                        + epoch
+                                                        + " what n"
+                                                        + other
+                                                        + " has served under "
+                                                        + newer)));
     }
 
     /// `node` takes the place of its primary.
@@ -305,7 +307,7 @@ final class ClusterInvariants {
                             || primary.offset() <= node.offset()
                             || !primary.host.data.id().equals(node.host.data.id()),
                     node,
-                    "won a manual failover without all writes");
+                    () -> "won a manual failover without all writes");
             return;
         }
         if (networkIsGood) {
@@ -314,7 +316,7 @@ final class ClusterInvariants {
         if (node.nominated || node.config.replicaValidityFactor() == 0) {
             return;
         }
-        check(node.host.hasSynced(), node, "was elected with data of any age");
+        check(node.host.hasSynced(), node, () -> "was elected with data of any age");
         long ageMsMax =
                 node.config.replicaPingPeriodSeconds() * 1000L
                         + node.config.nodeTimeoutMs() * (node.config.replicaValidityFactor() + 1)
@@ -322,7 +324,7 @@ final class ClusterInvariants {
         check(
                 node.host.dataAgeMs() <= ageMsMax,
                 node,
-                "was elected with data that is " + node.host.dataAgeMs() + " ms old");
+                () -> "was elected with data that is " + node.host.dataAgeMs() + " ms old");
     }
 
     private @Nullable SimNode primaryOf(SimNode replica) {
@@ -345,7 +347,7 @@ final class ClusterInvariants {
                         !sibling.host.data.id().equals(winner.host.data.id())
                                 || sibling.offset() <= winner.offset(),
                         winner,
-                        "was elected although n" + sibling.index + " has newer data");
+                        () -> "was elected although n" + sibling.index + " has newer data");
             }
         }
     }
@@ -369,7 +371,10 @@ final class ClusterInvariants {
             check(
                     header.configEpoch() <= disk.configEpoch(),
                     node,
-                    "spoke of configEpoch " + header.configEpoch() + " before it was on disk");
+                    () ->
+                            "spoke of configEpoch "
+                                    + header.configEpoch()
+                                    + " before it was on disk");
         }
         switch (headed) {
             case Pong pong -> answered(node, send.link(), pong);
@@ -378,11 +383,11 @@ final class ClusterInvariants {
                 check(
                         synced.lastVoteEpoch() >= ack.header().currentEpoch(),
                         node,
-                        "voted before the vote was on disk");
+                        () -> "voted before the vote was on disk");
                 check(
                         votes.add(new Vote(node.id(), ack.header().currentEpoch())),
                         node,
-                        "voted twice in epoch " + ack.header().currentEpoch());
+                        () -> "voted twice in epoch " + ack.header().currentEpoch());
             }
             case FailoverAuthRequest request -> {
                 if (request.header().messageFlags().isForceAck()) {
@@ -393,7 +398,7 @@ final class ClusterInvariants {
                 check(
                         synced.currentEpoch() >= request.header().currentEpoch(),
                         node,
-                        "asked for votes before the epoch was on disk");
+                        () -> "asked for votes before the epoch was on disk");
             }
             default -> {}
         }
@@ -434,14 +439,15 @@ final class ClusterInvariants {
         check(
                 voter.handledAtMs >= untilMs,
                 voter,
-                "voted "
-                        + (untilMs - voter.handledAtMs)
-                        + " ms before the lease that it had confirmed was over");
+                () ->
+                        "voted "
+                                + (untilMs - voter.handledAtMs)
+                                + " ms before the lease that it had confirmed was over");
     }
 
-    private void check(boolean condition, SimNode node, String message) {
+    private void check(boolean condition, SimNode node, Supplier<String> message) {
         if (!condition) {
-            throw cluster.failure("n" + node.index + ": " + message);
+            throw cluster.failure("n" + node.index + ": " + message.get());
         }
     }
 

@@ -317,7 +317,7 @@ public final class SimCluster {
     }
 
     boolean verbose() {
-        return Boolean.getBoolean("sim.verbose");
+        return trace.verbose;
     }
 
     /// From now on connections break at random, with this chance per million messages.

@@ -3,13 +3,21 @@ package dev.dunlin.clusterbus.sim;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.stream.Collectors;
 
 /// A running hash of everything that happened, and its last lines as text for a failure report.
 public final class Trace {
     private static final int LINES_MAX = 400;
 
-    private final Deque<String> lines = new ArrayDeque<>();
-    private final boolean verbose;
+    /// Formatted only if somebody reads it.
+    private record Line(long micros, String who, String what) {
+        String text() {
+            return String.format("%9.3f %s %s", micros / 1e6, who, what);
+        }
+    }
+
+    private final Deque<Line> lines = new ArrayDeque<>();
+    final boolean verbose;
     private long hash = 1;
 
     Trace(boolean verbose) {
@@ -24,12 +32,9 @@ public final class Trace {
     }
 
     void say(SimClock clock, String who, String what) {
-        String line =
-                String.format(
-                        "%9.3f %s %s",
-                        (clock.nowMicros() - SimClock.START_MS * 1000) / 1e6, who, what);
+        var line = new Line(clock.nowMicros() - SimClock.START_MS * 1000, who, what);
         if (verbose) {
-            System.out.println(line);
+            System.out.println(line.text());
         }
         if (lines.size() >= LINES_MAX) {
             lines.removeFirst();
@@ -44,6 +49,6 @@ public final class Trace {
 
     /// {@return the last lines}
     public String tail() {
-        return String.join("\n", lines);
+        return lines.stream().map(Line::text).collect(Collectors.joining("\n"));
     }
 }
