@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class ViewRefreshTest {
     @Test
-    void givenAQuietCluster_whenTimePasses_thenMostViewsNeedNotWakeTheDataLoop() {
+    void givenAQuietCluster_whenTimePasses_thenNoViewWakesTheDataLoop() {
         var harness = EngineHarness.primary();
         harness.runFor(10_000);
         harness.clear();
@@ -15,8 +15,27 @@ class ViewRefreshTest {
         harness.runFor(10_000);
 
         assertThat(harness.all(Effect.PublishView.class))
-                .filteredOn(Effect.PublishView::onlyTimes)
+                .allMatch(Effect.PublishView::onlyTimes)
                 .hasSizeGreaterThan(50);
+    }
+
+    @Test
+    void givenALapsedLease_whenItIsHeldAgain_thenTheViewWakesTheDataLoop() {
+        var harness = EngineHarness.primary();
+        harness.peer(2).silent = true;
+        harness.peer(3).silent = true;
+        harness.runFor(500);
+        assertThat(harness.holdsLease()).isFalse();
+        harness.clear();
+
+        harness.wake(2);
+        harness.wake(3);
+        harness.runFor(500);
+
+        assertThat(harness.all(Effect.PublishView.class))
+                .filteredOn(shown -> shown.view().lease().validAt(shown.view().asOfMs()))
+                .first()
+                .matches(shown -> !shown.onlyTimes());
     }
 
     @Test

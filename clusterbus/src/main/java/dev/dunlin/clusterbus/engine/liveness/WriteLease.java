@@ -195,10 +195,21 @@ public final class WriteLease {
             aloneSinceMs = core.nowMs;
         }
         WriteLeaseView next = decide();
-        if (!next.equals(view)) {
-            view = next;
+        if (next.equals(view)) {
+            return;
+        }
+        // No client waits for a lease that only gets longer in good time, so the data loop may
+        // sleep.
+        if (next.validUntilMs() > view.validUntilMs() && hasTimeLeft()) {
+            core.outbox.refreshTimes();
+        } else {
             core.outbox.changed();
         }
+        view = next;
+    }
+
+    private boolean hasTimeLeft() {
+        return view.validAt(core.nowMs + core.config.leaseMs() / 3);
     }
 
     /// {@return whether the lease could only begin or get longer, and does not end before the next tick}
@@ -207,7 +218,7 @@ public final class WriteLease {
         return !core.isFullStep()
                 && settledRevision == core.table.revision()
                 && settledConfig == core.config
-                && (!held || view.validAt(core.nowMs + core.config.leaseMs() / 3));
+                && (!held || hasTimeLeft());
     }
 
     /// Right after an election, the siblings and the old primary have not said yet that they follow
