@@ -91,7 +91,8 @@ public final class KeyRouting {
             return null;
         }
         scanKeys(ctx, client, command, args, false);
-        if (keys == 0) {
+        // After ASKING, several keys of a slot that is still marked as importing must all exist.
+        if (keys == 0 || (sameSlot && member.servesPlainly(firstSlot) && !client.asking())) {
             return null;
         }
         if (!sameSlot && ctx.isUnsharded()) {
