@@ -9,6 +9,7 @@ import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.Event;
+import dev.dunlin.clusterbus.engine.InSyncStatus;
 import dev.dunlin.clusterbus.engine.LinkId;
 import dev.dunlin.clusterbus.engine.machine.ClusterEngine;
 import dev.dunlin.clusterbus.model.ClusterView;
@@ -24,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +61,7 @@ final class BusLoop {
     private boolean stepping;
     private boolean stopped;
     private ConfigurationStamp announced = ConfigurationStamp.UNANNOUNCED;
+    private @Nullable InSyncStatus reportedInSync;
     private volatile @Nullable ClusterView view;
     private volatile @Nullable Throwable failure;
 
@@ -157,7 +160,11 @@ final class BusLoop {
                 announced = configuration;
                 feed(new Event.ConfigurationStored(configuration, clock.nowMs()));
             }
-            feed(new Event.InSyncReported(host.inSyncStatus(), clock.nowMs()));
+            InSyncStatus inSync = host.inSyncStatus();
+            if (!Objects.equals(inSync, reportedInSync)) {
+                reportedInSync = inSync;
+                feed(new Event.InSyncReported(inSync, clock.nowMs()));
+            }
             feed(new Event.HostReported(host.status(), clock.nowMs()));
         } catch (RuntimeException broken) {
             fail(broken);

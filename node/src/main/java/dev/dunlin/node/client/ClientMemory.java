@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
 /// its replies cannot hold up the others for long.
 ///
 /// Measuring all clients in every turn would cost too much. Instead, the bytes by which they may have grown are added up. They
-/// are measured only when the last result plus that growth could be above a limit, and, if `maxmemory` is set, at each tick and after much growth.
+/// are measured only when the last result plus that growth could be above a limit, and, if `maxmemory` is set, after much growth
+/// and by [#measureIfDue].
 ///
 /// A buffer that several clients share counts once: each of them is charged an equal part.
 ///
@@ -73,6 +74,9 @@ public final class ClientMemory {
 
     private static final long UNMEASURED_BYTES_MIN = 1 << 20;
 
+    /// Some growth is not counted, such as a part of a TLS record. So a measurement is trusted only for this long.
+    private static final long MEASURED_AGE_MS_MAX = 1_000;
+
     private final HeapAccount heap;
     private final HeapWatch heapWatch = new HeapWatch();
     private long unwatchedBytes;
@@ -89,6 +93,7 @@ public final class ClientMemory {
     private final LongSupplier steadyMs;
     private long limitBytes;
     private long measuredBytes;
+    private long measuredAtMs;
     private long grownBytes;
 
     /// How many clients there were at the last measurement.
@@ -206,9 +211,20 @@ public final class ClientMemory {
             }
         }
         measuredBytes = sum;
+        measuredAtMs = steadyMs.getAsLong();
         measuredClients = registry.count();
         grownBytes = 0;
         return sum;
+    }
+
+    /// Called at each tick. Measures again, unless the clients were idle since a recent measurement.
+    public void measureIfDue() {
+        if (grownBytes != 0
+                || measuredOutputBytes > 0
+                || measuredClients != registry.count()
+                || steadyMs.getAsLong() - measuredAtMs >= MEASURED_AGE_MS_MAX) {
+            measure();
+        }
     }
 
     /// {@return the result of the last measurement}

@@ -33,6 +33,9 @@ final class OpenSlotLog {
         if (view == null) {
             return;
         }
+        if (view.importing().isEmpty() && view.migrating().isEmpty() && open.marks().isEmpty()) {
+            return;
+        }
         Map<Integer, OpenSlots.Mark> wanted = new HashMap<>();
         view.importing()
                 .forEach((slot, source) -> wanted.put(slot, new OpenSlots.Mark(false, source)));

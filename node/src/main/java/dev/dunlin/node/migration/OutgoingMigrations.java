@@ -225,6 +225,9 @@ final class OutgoingMigrations implements KeyChanges {
     }
 
     void checkProgress(ClusterView view) {
+        if (waiting.isEmpty() && running.isEmpty()) {
+            return;
+        }
         if (!waiting.isEmpty()) {
             removeEnded();
         }

@@ -31,7 +31,9 @@ final class RefusedReplicas {
 
     /// Forgets those that have joined. A new node may ask before gossip has introduced it.
     void clusterChanged(ClusterView view) {
-        refusals.keySet().removeIf(node -> MemberMatching.isMember(view, node));
+        if (!refusals.isEmpty()) {
+            refusals.keySet().removeIf(node -> MemberMatching.isMember(view, node));
+        }
     }
 
     List<String> addresses(long steadyMs) {

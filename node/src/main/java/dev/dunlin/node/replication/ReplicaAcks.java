@@ -5,7 +5,6 @@ import dev.dunlin.base.cluster.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// The attached replicas of this node, and how many of them meet a condition: for WAIT, WAITAOF,
 /// `min-replicas-to-write` and `repl-timeout`.
@@ -36,7 +35,9 @@ public final class ReplicaAcks {
 
     /// {@return the connections and the followers}
     List<ReplicaProgress> readers() {
-        return Stream.concat(connections.stream(), followers.stream()).toList();
+        List<ReplicaProgress> all = new ArrayList<>(connections);
+        all.addAll(followers);
+        return all;
     }
 
     /// A replica has disconnected.
@@ -49,7 +50,11 @@ public final class ReplicaAcks {
     /// Lets only the connections with a [ReplicaProgress#node] count.
     void countOnlyMembers() {
         replicas.clear();
-        connections.stream().filter(replica -> replica.node() != null).forEach(replicas::add);
+        for (ReplicaProgress connection : connections) {
+            if (connection.node() != null) {
+                replicas.add(connection);
+            }
+        }
     }
 
     /// {@return everything that reads the log or a snapshot, in the order they attached}

@@ -250,6 +250,9 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
 
     /// Starts the next full sync if it is due. Called for each new replica and at each tick.
     void startIfDue(ReplicationConfig config) {
+        if (waiting.isEmpty()) {
+            return;
+        }
         refuseUnreadable();
         if (running != null && waiting.stream().anyMatch(feed -> feed.progress().node() != null)) {
             // A snapshot for another region may take long, and the shard lacks a copy meanwhile.

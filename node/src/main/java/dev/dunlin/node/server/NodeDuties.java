@@ -4,11 +4,11 @@ package dev.dunlin.node.server;
 import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.node.client.IdleClients;
+import dev.dunlin.node.client.SlowReaders;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.health.Readiness;
 import dev.dunlin.node.loop.Duties;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The periodic work of a node.
@@ -28,6 +28,7 @@ final class NodeDuties {
                         parts.policy, parts.sentinel, parts.clients, () -> checkBlocked(parts));
         parts.keyspace.feed().onRefusal(() -> demotions.demoted(parts::offer));
         var idleClients = new IdleClients(parts.settings, parts.clients, parts.context.monitors());
+        var slowReaders = new SlowReaders(parts.clients::all);
         return new Duties()
                 .add("observation", this::observe)
                 .add("replication", () -> parts.replication.tick(parts.loop.steadyMs()))
@@ -48,7 +49,7 @@ final class NodeDuties {
                 .add("held commands", parts.retries)
                 .add("the primary port", parts.primaryPort::tick)
                 .add("blocked clients", () -> checkBlocked(parts))
-                .add("slow readers", this::dropSlowReaders)
+                .add("slow readers", () -> check(slowReaders))
                 .add("idle clients", () -> idleClients.tick(parts.loop.steadyMs()))
                 .add("certificates and secrets", parts.network::tick)
                 .add("eviction", parts.memoryLimit::tick)
@@ -112,11 +113,9 @@ final class NodeDuties {
         return member == null ? null : member.view();
     }
 
-    /// Checks the soft limit of every client's output buffer, because a client that stays above it
-    /// may never send another command.
-    private void dropSlowReaders() {
+    private void check(SlowReaders slowReaders) {
         if (parts.hotSettings.hasSoftLimit()) {
-            List.copyOf(parts.clients.all()).forEach(client -> client.link().limitOutput());
+            slowReaders.check(parts.stats.bytesSent);
         }
     }
 

@@ -179,7 +179,7 @@ public final class MemoryLimit {
     private void measureOthers() {
         if (limitBytes > 0) {
             logBytes = Math.min(log.memoryBytes(), log.backlogBytes());
-            clients.measure();
+            clients.measureIfDue();
         }
         long freeBytes = limitBytes - keyspace.usedBytes() - clients.measuredBytes();
         log.extendBacklog(Math.clamp(freeBytes, 0, backlogBytesWanted));
