@@ -3,6 +3,7 @@ package dev.dunlin.cli.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.catchIOException;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -11,7 +12,9 @@ import dev.dunlin.base.service.ServiceReport;
 import dev.dunlin.cli.Cli;
 import dev.dunlin.controlplane.ControlPlane;
 import dev.dunlin.controlplane.Options;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.RespClient;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -225,6 +228,9 @@ class ProductionTest {
 
     private static void stop(TestServers servers, int node) {
         assertThatIOException().isThrownBy(() -> servers.at(node, "SHUTDOWN", "NOSAVE", "NOW"));
+        Await.until(
+                "its port is closed",
+                () -> catchIOException(() -> new RespClient(servers.port(node)).close()) != null);
     }
 
     /// {@return the standard output}

@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.production;
 
 import dev.dunlin.base.cluster.BackupStatus;
+import dev.dunlin.base.cluster.CopyAge;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.service.ReceivedReport;
 import dev.dunlin.base.service.ServiceReport;
@@ -22,7 +23,8 @@ final class BackupItems {
 
     static void backups(Inspection check) {
         List<Member> members = check.members();
-        if (hasArchive(check)) {
+        // A node that is down may be the one that knows of a backup. The item is unknown then.
+        if (hasArchive(check) || members.size() < check.snapshot().topology().nodes().size()) {
             return;
         }
         if (members.stream().noneMatch(node -> node.info().containsKey(BackupStatus.MADE_FIELD))) {
@@ -74,10 +76,10 @@ final class BackupItems {
                                 + " days ago",
                         rehearse);
             }
-        } else if (members.stream().noneMatch(node -> node.info().containsKey("dunlin_commit"))) {
+        } else if (members.stream().noneMatch(BackupItems::recordsRehearsals)) {
             check.unknown(
                     "cluster",
-                    "only Dunlin 1.0 and later keep a record of rehearsals",
+                    "only Dunlin 1.1.0 and later keep a record of rehearsals",
                     Remedy.NONE.noting("upgrade the nodes; or " + byHand));
         } else if (hasArchive(check)) {
             check.fail("NO_REHEARSAL", "archive", "no restore of it was rehearsed", rehearse);
@@ -91,6 +93,11 @@ final class BackupItems {
                             "archive.enabled=true," + schedule,
                             "it needs backup.s3.url or backup.existingClaim; or " + byHand));
         }
+    }
+
+    /// The field came in the same release. The version does not tell, because 3d15536b is a 1.1.0-SNAPSHOT.
+    private static boolean recordsRehearsals(Member node) {
+        return node.info().containsKey(CopyAge.TIME_FIELD);
     }
 
     private static boolean hasArchive(Inspection check) {

@@ -63,10 +63,12 @@ final class CapacityItems {
                 node -> limitBytes(node) == 0,
                 "NO_MEMORY_LIMIT",
                 "without maxmemory, the kernel kills the node when memory runs out",
-                check.orInChart(
-                        limit,
-                        "cluster.config.maxmemory=SIZE",
-                        "at most 60% of the pod's memory limit"));
+                check.isInChart()
+                        ? Remedy.clusterctl("config unset maxmemory")
+                                .noting(
+                                        "the chart's limit was overridden;"
+                                                + " after CONFIG SET, restart the pod instead")
+                        : limit);
         machines.forEach((machine, nodes) -> {
             long limitsMib = nodes.stream().mapToLong(node -> limitBytes(node) / MIB).sum();
             long machineMib = machineBytes(nodes.getFirst()) / MIB;

@@ -134,13 +134,16 @@ final class Inspection {
                         : "");
     }
 
+    /// {@return whether the nodes announce the names of the chart's pods}
+    boolean isInChart() {
+        return snapshot.topology().nodes().stream()
+                .map(node -> Objects.toString(node.hostname(), ""))
+                .allMatch(name -> name.matches("[^.]+-shard-\\d+-\\d+\\.[^.]+\\.svc\\..+"));
+    }
+
     /// {@return `plain`, or the `helm upgrade` that sets these values if the chart runs the nodes}
     Remedy orInChart(Remedy plain, String values, String note) {
-        boolean chart =
-                snapshot.topology().nodes().stream()
-                        .map(node -> Objects.toString(node.hostname(), ""))
-                        .allMatch(name -> name.matches("[^.]+-shard-\\d+-\\d+\\.[^.]+\\.svc\\..+"));
-        return chart
+        return isInChart()
                 ? Remedy.of("helm upgrade RELEASE CHART --reset-then-reuse-values --set", values)
                         .noting(note)
                 : plain;

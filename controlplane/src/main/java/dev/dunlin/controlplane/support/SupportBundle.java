@@ -33,6 +33,7 @@ public final class SupportBundle {
     public static final int EVENTS_MAX = 10_000;
     public static final int WORKFLOWS_MAX = 500;
 
+    private static final int VIEW_NODES_MAX = 100;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final List<Part> parts = new ArrayList<>();
@@ -88,6 +89,7 @@ public final class SupportBundle {
                                                 || !seen.connected()
                                                 || !seen.isUsable()
                                                 || seen.flags().isSuspected())
+                                .limit(VIEW_NODES_MAX)
                                 .map(SupportBundle::line)
                                 .toList());
             }

@@ -37,7 +37,7 @@ class ChecklistTest {
     private final Map<String, String> info =
             pairs(
                     "aof_enabled=1 maxmemory=1000000000 total_system_memory=4000000000 maxmemory_policy=noeviction"
-                            + " cluster_voters=all dunlin_version=1 dunlin_commit=a backup_max_age=172800"
+                            + " cluster_voters=all dunlin_version=1 data_time_ms=1 backup_max_age=172800"
                             + " backup_last_success_time=8640000 server_time_usec=8640000000000");
     private final Map<String, String> settings =
             pairs(
@@ -212,9 +212,18 @@ class ChecklistTest {
     }
 
     @Test
+    void givenAReleaseThatRecordsNoRehearsal_whenChecked_thenTheItemIsUnknown() {
+        info.putAll(pairs("service_0= archive_lag_ms=900 dunlin_commit=3d15536b"));
+        info.remove("data_time_ms");
+        assertThat(open()).isEqualTo("rehearsal:NOT_CHECKED");
+    }
+
+    @Test
     void givenOneNodeIsDown_whenChecked_thenNoItemPasses() {
         down = 4;
         assertThat(run()).map(Checklist.Item::result).containsOnly("fail", "unknown");
+        info.put("backup_last_success_time", "0");
+        assertThat(open()).contains("backups:NOT_CHECKED").doesNotContain("NO_BACKUP");
     }
 
     @Test
@@ -241,6 +250,9 @@ class ChecklistTest {
         assertThat(remedies())
                 .containsExactly(
                         "helm upgrade RELEASE CHART --reset-then-reuse-values --set persistence.appendonly=true");
+        // The chart refuses maxmemory in cluster.config.
+        info.putAll(pairs("aof_enabled=1 maxmemory=0"));
+        assertThat(remedies()).containsExactly("clusterctl config unset maxmemory");
     }
 
     @Test
