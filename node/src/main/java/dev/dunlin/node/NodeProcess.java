@@ -148,7 +148,7 @@ final class NodeProcess {
         CompletableFuture<Boolean> ready =
                 all(nodes, Node::ready).handle((_, failure) -> failure == null);
         CompletableFuture<Object> stopping = CompletableFuture.anyOf(signalled, ended);
-        CompletableFuture<Void> warm = warmUpBeside(stopping);
+        CompletableFuture<Void> warm = warmUpBeside(nodes, stopping);
         CompletableFuture.anyOf(ready, stopping).join();
         if (ready.getNow(false)) {
             supervisor.ready();
@@ -164,12 +164,19 @@ final class NodeProcess {
     }
 
     /// {@return what completes when the warm-up is over}
-    private CompletableFuture<Void> warmUpBeside(CompletableFuture<?> stopping) {
-        if (warmUp.comesFirst()) {
+    private CompletableFuture<Void> warmUpBeside(List<Node> nodes, CompletableFuture<?> stopping) {
+        if (warmUp.comesFirst() || warmUp.isOff()) {
             return CompletableFuture.completedFuture(null);
         }
+        reportWarmUp(nodes, true);
         return CompletableFuture.runAsync(
-                () -> warmUp.run(stopping::isDone), Thread.ofPlatform().name("warm-up")::start);
+                        () -> warmUp.run(stopping::isDone),
+                        Thread.ofPlatform().name("warm-up")::start)
+                .whenComplete((_, _) -> reportWarmUp(nodes, false));
+    }
+
+    private static void reportWarmUp(List<Node> nodes, boolean running) {
+        nodes.forEach(node -> node.offer(() -> node.services().observation().warmingUp(running)));
     }
 
     private void endOn(String signal, Setting<List<String>> options) {

@@ -32,5 +32,6 @@ public sealed interface NodeObservation {
     /// A member of the cluster answers.
     ///
     /// @param inSync whether it is a primary, or has its primary's data and is connected to it
-    record Member(NodeId id, boolean inSync) implements NodeObservation {}
+    /// @param warmingUp whether a planned handover to it should wait
+    record Member(NodeId id, boolean inSync, boolean warmingUp) implements NodeObservation {}
 }

@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.reconcile;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
@@ -51,7 +52,7 @@ final class Observer {
         List<ShardDurability> durability = List.of();
         DirectiveRules.Facts directives = DirectiveRules.Facts.NONE;
         RecoveryRules.Outage outage = RecoveryRules.Outage.NONE;
-        Map<NodeId, Boolean> inSync = new HashMap<>();
+        Map<NodeId, NodeObservation.Member> answering = Map.of();
         try {
             ClusterSnapshot snapshot = known.snapshot();
             members = members(snapshot);
@@ -65,7 +66,7 @@ final class Observer {
                                     .map(node -> snapshot.placeOf(node).host())
                                     .distinct()
                                     .count());
-            inSync = inSync(snapshot);
+            answering = answering(snapshot);
             outage = RecoveryRules.Outage.of(new Survivors(snapshot));
         } catch (NodeException _) {
             // No node answers, so every address is unreachable too, and carries the reason.
@@ -76,8 +77,8 @@ final class Observer {
             if (occupant instanceof NodeObservation.UnknownNode unknown) {
                 boolean isMember = members.node(unknown.id()).isPresent();
                 occupant =
-                        isMember && inSync.containsKey(unknown.id())
-                                ? new NodeObservation.Member(unknown.id(), inSync.get(unknown.id()))
+                        isMember && answering.containsKey(unknown.id())
+                                ? answering.get(unknown.id())
                                 : outsideSnapshot(entry.getKey(), unknown, isMember);
             }
             nodes.put(entry.getKey(), occupant);
@@ -134,7 +135,7 @@ final class Observer {
                 return new NodeObservation.Lost(RecoveryRules.obstacleToReset(client.info(place)));
             }
             if (isMember) {
-                return new NodeObservation.Member(unknown.id(), false);
+                return new NodeObservation.Member(unknown.id(), false, false);
             }
             long keys = client.countKeys(place, SlotSet.ALL);
             return new NodeObservation.UnknownNode(
@@ -194,22 +195,19 @@ final class Observer {
                                                         .isPresent()));
     }
 
-    private static Map<NodeId, Boolean> inSync(ClusterSnapshot snapshot) {
-        var inSync = new HashMap<NodeId, Boolean>();
+    private static Map<NodeId, NodeObservation.Member> answering(ClusterSnapshot snapshot) {
+        var answering = new HashMap<NodeId, NodeObservation.Member>();
         for (Report report : snapshot.reports().values()) {
             if (report instanceof Report.Answered answered) {
                 answered.self()
-                        .ifPresent(self ->
-                                inSync.put(
-                                        self.id(),
-                                        self.isPrimary()
-                                                || "up"
-                                                        .equals(
-                                                                answered.info()
-                                                                        .get(
-                                                                                "master_link_status"))));
+                        .ifPresent(self -> answering.put(self.id(), member(self, answered.info())));
             }
         }
-        return inSync;
+        return answering;
+    }
+
+    private static NodeObservation.Member member(ClusterNode self, Map<String, String> info) {
+        boolean inSync = self.isPrimary() || "up".equals(info.get("master_link_status"));
+        return new NodeObservation.Member(self.id(), inSync, Info.isWarmingUp(info));
     }
 }

@@ -323,7 +323,7 @@ final class Rules {
     private @Nullable Decision restarts() {
         for (HostPort place : layout.places()) {
             switch (observation.nodes().get(place)) {
-                case Member(NodeId _, boolean inSync) when inSync -> {}
+                case Member member when member.inSync() -> {}
                 case Unreachable(String why) -> {
                     return new Decision.Wait(place + " does not answer: " + why);
                 }
@@ -362,7 +362,9 @@ final class Rules {
             for (HostPort place : shard) {
                 if (!place.equals(primary)
                         && observation.nodes().get(place) instanceof Member member) {
-                    return new Decision.Promote(member.id(), primary + " has to be restarted");
+                    return member.warmingUp()
+                            ? new Decision.Wait(place + " is warming up")
+                            : new Decision.Promote(member.id(), primary + " has to be restarted");
                 }
             }
         }

@@ -192,6 +192,27 @@ class ReconcilerTest {
     }
 
     @Test
+    void givenAReplicaThatWarmsUp_whenItsPrimaryIsOutdated_thenTheHandoverWaitsForALimitedTime()
+            throws Exception {
+        keep(layout(3, 1));
+        platform.outdated.add(node(0, 0).address);
+        node(0, 1).moreInfo.put("warming_up", "1");
+        node(0, 1).moreInfo.put("uptime_in_seconds", "74");
+
+        try (var kept = new Kept(layout(3, 1), Fault.NONE, 0)) {
+            kept.turn();
+            assertThat(kept.reconciler.status()).isEqualTo("127.0.0.1:7001 is warming up");
+        }
+        assertThat(node(0, 0).isPrimary()).isTrue();
+
+        node(0, 1).moreInfo.put("uptime_in_seconds", "75");
+        keep(layout(3, 1));
+
+        assertThat(node(0, 1).isPrimary()).isTrue();
+        assertThat(platform.restarted).containsExactly(node(0, 0).address);
+    }
+
+    @Test
     void givenARestartThatThePlatformDefers_whenKept_thenItWaitsWithoutBackingOff()
             throws Exception {
         keep(layout(3, 1));

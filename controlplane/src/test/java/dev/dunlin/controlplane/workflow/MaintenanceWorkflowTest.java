@@ -27,9 +27,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -377,6 +379,33 @@ class MaintenanceWorkflowTest {
                             "clusterctl user set app");
             assertThat(cluster.nodes.values()).filteredOn(node -> node.runs > 1).hasSize(1);
         }
+    }
+
+    @Test
+    void givenNodesWhoseWarmUpNeverEnds_whenRestarted_thenEachLeadsOnlyAfterTheTimeLimit()
+            throws Exception {
+        var uptimes = new HashMap<FakeCluster.Node, Integer>();
+        var uptimesOfPrimaries = new TreeSet<Integer>();
+        try (var harness = new Harness(temp, cluster)) {
+            restartOnRequest(harness, node -> uptimes.put(node, 0));
+            Runnable restart = cluster.beforeGossip;
+            cluster.beforeGossip =
+                    () -> {
+                        restart.run();
+                        uptimes.replaceAll((node, seconds) -> {
+                            node.moreInfo.put("warming_up", "1");
+                            node.moreInfo.put("uptime_in_seconds", seconds.toString());
+                            if (node.isPrimary()) {
+                                uptimesOfPrimaries.add(seconds);
+                            }
+                            return seconds + 5;
+                        });
+                    };
+
+            harness.complete(Scenario.RESTART_ALL.plan(harness.changes));
+        }
+
+        assertThat(uptimesOfPrimaries.first()).isGreaterThanOrEqualTo(75);
     }
 
     @Test

@@ -22,7 +22,8 @@ public final class Readiness {
             boolean loading,
             boolean clustered,
             @Nullable ClusterView cluster,
-            LinkState link) {}
+            LinkState link,
+            boolean warmingUp) {}
 
     private Readiness() {}
 
@@ -45,6 +46,10 @@ public final class Readiness {
         }
         if (facts.link != LinkState.NONE && facts.link != LinkState.CONNECTED) {
             return "the replica is not in sync with its primary";
+        }
+        // In a rolling update, Kubernetes stops the primary once its replica is ready.
+        if (facts.link == LinkState.CONNECTED && facts.warmingUp) {
+            return "the replica is warming up";
         }
         return cluster == null ? null : obstacle(cluster.health().reason());
     }

@@ -78,6 +78,7 @@ public interface InfoFacts {
             DataPosition data,
             String writeRefusal,
             long clientPauseLeftMs,
+            boolean warmingUp,
             Logins logins,
             Home home,
             Backups backups,

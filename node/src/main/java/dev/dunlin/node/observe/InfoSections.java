@@ -93,6 +93,7 @@ public final class InfoSections {
                     .field("data_offset", membership.data().offset())
                     .field("write_refusal", membership.writeRefusal())
                     .field("client_pause_left_ms", membership.clientPauseLeftMs())
+                    .field("warming_up", membership.warmingUp())
                     .field("login_required", membership.logins().required())
                     .field("masterauth_set", membership.logins().hasMasterauth())
                     .field("masterauth_accepted", membership.logins().acceptsMasterauth())

@@ -34,6 +34,7 @@ public final class Observation {
     private @Nullable HotKeySession hotKeys;
     private long peakBytes;
     private long startupBytes;
+    private boolean warmingUp;
 
     /// @param transport how sockets are watched
     /// @param startMs time of the loop's clock
@@ -46,6 +47,15 @@ public final class Observation {
         for (CommandLog.Kind kind : CommandLog.Kind.values()) {
             logs.put(kind, new CommandLog(heap.open()));
         }
+    }
+
+    /// {@return whether the process still exercises its code, so that clients would find this node slow}
+    public boolean isWarmingUp() {
+        return warmingUp;
+    }
+
+    public void warmingUp(boolean yes) {
+        warmingUp = yes;
     }
 
     public FreeDisk freeDisk() {

@@ -105,7 +105,8 @@ final class NodeDuties {
                         parts.loadProgress.isLoading() || parts.configurationSync.isStuck(),
                         parts.clustered,
                         clusterView(),
-                        parts.replication.asReplica().linkState()));
+                        parts.replication.asReplica().linkState(),
+                        parts.observation.isWarmingUp()));
     }
 
     private @Nullable ClusterView clusterView() {

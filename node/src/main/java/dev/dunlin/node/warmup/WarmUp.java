@@ -61,9 +61,13 @@ public final class WarmUp {
         return !awaited;
     }
 
+    public boolean isOff() {
+        return lengthMs == 0;
+    }
+
     /// Takes as long as planned, or until `stopped`. A failure is logged, because the node works without this too.
     public void run(BooleanSupplier stopped) {
-        if (lengthMs == 0) {
+        if (isOff()) {
             return;
         }
         try {

@@ -19,7 +19,7 @@ class PartnerWaitTest {
     void givenNoFollower_whenANodeHasBeenReadyForLong_thenOnlyAPartnerWithDataStopsIt() {
         long waitMs = NodeHealth.PARTNER_WAIT_MS;
         assertThat(isActive(PartnerAnswer.NOT_ASKED, 0)).isFalse();
-        health.observe(new Readiness.Facts(false, false, false, null, LinkState.NONE));
+        health.observe(new Readiness.Facts(false, false, false, null, LinkState.NONE, false));
 
         assertThat(isActive(PartnerAnswer.NOT_ASKED, waitMs)).isFalse();
         assertThat(health.ready().isOk()).isTrue();

@@ -21,7 +21,16 @@ class ReadinessTest {
     })
     void givenANodeWithoutCluster_whenJudged_thenOnlyWhatItLacksCounts(
             boolean ending, boolean loading, LinkState link, String obstacle) {
-        assertThat(Readiness.obstacle(new Readiness.Facts(ending, loading, false, null, link)))
+        assertThat(
+                        Readiness.obstacle(
+                                new Readiness.Facts(ending, loading, false, null, link, false)))
+                .isEqualTo(obstacle);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NONE, ", "CONNECTED, the replica is warming up"})
+    void givenAWarmUp_whenJudged_thenOnlyAReplicaIsNotReady(LinkState link, String obstacle) {
+        assertThat(Readiness.obstacle(new Readiness.Facts(false, false, false, null, link, true)))
                 .isEqualTo(obstacle);
     }
 }

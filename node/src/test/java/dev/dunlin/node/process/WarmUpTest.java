@@ -52,6 +52,8 @@ class WarmUpTest {
             assertThat(node.ask("INFO", "everything")).doesNotContain("cmdstat_set", "db0:");
             if (cluster.equals("no")) {
                 assertThat(node.output()).containsSubsequence("warmed up rounds", "ready port");
+            } else {
+                Await.until("it is warm", () -> node.ask("INFO").contains("warming_up:0"));
             }
         }
     }
@@ -62,6 +64,7 @@ class WarmUpTest {
         Path temporary = Files.createDirectory(dir.resolve("tmp"));
         try (Started node = start("60000", temporary, "yes")) {
             assertThat(node.ask("PING")).isEqualTo("+PONG");
+            Await.until("it says so", () -> node.ask("INFO").contains("warming_up:1"));
             assertThat(node.output()).doesNotContain("warmed up");
 
             node.signal("TERM");

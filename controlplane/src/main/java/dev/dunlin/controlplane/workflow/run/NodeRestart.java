@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Carries out the restart of one node. The control plane runs no commands on machines, so it only asks its caller to restart the node.
 ///
-/// It asks for as long as the `Preconditions` hold. The step is done when the node has a new `run_id` and is in sync again.
+/// It asks for as long as the `Preconditions` hold. The step is done when the node has a new `run_id`, is in sync
+/// again, and has warmed up.
 ///
 /// Thread: that of the workflow.
 final class NodeRestart {
@@ -60,7 +61,12 @@ final class NodeRestart {
         ClusterSnapshot snapshot = context.snapshot();
         ClusterNode member = snapshot.topology().node(self.id()).orElse(self);
         String lag = progress.observe(snapshot, self.id());
-        return lag != null ? lag : RollingRestart.problem(snapshot, member);
+        if (lag != null) {
+            return lag;
+        }
+        return Info.isWarmingUp(snapshot.infoOf(member))
+                ? address + " is warming up"
+                : RollingRestart.problem(snapshot, member);
     }
 
     private @Nullable String unchanged() throws NodeException, Failure.StepFailed {

@@ -409,6 +409,7 @@ public final class NodeFacts implements InfoFacts {
                                                         member.view().me().shardId())),
                         refusal == null ? "" : refusal.prefix(),
                         ctx.runner().clientPauseLeftMs(),
+                        observation.isWarmingUp(),
                         new Logins(
                                 ctx.access().users().requiresAuthentication(),
                                 !settings.get(Directives.MASTER_AUTH).isEmpty(),
