@@ -2,6 +2,7 @@
 package dev.dunlin.node;
 
 import dev.dunlin.clusterbus.store.NodesConfException;
+import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.config.CommandLine;
 import dev.dunlin.node.config.ConfigException;
 import dev.dunlin.node.config.Directives;
@@ -21,6 +22,7 @@ import dev.dunlin.node.process.Supervisor;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.warmup.CompilerThreads;
 import dev.dunlin.node.warmup.WarmUp;
+import dev.dunlin.node.warmup.WarmUpRules.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,6 +45,7 @@ final class NodeProcess {
     private final WarmUp warmUp;
     private final OomScore oomScore;
     private final SharedSettings shared;
+    private final List<Follower> followers = new ArrayList<>();
     private final IgnoredDirectives ignored = new IgnoredDirectives();
     private final CompletableFuture<List<Node>> started = new CompletableFuture<>();
     private final CompletableFuture<Boolean> signalled = new CompletableFuture<>();
@@ -65,7 +68,7 @@ final class NodeProcess {
         endOn("INT", ProcessDirectives.SHUTDOWN_ON_SIGINT);
         Signals.handle("HUP", () -> LOG.debug("SIGHUP is ignored"));
         if (warmUp.comesFirst()) {
-            warmUp.run(signalled::isDone);
+            warmUp.run(signalled::isDone, this::role);
         }
         List<Node> nodes = new ArrayList<>();
         Optional<PidFile> pidFile = Optional.empty();
@@ -100,8 +103,18 @@ final class NodeProcess {
                                     "the node on port {} had to stop, so the process exits", port);
                             ended.complete(1);
                         });
-        node.addDuty("the process's settings", new Follower(node, member));
+        var follower = new Follower(node, member);
+        followers.add(follower);
+        node.addDuty("the process's settings", follower);
         return node;
+    }
+
+    /// On the thread of the warm-up, which starts after all nodes.
+    private Role role() {
+        return followers.stream()
+                .map(follower -> follower.role)
+                .min(Role::compareTo)
+                .orElse(Role.PRIMARY);
     }
 
     /// Connects a node to the process-wide state. On the node's loop.
@@ -109,6 +122,7 @@ final class NodeProcess {
         private final Node node;
         private final SharedSettings.Member member;
         private boolean primary = true;
+        private volatile Role role = Role.LOADING;
 
         Follower(Node node, SharedSettings.Member member) {
             this.node = node;
@@ -122,6 +136,16 @@ final class NodeProcess {
             if (primaryNow != primary) {
                 primary = primaryNow;
                 oomScore.roleChanged(primary);
+            }
+            if (node.services().isLoading()) {
+                role = Role.LOADING;
+            } else {
+                // After a restart, the bus knows the role before replication begins.
+                ClusterMember cluster = node.services().cluster();
+                role =
+                        (cluster == null ? primary : cluster.view().isPrimary())
+                                ? Role.PRIMARY
+                                : Role.REPLICA;
             }
         }
     }
@@ -170,7 +194,7 @@ final class NodeProcess {
         }
         reportWarmUp(nodes, true);
         return CompletableFuture.runAsync(
-                        () -> warmUp.run(stopping::isDone),
+                        () -> warmUp.run(stopping::isDone, this::role),
                         Thread.ofPlatform().name("warm-up")::start)
                 .whenComplete((_, _) -> reportWarmUp(nodes, false));
     }

@@ -22,15 +22,11 @@ class CompilerThreadsTest {
 
     @SystemTest
     @Test
-    void givenNode_whenItServes_thenItsLoopGoesBeforeTheCompilers() throws IOException {
+    void givenNode_whenItServes_thenOnlyTheOptimisingCompilerGivesWay() throws IOException {
         List<String> bothCompilers = List.of("-Xmx128m", "-XX:TieredStopAtLevel=4");
         try (var node = new ServerProcess(Kind.DUNLIN, bothCompilers, dir, 1000).answering()) {
-            Await.until(
-                    "compilers give way",
-                    10_000,
-                    () ->
-                            haveNiceness(node, "C1 Compiler", 3)
-                                    && haveNiceness(node, "C2 Compiler", 8));
+            Await.until("it gives way", 10_000, () -> haveNiceness(node, "C2 Compiler", 8));
+            assertThat(node.nicenessOf("C1 Compiler")).contains(0);
             assertThat(node.nicenessOf("node-")).isNotEmpty().allMatch(nice -> nice == 0);
         }
     }

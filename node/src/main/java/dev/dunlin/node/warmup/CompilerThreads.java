@@ -12,18 +12,16 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Lowers the priority of the JVM's compiler threads. On a machine with only one core, they share it with the node's loop. With
-/// equal priority, each of them takes the core for up to 8 ms at a time, and clients have to wait.
+/// Lowers the priority of the JVM's optimising compiler. On a machine with only one core, it shares that with the
+/// node's loop. With equal priority, it takes the core for up to 8 ms at a time, and clients have to wait.
+///
+/// The quick compiler keeps its priority, because the loop interprets what that has not compiled yet (ADR 86).
 ///
 /// The JVM's own option for this, `CompilerThreadPriority`, has no effect without another option,
 /// which prints a warning for every user but root.
 ///
 /// Thread: any.
 public final class CompilerThreads {
-    /// The quick compiler gets a third of the core while the loop is busy. With a smaller share, clients wait longer, not less (ADR 15).
-    private static final int C1_NICENESS = 3;
-
-    /// The optimising compiler comes last, because interpreted code slows the loop down much more than the quick compiler's code does.
     private static final int C2_NICENESS = 8;
 
     /// By then the compilers have done nearly all of their work.
@@ -37,7 +35,7 @@ public final class CompilerThreads {
 
     private CompilerThreads() {}
 
-    /// Lets the compiler threads give way to all others, on Linux only. Those that the JVM starts later inherit the priority.
+    /// Lets the optimising compiler give way, on Linux only. Threads that it starts later inherit the priority.
     ///
     /// To be called after the data set is loaded: until then no client waits for the loop, and compiled methods load data faster.
     public static void giveWay() {
@@ -48,9 +46,9 @@ public final class CompilerThreads {
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(THREADS)) {
             CLibrary.Function setPriority = CLibrary.function("setpriority");
             for (Path thread : threads) {
-                int niceness = nicenessFor(thread);
                 int id = Integer.parseInt(thread.getFileName().toString());
-                if (niceness > 0 && (int) setPriority.call(PRIO_PROCESS, id, niceness) == 0) {
+                if (isOptimising(thread)
+                        && (int) setPriority.call(PRIO_PROCESS, id, C2_NICENESS) == 0) {
                     changed++;
                 }
             }
@@ -73,16 +71,12 @@ public final class CompilerThreads {
         }
     }
 
-    /// {@return 0 unless the thread is a compiler} It is recognized by its name, which the kernel cuts to 15 characters.
-    private static int nicenessFor(Path thread) {
+    /// The kernel cuts a thread's name to 15 characters.
+    private static boolean isOptimising(Path thread) {
         try {
-            String name = Files.readString(thread.resolve("comm"));
-            if (name.startsWith("C1 Compiler")) {
-                return C1_NICENESS;
-            }
-            return name.startsWith("C2 Compiler") ? C2_NICENESS : 0;
+            return Files.readString(thread.resolve("comm")).startsWith("C2 Compiler");
         } catch (IOException ended) {
-            return 0;
+            return false;
         }
     }
 }

@@ -46,9 +46,11 @@ final class Exercise implements AutoCloseable {
         ScratchClient client = node.connect();
         if (connections++ == 0) {
             client.ask(UsualRequests.SET_UP);
-        } else if (connections % 3 == 0) {
-            client.ask("HELLO 3");
         }
+        // After a failover, all clients connect at once.
+        client.ask(
+                connections % 3 == 0 ? "HELLO 3 SETNAME client#" : "HELLO 2",
+                UsualRequests.LOAD_SCRIPT);
         return client;
     }
 

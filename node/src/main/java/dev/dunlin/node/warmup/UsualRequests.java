@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.warmup;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.List;
 
 /// What applications and client libraries commonly send, in the form that [Pipeline] takes. A semicolon separates commands that are sent together.
@@ -32,6 +37,21 @@ final class UsualRequests {
                       return redis.call('PEXPIRE', KEYS[1], 200)
                     end
                     """);
+
+    /// Acknowledges and deletes the oldest pending entry, as a queue's worker does.
+    private static final String ACKNOWLEDGE =
+            word(
+                    """
+                    for _, entry in ipairs(redis.call('XPENDING', KEYS[1], 'group', '-', '+', 1)) do
+                      if redis.call('XACK', KEYS[1], 'group', entry[1]) == 1 and entry[2] ~= ARGV[1] then
+                        redis.call('XDEL', KEYS[1], entry[1])
+                      end
+                    end
+                    return {'done'}
+                    """);
+
+    /// Each connection sends this, as client libraries do.
+    static final String LOAD_SCRIPT = "SCRIPT LOAD " + ACKNOWLEDGE;
 
     /// Creates what the other requests need.
     static final String SET_UP = "XGROUP CREATE stream group 0 MKSTREAM";
@@ -79,11 +99,26 @@ final class UsualRequests {
                     "ZADD few:# 1## 1#;ZREM few:# 1#",
                     "ZRANGE few:# 0 3 REV WITHSCORES",
                     "XADD stream MAXLEN ~ 500 * field value",
-                    "XREADGROUP GROUP group one COUNT 1 NOACK STREAMS stream >",
+                    "XREADGROUP GROUP group worker# COUNT 1 STREAMS stream >",
+                    "EVALSHA " + sha1(ACKNOWLEDGE) + " 1 stream worker#",
+                    // Numbers of each size have their own branches in listpacks and replies.
+                    "HSET sums:## a 1### b 1#### c 1###### d 1######## e 1############ f -1##",
+                    "HINCRBY sums:## e 1####;HGETALL sums:##",
+                    "DECRBY balance:## 1####;SADD ids:## 1####",
                     "EVAL " + SCRIPT + " 2 k{1}# job{1} 1",
                     "EVAL " + RATE_LIMIT + " 1 limit:# 1##");
 
     private UsualRequests() {}
+
+    private static String sha1(String script) {
+        try {
+            return HexFormat.of()
+                    .formatHex(
+                            MessageDigest.getInstance("SHA-1").digest(script.getBytes(US_ASCII)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-1", e);
+        }
+    }
 
     private static String word(String script) {
         return script.replace(' ', '\t');

@@ -5,11 +5,15 @@ import dev.dunlin.base.HeapBudget;
 import dev.dunlin.node.config.ConfigException;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.warmup.WarmUpRules.Next;
+import dev.dunlin.node.warmup.WarmUpRules.Role;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +32,11 @@ public final class WarmUp {
 
     private static final long MS_MAX = 60_000;
 
+    /// Leaves CPU time to replication and to the compilers.
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(3);
+
     private final long lengthMs;
+    private final boolean extensible;
     private final List<String> options;
     private final boolean clustered;
     private final boolean awaited;
@@ -53,6 +61,7 @@ public final class WarmUp {
         awaited = clustered || !settings.get(Directives.REPLICA_OF).isEmpty();
         long usualMs = awaited ? BESIDE_START_MS : BEFORE_START_MS;
         lengthMs = length.isEmpty() ? usualMs : Long.parseLong(length);
+        extensible = awaited && length.isEmpty();
     }
 
     /// {@return whether it comes before the node starts} Otherwise it runs while the node loads and joins: other nodes are waiting for a member of a
@@ -66,12 +75,14 @@ public final class WarmUp {
     }
 
     /// Takes as long as planned, or until `stopped`. A failure is logged, because the node works without this too.
-    public void run(BooleanSupplier stopped) {
+    ///
+    /// @param role that of the real nodes
+    public void run(BooleanSupplier stopped, Supplier<Role> role) {
         if (isOff()) {
             return;
         }
         try {
-            LOG.info("warmed up rounds={}", exercise(stopped));
+            LOG.info("warmed up rounds={}", exercise(stopped, role));
         } catch (IOException e) {
             LOG.warn("not warmed up, so the first seconds are slow reason=\"{}\"", e.toString());
         }
@@ -80,7 +91,7 @@ public final class WarmUp {
     }
 
     /// {@return how many rounds there were}
-    private int exercise(BooleanSupplier stopped) throws IOException {
+    private int exercise(BooleanSupplier stopped, Supplier<Role> role) throws IOException {
         long calledNs = System.nanoTime();
         try (var nodes = new ScratchNodes();
                 var exercise =
@@ -92,6 +103,17 @@ public final class WarmUp {
             long endNs = fromNs + TimeUnit.MILLISECONDS.toNanos(lengthMs);
             while (System.nanoTime() - endNs < 0 && !stopped.getAsBoolean()) {
                 exercise.round();
+            }
+            while (extensible && !stopped.getAsBoolean()) {
+                long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - calledNs);
+                Next next = WarmUpRules.next(role.get(), exercise.rounds(), elapsedMs);
+                if (next == Next.END) {
+                    break;
+                }
+                if (next == Next.ROUND) {
+                    exercise.round();
+                }
+                LockSupport.parkNanos(PAUSE_NS);
             }
             return exercise.rounds();
         }
