@@ -13,7 +13,11 @@ import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.List;
 import java.util.Map;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
+import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.openssl.PEMEncryptedKeyPair;
 import org.bouncycastle.openssl.PEMKeyPair;
@@ -37,6 +41,10 @@ final class PrivateKeys {
                     "1.3.101.112",
                     "EdDSA");
 
+    static final String EXPLICIT_CURVE =
+            "it has explicit EC parameters; convert the key with"
+                    + " 'openssl ec -param_enc named_curve -in OLD -out NEW', and issue its certificate again";
+
     private PrivateKeys() {}
 
     /// {@return the first key in `file`}
@@ -52,10 +60,12 @@ final class PrivateKeys {
         if (encrypted && passphrase.isEmpty()) {
             throw new IOException("the key in " + file + " is encrypted; give its passphrase");
         }
+        AlgorithmIdentifier type;
         try {
             PrivateKeyInfo key = decode(block, passphrase);
-            String algorithm = ALGORITHMS.get(key.getPrivateKeyAlgorithm().getAlgorithm().getId());
-            if (algorithm != null) {
+            type = key.getPrivateKeyAlgorithm();
+            String algorithm = ALGORITHMS.get(type.getAlgorithm().getId());
+            if (algorithm != null && !hasExplicitCurve(type)) {
                 return KeyFactory.getInstance(algorithm)
                         .generatePrivate(new PKCS8EncodedKeySpec(key.getEncoded()));
             }
@@ -64,8 +74,22 @@ final class PrivateKeys {
                     encrypted ? " cannot be decrypted with this passphrase" : " is damaged";
             throw new IOException("the key in " + file + problem, e);
         }
-        throw new IOException(
-                "the key in " + file + " is not supported: use an RSA, EC or Ed25519 key");
+        throw new IOException("the key in " + file + " is not supported: " + remedy(type));
+    }
+
+    /// {@return whether an EC key lists the parameters of its curve instead of naming it} RFC 5480 forbids that.
+    static boolean hasExplicitCurve(AlgorithmIdentifier type) {
+        return type.getAlgorithm().equals(X9ObjectIdentifiers.id_ecPublicKey)
+                && type.getParameters() instanceof ASN1Sequence;
+    }
+
+    private static String remedy(AlgorithmIdentifier type) {
+        if (hasExplicitCurve(type)) {
+            return EXPLICIT_CURVE;
+        }
+        return type.getAlgorithm().equals(PKCSObjectIdentifiers.id_RSASSA_PSS)
+                ? "its type is RSA-PSS; use a plain RSA key (openssl genpkey -algorithm RSA), or an EC key"
+                : "use an RSA, EC or Ed25519 key";
     }
 
     private static PrivateKeyInfo decode(PemObject block, String passphrase)

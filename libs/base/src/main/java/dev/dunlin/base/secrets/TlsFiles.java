@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.jspecify.annotations.Nullable;
 
@@ -121,18 +122,32 @@ public record TlsFiles(
 
     private static List<X509Certificate> certificates(Path file) throws IOException {
         List<X509Certificate> found = new ArrayList<>();
-        try {
-            var factory = CertificateFactory.getInstance("X.509");
-            for (PemObject block : PemFile.blocks(file, "CERTIFICATE")) {
+        for (PemObject block : PemFile.blocks(file, "CERTIFICATE")) {
+            try {
+                var encoded = new ByteArrayInputStream(block.getContent());
                 found.add(
                         (X509Certificate)
-                                factory.generateCertificate(
-                                        new ByteArrayInputStream(block.getContent())));
+                                CertificateFactory.getInstance("X.509")
+                                        .generateCertificate(encoded));
+            } catch (CertificateException e) {
+                String problem =
+                        hasExplicitCurve(block)
+                                ? " has a certificate that is not supported: "
+                                        + PrivateKeys.EXPLICIT_CURVE
+                                : " has a damaged certificate: " + e.getMessage();
+                throw new IOException(file + problem, e);
             }
-        } catch (CertificateException e) {
-            throw new IOException(file + " has a damaged certificate: " + e.getMessage(), e);
         }
         return found;
+    }
+
+    private static boolean hasExplicitCurve(PemObject certificate) {
+        try {
+            var parsed = new X509CertificateHolder(certificate.getContent());
+            return PrivateKeys.hasExplicitCurve(parsed.getSubjectPublicKeyInfo().getAlgorithm());
+        } catch (IOException | RuntimeException damaged) {
+            return false;
+        }
     }
 
     /// Leaves out the passphrase.

@@ -129,6 +129,26 @@ class TlsFilesTest {
     }
 
     @Test
+    void givenRsaPssOrAnExplicitCurve_whenLoaded_thenTheErrorNamesTheRemedy() throws IOException {
+        var authority = new Authority(directory);
+        String create = "req -x509 -nodes -subj /CN=a -out a.crt ";
+        authority.openssl(create + "-keyout a.key -newkey rsa-pss");
+        assertThatThrownBy(() -> load("a.crt", "a.key", ""))
+                .hasMessageContainingAll("a.key", "RSA-PSS");
+
+        authority.openssl("ecparam -genkey -name prime256v1 -param_enc explicit -out old.key");
+        authority.openssl(create + "-key old.key");
+        assertThatThrownBy(() -> load("a.crt", "old.key", ""))
+                .hasMessageContainingAll("a.crt", "named_curve");
+
+        authority.openssl("ec -param_enc named_curve -in old.key -out new.key");
+        authority.openssl(create + "-key new.key");
+        assertThatThrownBy(() -> load("a.crt", "old.key", ""))
+                .hasMessageContainingAll("old.key", "named_curve");
+        assertThat(load("a.crt", "new.key", "").key()).isNotNull();
+    }
+
+    @Test
     void givenFilesThatChange_whenChecked_thenOnlyAWholeRenewalCounts() throws IOException {
         var authority = new Authority(directory);
         var issued = authority.issue("a");
