@@ -23,6 +23,8 @@ import dev.dunlin.benchmarks.run.EvictionResult;
 import dev.dunlin.benchmarks.run.FailoverBenchmark;
 import dev.dunlin.benchmarks.run.FailoverResult;
 import dev.dunlin.benchmarks.run.Grid;
+import dev.dunlin.benchmarks.run.HandshakeBenchmark;
+import dev.dunlin.benchmarks.run.HandshakeResult;
 import dev.dunlin.benchmarks.run.JsonBenchmark;
 import dev.dunlin.benchmarks.run.LongOperation;
 import dev.dunlin.benchmarks.run.LongOperationBenchmark;
@@ -39,6 +41,7 @@ import dev.dunlin.benchmarks.run.StallBenchmark;
 import dev.dunlin.benchmarks.run.StallResult;
 import dev.dunlin.benchmarks.run.ThroughputBenchmark;
 import dev.dunlin.benchmarks.run.ThroughputResult;
+import dev.dunlin.benchmarks.server.SelfSigned;
 import dev.dunlin.benchmarks.server.ServerProcess;
 import dev.dunlin.benchmarks.server.ServerSpec;
 import dev.dunlin.benchmarks.server.TlsPeers;
@@ -107,6 +110,7 @@ import picocli.CommandLine.Spec;
             "  bench --beside valkey-9.1,redis-8.2               judged by the better of these programs",
             "  bench --test start,start_member                   how long the first requests wait, alone and in a cluster",
             "  bench --test relay,failover --beside redis-8.8    one shard: a relayed connection; a failover beside Sentinel",
+            "  bench --test handshake                            CPU time of a TLS handshake",
             "  bench --test json --quick --server 'redis=redis-8.8 --loadmodule /PATH/rejson.so' --server dunlin=./dunlin-node",
             "                                                    JSON documents of three sizes; 4 minutes",
             "  bench --keep 2026-11-first-bar                    write results/kept/2026-11-first-bar.json"
@@ -126,6 +130,7 @@ public final class SideBySide implements Callable<Integer> {
     private static final String JSON = "json";
     private static final String RELAY = "relay";
     private static final String FAILOVER = "failover";
+    private static final String HANDSHAKE = "handshake";
     private static final List<String> OTHER_TESTS =
             List.of(
                     MEMORY,
@@ -138,7 +143,8 @@ public final class SideBySide implements Callable<Integer> {
                     START_MEMBER,
                     JSON,
                     RELAY,
-                    FAILOVER);
+                    FAILOVER,
+                    HANDSHAKE);
 
     /// The names that `--test` takes.
     private static final class Tests extends ArrayList<String> {
@@ -389,11 +395,11 @@ public final class SideBySide implements Callable<Integer> {
         List<ServerProcess> running = new ArrayList<>();
         try {
             for (ServerSpec each : specs) {
-                ServerProcess server = ServerProcess.start(each, pinning);
+                ServerProcess server =
+                        tls
+                                ? ServerProcess.startWithTls(each, pinning, SelfSigned.Kind.EC)
+                                : ServerProcess.start(each, pinning);
                 running.add(server);
-                if (tls) {
-                    server.useTls();
-                }
                 String about =
                         server.version()
                                 + ", "
@@ -475,6 +481,11 @@ public final class SideBySide implements Callable<Integer> {
         }
         List<FailoverResult> failovers =
                 asksFor(FAILOVER) ? FailoverBenchmark.run(specs, effort, report) : List.of();
+        List<HandshakeResult> handshakes =
+                asksFor(HANDSHAKE)
+                        ? new HandshakeBenchmark(pinning, effort, report)
+                                .run(TlsPeers.choose(specs, report::note))
+                        : List.of();
         PersistenceResult persistence =
                 new PersistenceTests(specs, pinning, effort, report)
                         .run(this::asksFor, clients, pipelines);
@@ -491,6 +502,7 @@ public final class SideBySide implements Callable<Integer> {
                 churn,
                 starts,
                 failovers,
+                handshakes,
                 persistence);
     }
 

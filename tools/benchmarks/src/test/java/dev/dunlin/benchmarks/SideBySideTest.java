@@ -85,6 +85,18 @@ class SideBySideTest {
     }
 
     @Test
+    void givenHandshakes_whenMeasured_thenEachKindOfCertificateHasItsCpuTime() throws IOException {
+        measure("--test handshake --keep kept --server {}", redis("one"));
+
+        JsonNode handshakes = kept("kept").at("/handshakes");
+        assertThat(handshakes.findValuesAsText("certificates"))
+                .containsExactly("RSA 2048", "EC P-256", "EC P-256, mutual");
+        assertThat(handshakes.at("/2/cpuMicros"))
+                .hasSize(4)
+                .allMatch(micros -> micros.asDouble() > 0);
+    }
+
+    @Test
     void givenAServerByName_whenItsStartIsMeasured_thenItsRequestsHaveWaitedSomeTime()
             throws IOException {
         measure(

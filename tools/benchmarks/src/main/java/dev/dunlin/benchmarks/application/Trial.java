@@ -102,6 +102,9 @@ record Trial(
         } else {
             pinning.shareBothCores();
         }
+        if (setup == Setup.TLS) {
+            cluster.useTls();
+        }
         cluster.form(
                 setup.shards,
                 setup == Setup.OWN_CORE ? pinning : Pinning.none(),

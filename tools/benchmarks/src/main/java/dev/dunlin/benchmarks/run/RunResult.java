@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param churn one entry per server and point
 /// @param starts one entry per round and server
 /// @param failovers one entry per server
+/// @param handshakes one entry per kind of certificate and server
 /// @param persistence what persistence costs
 public record RunResult(
         String takenAt,
@@ -33,4 +34,5 @@ public record RunResult(
         List<ChurnResult> churn,
         List<ColdStartResult> starts,
         List<FailoverResult> failovers,
+        List<HandshakeResult> handshakes,
         PersistenceResult persistence) {}

@@ -3,6 +3,7 @@ package dev.dunlin.benchmarks.server;
 
 import static dev.dunlin.benchmarks.server.NodeWaits.await;
 import static dev.dunlin.benchmarks.server.NodeWaits.awaitInSync;
+import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.benchmarks.os.Pinning;
@@ -45,6 +46,9 @@ public final class Cluster implements AutoCloseable {
             directives.put("cluster-port", Integer.toString(unusedPort()));
             directives.put("cluster-enabled", "yes");
             directives.put("repl-diskless-sync-delay", "0");
+            if (certificate != null) {
+                directives.putAll(certificate.directives(unusedPort()));
+            }
         }
 
         ServerProcess start() throws IOException, InterruptedException {
@@ -76,9 +80,15 @@ public final class Cluster implements AutoCloseable {
     private final List<Member> members = new ArrayList<>();
     private final List<Member> primaries = new ArrayList<>();
     private final List<Member> replicas = new ArrayList<>();
+    private @Nullable SelfSigned certificate;
 
     public Cluster(ServerSpec spec) throws IOException {
         this.spec = spec;
+    }
+
+    /// Lets [#form] start each node with a TLS port.
+    public void useTls() throws IOException {
+        certificate = new SelfSigned(root);
     }
 
     /// Starts all nodes at once, and returns as soon as the cluster serves and its replicas are in sync. Close it even if this fails.
@@ -170,14 +180,13 @@ public final class Cluster implements AutoCloseable {
         return new Target(plain, null, List.of());
     }
 
-    /// Opens a TLS port on each primary, with a user who may use only the application's keys and no dangerous command.
+    /// {@return the TLS ports of the primaries} Their user may use only the application's keys, and no dangerous
+    /// command.
     public Target secureTarget() throws IOException {
-        var certificate = new SelfSigned(root);
         List<Integer> secure = new ArrayList<>();
         for (Member primary : primaries) {
             ControlClient node = primary.running().control();
-            secure.add(unusedPort());
-            certificate.serve(node, secure.getLast());
+            secure.add(Integer.valueOf(requireNonNull(primary.directives.get("tls-port"))));
             node.ask(
                     "ACL",
                     "SETUSER",
@@ -189,7 +198,7 @@ public final class Cluster implements AutoCloseable {
                     "+@all",
                     "-@dangerous");
         }
-        Supplier<SSLEngine> engines = certificate.clientEngines();
+        Supplier<SSLEngine> engines = requireNonNull(certificate).clientEngines();
         return new Target(secure, engines, List.of("AUTH", USER, PASSWORD));
     }
 

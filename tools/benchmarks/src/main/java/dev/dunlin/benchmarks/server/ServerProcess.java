@@ -5,6 +5,7 @@ import dev.dunlin.benchmarks.load.LoadGenerator;
 import dev.dunlin.benchmarks.load.Workload;
 import dev.dunlin.benchmarks.os.Pinning;
 import dev.dunlin.benchmarks.os.ProcessMemory;
+import dev.dunlin.benchmarks.traffic.Target;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -89,6 +90,25 @@ public final class ServerProcess implements AutoCloseable {
             throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory("dunlin-bench-");
         return start(spec, pinning, directives, directory, false);
+    }
+
+    /// Starts a server with a TLS port, which [#connect] uses.
+    public static ServerProcess startWithTls(ServerSpec spec, Pinning pinning, SelfSigned.Kind kind)
+            throws IOException, InterruptedException {
+        Path directory = Files.createTempDirectory("dunlin-bench-");
+        var certificate = new SelfSigned(directory, kind);
+        Supplier<SSLEngine> engines = certificate.clientEngines();
+        int port = freePort();
+        int tlsPort = freePort();
+        while (tlsPort == port) {
+            tlsPort = freePort();
+        }
+        Map<String, String> directives = certificate.directives(tlsPort);
+        directives.put("port", Integer.toString(port));
+        ServerProcess server = start(spec, pinning, directives, directory, false);
+        server.loadPort = tlsPort;
+        server.tls = engines;
+        return server;
     }
 
     /// Starts the only primary of a cluster, as after a restart, and waits until it serves its slots.
@@ -177,12 +197,9 @@ public final class ServerProcess implements AutoCloseable {
         return port;
     }
 
-    /// Opens a TLS port, which [#connect] uses from now on.
-    public void useTls() throws IOException {
-        loadPort = freePort();
-        var certificate = new SelfSigned(directory);
-        certificate.serve(control, loadPort);
-        tls = certificate.clientEngines();
+    /// {@return the port that [#connect] uses, with its TLS}
+    public Target target() {
+        return new Target(List.of(loadPort), tls, List.of());
     }
 
     /// Opens a TLS port, and connects to it.

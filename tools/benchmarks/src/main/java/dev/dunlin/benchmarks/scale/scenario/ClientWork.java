@@ -180,11 +180,7 @@ final class ClientWork {
     static void tls(Testbed bed, Measurement measurement) throws IOException, InterruptedException {
         int count = prepare(bed, measurement);
         int port = bed.sandbox.freePort();
-        var certificate = new SelfSigned(bed.primary().directory());
-        try (var control = new ControlClient(bed.primary().port())) {
-            certificate.serve(control, port);
-        }
-        SSLSocketFactory sockets = certificate.clientSockets();
+        SSLSocketFactory sockets = serveTls(bed, port, SelfSigned.Kind.EC);
         var pace = new Pace(HANDSHAKES_PER_SECOND);
         try (var clients = new ManyClients()) {
             measurement.time(
@@ -195,11 +191,7 @@ final class ClientWork {
                                 thread -> {
                                     for (int i = thread; i < count; i += CONNECTING_THREADS) {
                                         pace.await(1);
-                                        var socket = (SSLSocket) sockets.createSocket();
-                                        clients.connect(i, socket, port);
-                                        socket.startHandshake();
-                                        // The next client must not resume this session.
-                                        socket.getSession().invalidate();
+                                        connectWithTls(clients, i, sockets, port);
                                         clients.call(i, store(i));
                                     }
                                 });
@@ -207,6 +199,48 @@ final class ClientWork {
                     });
         }
         bed.compare();
+    }
+
+    /// As after a failover, the node knows none of the clients' sessions. No client tries twice.
+    static void tlsReconnect(Testbed bed, Measurement measurement)
+            throws IOException, InterruptedException {
+        int count = prepare(bed, measurement);
+        int port = bed.sandbox.freePort();
+        SSLSocketFactory sockets = serveTls(bed, port, SelfSigned.Kind.RSA);
+        try (var clients = new ManyClients()) {
+            clients.connectAll(count, bed.primary().port());
+            clients.burst(ClientWork::store);
+            measurement.time(
+                    bed,
+                    () ->
+                            Waits.inParallel(
+                                    count,
+                                    i -> {
+                                        connectWithTls(clients, i, sockets, port);
+                                        clients.call(i, take(i));
+                                    }));
+            clients.burst(_ -> request("PING"));
+        }
+        bed.compare();
+    }
+
+    private static SSLSocketFactory serveTls(Testbed bed, int port, SelfSigned.Kind kind)
+            throws IOException {
+        var certificate = new SelfSigned(bed.primary().directory(), kind);
+        try (var control = new ControlClient(bed.primary().port())) {
+            certificate.serve(control, port);
+        }
+        return certificate.clientSockets();
+    }
+
+    private static void connectWithTls(
+            ManyClients clients, int number, SSLSocketFactory sockets, int port)
+            throws IOException {
+        var socket = (SSLSocket) sockets.createSocket();
+        clients.connect(number, socket, port);
+        socket.startHandshake();
+        // The next client must not resume this session.
+        socket.getSession().invalidate();
     }
 
     static void reconnect(Testbed bed, Measurement measurement)

@@ -218,6 +218,11 @@ public final class Scenarios {
                                 ClientWork::tls,
                                 "all connect with TLS, 200 a second, and then read"),
                         new Scenario(
+                                "tls-reconnect",
+                                NONE,
+                                ClientWork::tlsReconnect,
+                                "all reconnect at once, with TLS and an RSA certificate"),
+                        new Scenario(
                                 "reconnect",
                                 NONE,
                                 ClientWork::reconnect,
