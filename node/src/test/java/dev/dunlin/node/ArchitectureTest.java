@@ -268,6 +268,7 @@ class ArchitectureTest {
                     "MigrationSource",
                     "RedisImport",
                     "CheckRdb",
+                    "AcceptedChains",
                     "FeedCommands",
                     "LoggedWrites");
 

@@ -24,7 +24,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.unix.UnixChannel;
 import java.net.SocketAddress;
 import java.nio.file.Path;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether a new connection becomes a client, and tells the others why not.
@@ -135,7 +134,7 @@ public final class Admission {
         if (tls != null) {
             tls.handshakeFuture()
                     .addListener(handshake -> {
-                        if (handshake.cause() instanceof SSLException) {
+                        if (tls.hasFailed()) {
                             registry.handshakeFailed(connection.client());
                         } else if (handshake.isSuccess() && socket.port() != PortKind.SENTINEL) {
                             // The Sentinel port has no users that a certificate could name.

@@ -4,6 +4,7 @@ package dev.dunlin.node.loop;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.IoEvent;
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoRegistration;
@@ -22,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads a socket into the loop's one buffer and calls its receiver, without Netty's pipeline (ADR 76).
 ///
-/// This is possible for a connection without TLS under epoll. It handles only the event that bytes have arrived. The
-/// channel handles all others: the end of the input, a hang-up, and room for writing.
+/// This is possible under epoll. It handles only the event that bytes have arrived. The channel handles all others:
+/// the end of the input, a hang-up, and room for writing. With TLS, a [RecordReader] comes before the receiver.
 ///
 /// [#start] is called with every transport, so no static field may need epoll's native library.
 ///
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class DirectReceive implements EpollIoHandle {
     private static final AttributeKey<DirectReceive> OF_CHANNEL =
             AttributeKey.valueOf(DirectReceive.class, "handle");
-    private static final int BUFFER_BYTES = 64 * 1024;
+    static final int BUFFER_BYTES = 64 * 1024;
 
     /// The channel's handler. It still gets some reads, and all exceptions, through the pipeline.
     public interface Receiver {
@@ -81,10 +82,11 @@ public final class DirectReceive implements EpollIoHandle {
     /// Passes the bytes of a registered channel to `receiver` from now on, if that is possible. The channel's limit of
     /// reads in one turn still holds.
     public static void start(Channel channel, Receiver receiver) {
-        if (channel.hasAttr(OF_CHANNEL) && channel.pipeline().get(SslHandler.class) == null) {
+        if (channel.hasAttr(OF_CHANNEL)) {
             MaxMessagesRecvByteBufAllocator reads = channel.config().getRecvByteBufAllocator();
             DirectReceive direct = channel.attr(OF_CHANNEL).get();
-            direct.receiver = receiver;
+            ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
+            direct.receiver = tls == null ? receiver : RecordReader.of(tls, receiver);
             direct.readsMax = reads.maxMessagesPerRead();
         }
     }

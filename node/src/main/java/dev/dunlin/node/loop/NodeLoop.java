@@ -42,6 +42,7 @@ public final class NodeLoop {
     private long pauseThresholdMs = Long.MAX_VALUE;
     private Runnable pauseListener = () -> {};
     private volatile Runnable onBroken = () -> {};
+    private Runnable socketWork = () -> {};
     private boolean broken;
 
     /// How many tasks are running, one within the other.
@@ -217,7 +218,14 @@ public final class NodeLoop {
         Invariant.check(isInTask(), "the handler of the sockets is not running");
         if (eventLoop instanceof SocketLoop sockets) {
             sockets.serveSockets();
+            socketWork.run();
         }
+    }
+
+    /// Has [#serveSockets] also run `work`, which handlers of sockets have left for a later turn. Call this before the
+    /// node serves.
+    public void duringLongTasks(Runnable work) {
+        socketWork = work;
     }
 
     /// {@return how often the loop has polled its sockets; on the loop}

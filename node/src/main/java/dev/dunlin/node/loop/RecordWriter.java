@@ -68,6 +68,17 @@ final class RecordWriter {
         }
     }
 
+    /// Sends what the engine has to say itself, such as an alert.
+    ///
+    /// @throws SSLException the reason for a fatal alert, which the engine reports only after the alert
+    void sendOwnRecords() throws SSLException {
+        var nothing = ByteBuffer.allocate(0);
+        while (handler.engine().wrap(nothing, output.forEngine.clear()).bytesProduced() > 0) {
+            queue(output.forSocket.setIndex(0, output.forEngine.position()));
+            context.flush();
+        }
+    }
+
     /// Queues encrypted bytes that the socket has not taken. The channel's next flush sends them.
     void queue(ByteBuf encrypted) {
         context.write(BufferMemory.required(encrypted.readableBytes()).writeBytes(encrypted));

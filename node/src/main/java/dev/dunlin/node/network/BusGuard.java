@@ -10,7 +10,6 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.Addresses;
 import dev.dunlin.node.loop.NodeLoop;
 import io.netty.channel.Channel;
-import io.netty.handler.ssl.ClientAuth;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.file.Path;
@@ -83,7 +82,7 @@ final class BusGuard implements LinkGuard {
     @Override
     public void protect(Channel channel, boolean inbound) {
         if (tls.isOnBus() && inbound) {
-            tls.accept(channel, ClientAuth.REQUIRE);
+            tls.acceptOnBus(channel);
         } else if (tls.isOnBus()) {
             tls.connect(channel);
         }

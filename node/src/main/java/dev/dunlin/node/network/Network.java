@@ -52,6 +52,11 @@ public final class Network {
         settings.onChange(this::changeSource, NetworkDirectives.BIND_SOURCE_ADDR);
     }
 
+    /// {@return whether any connection of a node with these settings uses TLS}
+    public static boolean usesTls(Settings settings) {
+        return TlsOptions.areNeeded(settings);
+    }
+
     private void findSource() throws IOException {
         String name = settings.get(NetworkDirectives.BIND_SOURCE_ADDR);
         source = name.isEmpty() ? null : Addresses.own("bind-source-addr", name);
@@ -78,7 +83,7 @@ public final class Network {
 
     /// Adds TLS to the connection of a client.
     public TlsHandler acceptTls(Channel channel) {
-        return tls.accept(
+        return tls.acceptClient(
                 channel,
                 switch (settings.get(NetworkDirectives.TLS_AUTH_CLIENTS)) {
                     case "no" -> ClientAuth.NONE;

@@ -14,17 +14,19 @@ import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.Executor;
+import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The certificates that a node uses now. CONFIG SET and `tls-auto-reload-interval` renew them.
 ///
-/// Thread: owned by the node's loop; the bus loop may call [#accept] and [#connect] too.
+/// Thread: owned by the node's loop; the bus loop may call [#acceptOnBus] and [#connect] too.
 final class NodeTls {
     private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
 
     private final Settings settings;
     private final Watched<TlsContexts> contexts;
+    private final HandshakeQueue handshakes;
     private final RareWarning failures = new RareWarning("TLS connection failed");
 
     /// Whether the node is in a cluster whose bus uses TLS. That is decided at the start.
@@ -33,6 +35,7 @@ final class NodeTls {
     NodeTls(NodeLoop loop, Settings settings, Executor background) throws IOException {
         this.settings = settings;
         this.contexts = new Watched<>("certificates", loop, background);
+        this.handshakes = new HandshakeQueue(loop, System::nanoTime);
         this.onBus = isWantedOnBus();
         try {
             load();
@@ -81,11 +84,16 @@ final class NodeTls {
         contexts.tick(settings.get(NetworkDirectives.TLS_AUTO_RELOAD_INTERVAL) * 1000L);
     }
 
-    TlsHandler accept(Channel channel, ClientAuth auth) {
-        return TlsHandler.addTo(
-                channel,
-                requireNonNull(contexts.current()).accepting(channel.alloc(), auth),
-                failures);
+    TlsHandler acceptClient(Channel channel, ClientAuth auth) {
+        return TlsHandler.addTo(channel, accepting(channel, auth), failures, handshakes);
+    }
+
+    void acceptOnBus(Channel channel) {
+        TlsHandler.addTo(channel, accepting(channel, ClientAuth.REQUIRE), failures);
+    }
+
+    private SSLEngine accepting(Channel channel, ClientAuth auth) {
+        return requireNonNull(contexts.current()).accepting(channel.alloc(), auth);
     }
 
     void connect(Channel channel) {

@@ -25,6 +25,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the TLS engines of new connections from one version of the certificate files.
@@ -45,6 +46,7 @@ final class TlsContexts {
     private final Map<ClientAuth, SslContext> servers = new EnumMap<>(ClientAuth.class);
 
     private final SslContext client;
+    private final X509ExtendedTrustManager trust;
     private final long madeNs = System.nanoTime();
 
     private TlsContexts(TlsOptions options, TlsMaterial asServer, TlsMaterial asClient)
@@ -53,6 +55,8 @@ final class TlsContexts {
         this.asServer = asServer;
         this.asClient = asClient;
         whyJdk = whyJdk();
+        var jdk = (X509ExtendedTrustManager) asServer.trustManagers().getTrustManagers()[0];
+        trust = whyJdk.isEmpty() ? new AcceptedChains(jdk) : jdk;
         for (ClientAuth auth : ClientAuth.values()) {
             servers.put(auth, server(auth));
         }
@@ -118,7 +122,7 @@ final class TlsContexts {
     private SslContext build(SslContextBuilder builder) throws SSLException {
         return builder.sslProvider(whyJdk.isEmpty() ? SslProvider.OPENSSL : SslProvider.JDK)
                 .option(OpenSslContextOption.USE_TASKS, false)
-                .trustManager(asServer.trustManagers())
+                .trustManager(trust)
                 .protocols(options.protocols())
                 .ciphers(options.suites())
                 .build();

@@ -3,7 +3,9 @@ package dev.dunlin.node.network;
 
 import dev.dunlin.clusterbus.transport.RareWarning;
 import dev.dunlin.node.loop.BufferMemory;
+import dev.dunlin.node.loop.RecordReader;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -20,31 +22,89 @@ import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
 
 /// Handles TLS for one connection. To the handlers after it, the connection looks like a plain one:
 /// bytes come in direct buffers, a failure is an [IOException], and closing frees at once what was
 /// not sent.
 ///
 /// Thread: the connection's loop.
-public final class TlsHandler extends SslHandler {
-    private static final long HANDSHAKE_MS_MAX = 10_000;
+public final class TlsHandler extends SslHandler implements RecordReader.Handler {
+    /// A handshake with more unprocessed bytes does not wait in the queue.
+    private static final int QUEUED_BYTES_MAX = 32 * 1024;
 
     private final RareWarning failures;
     private boolean reported;
+    private boolean timedOut;
 
     /// How much the peer has sent for a handshake that is not complete.
     private long handshakeBytes;
 
-    private TlsHandler(SSLEngine engine, RareWarning failures) {
+    /// Null after the handshake, and for a handshake that never waits.
+    private HandshakeQueue.@Nullable Entry entry;
+
+    /// Whether received bytes are only collected, until the queue runs the next step.
+    private boolean collecting;
+
+    private TlsHandler(SSLEngine engine, RareWarning failures, long handshakeMsMax) {
         super(engine);
         this.failures = failures;
-        setHandshakeTimeoutMillis(HANDSHAKE_MS_MAX);
+        setHandshakeTimeoutMillis(handshakeMsMax);
     }
 
-    static TlsHandler addTo(Channel channel, SSLEngine engine, RareWarning failures) {
-        var handler = new TlsHandler(engine, failures);
+    /// Adds TLS whose handshake never waits for others.
+    static void addTo(Channel channel, SSLEngine engine, RareWarning failures) {
+        var handler = new TlsHandler(engine, failures, HandshakeRules.PERIOD_MS);
         channel.pipeline().addLast(handler, handler.new Decrypted());
+    }
+
+    /// Adds TLS whose handshake gets its turns and its time limit from `queue`.
+    static TlsHandler addTo(
+            Channel channel, SSLEngine engine, RareWarning failures, HandshakeQueue queue) {
+        var handler = new TlsHandler(engine, failures, 0);
+        channel.pipeline().addLast(handler, handler.new Decrypted());
+        handler.join(queue, channel.pipeline().context(handler));
         return handler;
+    }
+
+    private void join(HandshakeQueue queue, ChannelHandlerContext context) {
+        HandshakeQueue.Entry added =
+                queue.add(() -> processCollected(context), () -> timeOut(context));
+        entry = added;
+        handshakeFuture()
+                .addListener(_ -> {
+                    added.remove();
+                    entry = null;
+                });
+    }
+
+    private void processCollected(ChannelHandlerContext context) {
+        collecting = false;
+        if (!context.channel().isActive()) {
+            return;
+        }
+        try {
+            super.channelRead(context, Unpooled.EMPTY_BUFFER);
+            completeRead(context);
+        } catch (Exception | Error e) {
+            context.fireExceptionCaught(e);
+        }
+    }
+
+    private void timeOut(ChannelHandlerContext context) {
+        timedOut = true;
+        failures.about(context.channel().remoteAddress(), "handshake timed out");
+        context.close();
+    }
+
+    /// {@return whether the handshake was refused or took too long} A peer that only disconnects does not count.
+    public boolean hasFailed() {
+        return timedOut || handshakeFuture().cause() instanceof SSLException;
+    }
+
+    @Override
+    public boolean isBetweenRecords() {
+        return isEstablished() && !internalBuffer().isReadable();
     }
 
     public boolean isEstablished() {
@@ -77,13 +137,50 @@ public final class TlsHandler extends SslHandler {
     public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
         if (!isEstablished()) {
             handshakeBytes += ((ByteBuf) message).readableBytes();
+            collecting = entry != null;
         }
         super.channelRead(context, message);
     }
 
-    /// An incomplete record would keep the whole receive buffer, so it is replaced by a copy.
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
+            throws SSLException {
+        if (!collecting) {
+            super.decode(context, in, out);
+        }
+    }
+
     @Override
     public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+        if (collecting && entry != null) {
+            if (internalBuffer().readableBytes() > QUEUED_BYTES_MAX) {
+                entry.run();
+            } else {
+                entry.submit();
+            }
+            if (!collecting) {
+                // The step has completed the read.
+                return;
+            }
+        }
+        completeRead(context);
+    }
+
+    /// A peer may send its last handshake message and requests, and close at once. One that closes before the node has
+    /// answered cannot complete the handshake, so it costs nothing more.
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+        if (event instanceof ChannelInputShutdownEvent
+                && collecting
+                && entry != null
+                && entry.hasBegun()) {
+            entry.run();
+        }
+        super.userEventTriggered(context, event);
+    }
+
+    /// An incomplete record would keep the whole receive buffer, so it is replaced by a copy.
+    private void completeRead(ChannelHandlerContext context) throws Exception {
         ByteBuf incomplete = internalBuffer();
         if (incomplete.isReadable() && context.channel().isActive() && !engine().isInboundDone()) {
             super.channelRead(
