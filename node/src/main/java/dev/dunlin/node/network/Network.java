@@ -52,11 +52,6 @@ public final class Network {
         settings.onChange(this::changeSource, NetworkDirectives.BIND_SOURCE_ADDR);
     }
 
-    /// {@return whether any connection of a node with these settings uses TLS}
-    public static boolean usesTls(Settings settings) {
-        return TlsOptions.areNeeded(settings);
-    }
-
     private void findSource() throws IOException {
         String name = settings.get(NetworkDirectives.BIND_SOURCE_ADDR);
         source = name.isEmpty() ? null : Addresses.own("bind-source-addr", name);
