@@ -52,7 +52,7 @@ class PairUpgradeTest {
         Path old = node.resolveSibling("clusterctl");
         // Its first start may build it, which must not happen under running nodes.
         ProcessBuilder version = Programs.builder(old, "--version");
-        version.environment().remove("DUNLIN_NO_BUILD");
+        Releases.allowBuild(version, RELEASE);
         Programs.succeed(version, "");
         Path archive = temp.resolve("archive");
         try (var east = cluster("east", node);

@@ -11,6 +11,12 @@ import java.nio.file.Path;
 final class Releases {
     private Releases() {}
 
+    /// Lets a launcher of the release build what it lacks. The copy has no git history that would name its commit.
+    static void allowBuild(ProcessBuilder launcher, String release) {
+        launcher.environment().remove("DUNLIN_NO_BUILD");
+        launcher.environment().put("DUNLIN_COMMIT", release);
+    }
+
     /// {@return the launcher of the release's node}
     static Path build(Path temp, String release) throws Exception {
         Path releases = Path.of(System.getProperty("test.releases", temp.toString()));
@@ -18,7 +24,7 @@ final class Releases {
         if (Files.exists(home)) {
             return home.resolve("dunlin-node");
         }
-        Files.createDirectory(home);
+        Files.createDirectories(home);
         Path log = releases.resolve("build.log");
         var build =
                 Programs.builder(
@@ -30,7 +36,7 @@ final class Releases {
                                 home.toString())
                         .redirectErrorStream(true)
                         .redirectOutput(log.toFile());
-        build.environment().remove("DUNLIN_NO_BUILD");
+        allowBuild(build, release);
         int status = build.start().waitFor();
         assertThat(status).as(Files.readString(log)).isZero();
         return home.resolve("dunlin-node");

@@ -11,6 +11,7 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Upgrades a cluster of each release node by node, as upgrading.md describes it. The release is built from the git history.
@@ -29,6 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UpgradeTest {
     private static final long WAIT_MS = 120_000;
     private static final String FIRST_WITH_LOSSLESS = "03b7e32b";
+    private static final String VERSION_1_0_0 = "0c5584e7";
+    private static final String FIRST_WITH_STANDBY = "3d15536b";
 
     @TempDir private static Path releases;
     @TempDir private Path temp;
@@ -89,43 +94,67 @@ class UpgradeTest {
         }
     }
 
+    /// `-Dupgrade.from=COMMIT,...` chooses the releases.
+    static List<Arguments> releasesAndModes() {
+        String all = String.join(",", FIRST_WITH_LOSSLESS, VERSION_1_0_0, FIRST_WITH_STANDBY);
+        List<Arguments> cases = new ArrayList<>();
+        for (String release : System.getProperty("upgrade.from", all).split(",", -1)) {
+            for (String options : List.of("--shards 3", "--durability lossless", "--shards 1")) {
+                cases.add(Arguments.of(release, options));
+            }
+        }
+        return cases;
+    }
+
     /// The release's own `clusterctl` and control plane create the cluster, and run it again at the end.
     @ParameterizedTest
-    @ValueSource(strings = {"--shards 3", "--durability lossless", "--shards 1"})
-    void givenTheLastReleaseUnderLoad_whenRestartUpgradesItAndRollsItBack_thenNoWriteIsLost(
-            String options) throws Exception {
+    @MethodSource("releasesAndModes")
+    void givenAReleaseUnderLoad_whenRestartUpgradesItAndRollsItBack_thenNoWriteIsLost(
+            String release, String options) throws Exception {
         Set<String> acknowledged = ConcurrentHashMap.newKeySet();
-        Path node = program(FIRST_WITH_LOSSLESS);
+        Path node = program(release);
         try (var cluster = new TestCluster(temp, node, options.split(" "))) {
-            runOld(cluster, node, cluster.upArguments());
+            runOld(release, cluster, node, cluster.upArguments());
             try (var load = addingLoad(cluster, acknowledged)) {
                 load.awaitWrites(200);
                 endControlPlane(cluster);
                 cluster.up();
+                assertAllRun(release, cluster);
                 DunlinNode.program(temp);
                 cluster.ok("restart", "--yes", "--settle", "1");
-                assertThat(versions(cluster)).doesNotContain("dunlin_version:0.1.0");
+                assertThat(nodesRunning(release, cluster)).isZero();
                 cluster.ok("config", "set", "maxmemory=100mb", "--yes");
                 assertThat(cluster.ok("name", "shop").out()).contains("Name     shop");
 
-                program(FIRST_WITH_LOSSLESS);
+                program(release);
                 cluster.ok("restart", "--yes", "--settle", "1");
                 load.awaitWrites(100);
                 load.stop();
             }
-            assertThat(versions(cluster))
-                    .contains("dunlin_version:0.1.0")
-                    .doesNotContain("dunlin_commit");
+            assertAllRun(release, cluster);
             cluster.ok("down");
-            runOld(cluster, node, cluster.upArguments());
+            runOld(release, cluster, node, cluster.upArguments());
 
-            assertThat(runOld(cluster, node, "config", "get")).contains("100mb");
+            assertThat(runOld(release, cluster, node, "config", "get")).contains("100mb");
             assertThat(missing(cluster, acknowledged)).isEmpty();
         }
     }
 
-    private static String versions(TestCluster cluster) {
-        return cluster.ok("call", "INFO", "server").out();
+    private static void assertAllRun(String release, TestCluster cluster) {
+        assertThat(nodesRunning(release, cluster)).isEqualTo(cluster.status().get("nodes").size());
+    }
+
+    private static long nodesRunning(String release, TestCluster cluster) {
+        // Nodes report their commit from 1.0.0 on.
+        String field =
+                release.equals(FIRST_WITH_LOSSLESS)
+                        ? "dunlin_version:0.1.0"
+                        : "dunlin_commit:" + release;
+        return cluster.ok("call", "INFO", "server")
+                .out()
+                .lines()
+                .filter(line -> line.contains(field))
+                .count();
     }
 
     private static void endControlPlane(TestCluster cluster) throws Exception {
@@ -138,13 +167,12 @@ class UpgradeTest {
         }
     }
 
-    /// {@return what the last release's `clusterctl` prints}
-    private static String runOld(TestCluster cluster, Path node, String... arguments)
-            throws Exception {
-        Path clusterctl =
-                Releases.build(releases, FIRST_WITH_LOSSLESS).resolveSibling("clusterctl");
+    /// {@return what the release's `clusterctl` prints}
+    private static String runOld(
+            String release, TestCluster cluster, Path node, String... arguments) throws Exception {
+        Path clusterctl = Releases.build(releases, release).resolveSibling("clusterctl");
         var program = Programs.builder(clusterctl, List.of(arguments));
-        program.environment().remove("DUNLIN_NO_BUILD");
+        Releases.allowBuild(program, release);
         program.environment().put("DUNLIN_NODE", node.toString());
         program.environment().put("DUNLIN_DIR", cluster.directory().toString());
         return Programs.succeed(program, "");
