@@ -66,6 +66,25 @@ class PackagesIT {
     }
 
     @Test
+    void givenSnapshotsAndCandidates_whenDpkgComparesThem_thenTheReleaseIsAnUpgrade()
+            throws Exception {
+        String script =
+                """
+                export SOURCE_DATE_EPOCH=1767225600
+                before=1.1.0
+                for version in 1.2.0-SNAPSHOT 1.2.0-rc1 1.2.0-rc2 1.2.0; do
+                  next=$("$CHECKOUT/deploy/packages/debian-version" $version)
+                  dpkg --compare-versions $before lt $next
+                  echo $next
+                  before=$next
+                done
+                """;
+
+        assertThat(new Shell(temp).run(script).lines())
+                .containsExactly("1.2.0~20260101000000", "1.2.0~rc1", "1.2.0~rc2", "1.2.0");
+    }
+
+    @Test
     void givenBothPackages_whenListed_thenNoOwnerModeOrTimeComesFromTheBuild() throws Exception {
         String list = new Shell(temp).run("export TZ=UTC; tar -tvf *.tar.gz; dpkg-deb -c *.deb");
 
