@@ -20,6 +20,7 @@ final class Jvm {
         System.setProperty("io.netty.jfr.enabled", "false");
 
         requireNativeAccess();
+        // The keyspace could do without it, but MappedBuffer and ReusedBuffers cannot.
         if (!PlatformDependent.hasUnsafe()) {
             throw new IllegalStateException(
                     "Dunlin needs sun.misc.Unsafe; start the JVM with --sun-misc-unsafe-memory-access=allow"
