@@ -217,9 +217,13 @@ jobs:
       - run: sudo bin/dev setup
       - run: sudo bin/lib/with-docker deploy/compose/check
 
-  three-servers:
+  servers:
     runs-on: ubuntu-24.04
     timeout-minutes: 40
+    strategy:
+      fail-fast: false
+      matrix:
+        guide: [three, six]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -227,7 +231,7 @@ jobs:
       - uses: ./.github/actions/toolchain
       - run: sudo apt-get update && sudo apt-get install -y debootstrap debian-archive-keyring systemd-container
       - run: bin/dev package --this-arch
-      - run: sudo deploy/packages/servers-check
+      - run: sudo env "PATH=$PATH" deploy/packages/servers-check ${{ matrix.guide }}
 
   vulnerabilities:
     runs-on: ubuntu-24.04

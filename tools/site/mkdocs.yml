@@ -48,10 +48,12 @@ nav:
       - docs/tutorial.md
       - docs/install.md
       - docs/three-servers.md
+      - Six servers: docs/six-servers.md
       - Kubernetes: docs/kubernetes.md
       - Terraform: deploy/terraform/README.md
       - docs/from-redis.md
   - Build an application:
+      - Connecting: docs/connecting.md
       - docs/guarantees.md
       - docs/lossless.md
       - One shard: docs/one-shard.md

@@ -7,17 +7,19 @@ import dev.dunlin.testkit.Needs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// The certificates of docs/three-servers.md. Python verifies strictly from version 3.13 on.
+/// The certificates of the guides for plain servers. Python verifies strictly from version 3.13 on.
 class GuideCertificatesTest {
-    @Test
-    void givenTheGuidesCommands_whenVerifiedStrictly_thenTheCertificatePasses(@TempDir Path home)
-            throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"three-servers.md", "six-servers.md"})
+    void givenTheGuidesCommands_whenVerifiedStrictly_thenTheCertificatePasses(
+            String page, @TempDir Path home) throws Exception {
         Needs.linux();
         Needs.program("openssl");
-        String guide = Files.readString(Path.of("../docs/three-servers.md"));
+        String guide = Files.readString(Path.of("../docs", page));
         String create =
                 Stream.of(guide.split("```(sh)?"))
                         .filter(block -> block.contains("openssl req"))

@@ -1,0 +1,54 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The Python example of docs/connecting.md."""
+
+import os
+import sys
+import time
+from collections.abc import Callable
+from functools import partial
+from typing import TypeVar
+
+from redis import exceptions
+from redis.backoff import NoBackoff
+from redis.cluster import ClusterNode, RedisCluster
+from redis.retry import Retry
+
+T = TypeVar("T")
+TEMPORARY = (
+    exceptions.ConnectionError,
+    exceptions.TimeoutError,
+    exceptions.ClusterError,
+    exceptions.RedisClusterException,
+)
+
+
+def connect() -> RedisCluster:
+    seeds = [seed.split(":") for seed in os.environ["SEEDS"].split(",")]
+    return RedisCluster(
+        startup_nodes=[ClusterNode(host, int(port)) for host, port in seeds],
+        username="app",
+        password=os.environ["PASSWORD"],
+        ssl=True,
+        ssl_ca_certs=os.environ["CA_FILE"],
+        socket_connect_timeout=2,
+        socket_timeout=2,
+        # The library's own retries have no deadline.
+        retry=Retry(NoBackoff(), 0),
+    )
+
+
+def retry(command: Callable[[], T]) -> T:
+    deadline = time.monotonic() + 30
+    while True:
+        try:
+            return command()
+        except TEMPORARY:
+            if time.monotonic() > deadline:
+                raise
+            time.sleep(0.2)
+
+
+with retry(connect) as cluster:
+    for key in map(str.strip, sys.stdin):
+        retry(partial(cluster.set, key, "paid"))
+        print(key, flush=True)
