@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.type;
 
+import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.rdb.ArrayElements;
 import dev.dunlin.formats.rdb.RdbType;
+import dev.dunlin.formats.rdb.ValueSlice;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.store.keyspace.ArrayLayout;
 import dev.dunlin.store.keyspace.Keyspace;
@@ -11,9 +13,10 @@ import dev.dunlin.store.value.Values;
 import dev.dunlin.store.value.array.ArrayCursor;
 import dev.dunlin.store.value.array.ArrayNode;
 import dev.dunlin.store.value.array.ArrayValue;
+import java.util.List;
 
 /// Arrays.
-enum ArrayMethods implements TypeMethods {
+enum ArrayMethods implements TypeMethods<ValueSlice.OfArray> {
     INSTANCE;
 
     /// For its digest, Redis mixes in a word for each empty index. That could take years, so an
@@ -67,5 +70,17 @@ enum ArrayMethods implements TypeMethods {
     @Override
     public void copyParts(Values values, int ref, int copyRef, long copyEntry) {
         values.arrays().open(ref).copyTo(Entry.value(copyEntry));
+    }
+
+    @Override
+    public boolean load(LoadTarget to, ValueSlice.OfArray slice) {
+        List<Blob> elements = slice.elements();
+        ArrayValue array = to.open(to.values.arrays());
+        array.nextInsertion(slice.nextInsertion());
+        boolean unique = true;
+        for (int i = 0; i < elements.size(); i += 2) {
+            unique &= array.set(elements.get(i).view().getLong(), elements.get(i + 1));
+        }
+        return unique;
     }
 }

@@ -3,19 +3,23 @@ package dev.dunlin.node.type;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.rdb.RdbType;
+import dev.dunlin.formats.rdb.ValueSlice;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.TimedHash;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.offheap.NativeCopy;
 import dev.dunlin.store.value.Values;
 import dev.dunlin.store.value.collection.HashValue;
 import dev.dunlin.store.value.encoding.Pack;
+import java.util.List;
 
 /// Hashes. Their [#partForm] is the earliest field expiry time, or [TimedHash#NEVER] if none is written.
-enum HashMethods implements TypeMethods {
+enum HashMethods implements TypeMethods<ValueSlice.OfHash> {
     INSTANCE;
 
     private static final byte[] FIELD_EXPIRES = "!!hexpire!!".getBytes(US_ASCII);
@@ -112,6 +116,36 @@ enum HashMethods implements TypeMethods {
     private static void timeAfter(RdbOutput to, long firstMs, long timeMs) {
         if (to.format() == DataFormat.VALKEY && firstMs != TimedHash.NEVER) {
             to.out().writeLongLE(timeMs == HashValue.NO_TIME ? -1 : timeMs);
+        }
+    }
+
+    @Override
+    public boolean load(LoadTarget to, ValueSlice.OfHash slice) {
+        List<Blob> elements = slice.elements();
+        if (slice.packed()) {
+            loadListpack(to, elements.getFirst().array());
+            return true;
+        }
+        HashValue hash = to.open(to.values.hashes());
+        for (int i = 0; i < elements.size(); i += slice.timed() ? 3 : 2) {
+            if (!hash.put(elements.get(i), elements.get(i + 1))) {
+                return false;
+            }
+            // Expired fields are loaded too. A primary deletes them later, and logs that.
+            long timeMs = slice.timed() ? elements.get(i + 2).view().getLong() : HashValue.NO_TIME;
+            if (timeMs != HashValue.NO_TIME) {
+                hash.expireIfPresent(elements.get(i), timeMs);
+            }
+        }
+        return true;
+    }
+
+    private static void loadListpack(LoadTarget to, byte[] listpack) {
+        try (var copy = new NativeCopy(to.allocator, listpack)) {
+            long pack = copy.address();
+            Pack.fromListpack(pack);
+            int bytes = Pack.bytes(pack);
+            Memory.copy(pack, to.block(ValueKind.HASH_LISTPACK, bytes), bytes);
         }
     }
 }

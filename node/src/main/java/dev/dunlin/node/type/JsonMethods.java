@@ -3,16 +3,19 @@ package dev.dunlin.node.type;
 
 import dev.dunlin.formats.rdb.JsonRecord;
 import dev.dunlin.formats.rdb.RdbType;
+import dev.dunlin.formats.rdb.ValueSlice;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.value.Values;
 import dev.dunlin.store.value.json.JsonDocument;
+import dev.dunlin.store.value.json.JsonParser;
 import dev.dunlin.store.value.json.JsonPrinter;
 import java.util.function.Consumer;
 
 /// JSON documents, saved as text, which every version of RedisJSON and Valkey's module read.
-enum JsonMethods implements TypeMethods.Inline {
+enum JsonMethods implements TypeMethods.Inline<ValueSlice.OfJson> {
     INSTANCE;
 
     /// The text counts and not the block, whose layout depends on the document's history.
@@ -49,6 +52,18 @@ enum JsonMethods implements TypeMethods.Inline {
             use.accept(printer);
         } finally {
             printer.release();
+        }
+    }
+
+    @Override
+    public boolean load(LoadTarget to, ValueSlice.OfJson slice) {
+        JsonParser parser = to.values.jsonParser();
+        try {
+            JsonDocument document = parser.parse(slice.text());
+            document.copyTo(to.block(ValueKind.JSON, document.usedBytes()));
+            return true;
+        } finally {
+            parser.release();
         }
     }
 }

@@ -2,6 +2,7 @@
 package dev.dunlin.node.type;
 
 import dev.dunlin.formats.rdb.RdbType;
+import dev.dunlin.formats.rdb.ValueSlice;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.ValueKind;
@@ -11,7 +12,7 @@ import dev.dunlin.store.value.Values;
 import dev.dunlin.store.value.collection.ListValue;
 
 /// Lists. A small one is saved as a chain of one node.
-enum ListMethods implements TypeMethods {
+enum ListMethods implements TypeMethods<ValueSlice.OfList> {
     INSTANCE;
 
     // The kinds of nodes in a file.
@@ -54,5 +55,11 @@ enum ListMethods implements TypeMethods {
     @Override
     public void copyParts(Values values, int ref, int copyRef, long copyEntry) {
         values.lists().open(ref).copyTo(copyRef);
+    }
+
+    @Override
+    public boolean load(LoadTarget to, ValueSlice.OfList slice) {
+        to.open(to.values.lists()).pushAll(slice.elements());
+        return true;
     }
 }

@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.type;
 
+import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.rdb.RdbType;
+import dev.dunlin.formats.rdb.ValueSlice;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.value.Values;
+import dev.dunlin.store.value.collection.SetValue;
 import dev.dunlin.store.value.encoding.Pack;
 
 /// Sets.
-enum SetMethods implements TypeMethods {
+enum SetMethods implements TypeMethods<ValueSlice.OfSet> {
     INSTANCE;
 
     @Override
@@ -50,5 +53,19 @@ enum SetMethods implements TypeMethods {
     @Override
     public void copyParts(Values values, int ref, int copyRef, long copyEntry) {
         Memory.putInt(Entry.value(copyEntry), values.sets().open(ref).copyTable());
+    }
+
+    @Override
+    public boolean load(LoadTarget to, ValueSlice.OfSet slice) {
+        if (slice.packed()) {
+            to.attach(to.values.setDrafts().draftOf(slice.elements().getFirst().array()));
+            return true;
+        }
+        SetValue set = to.open(to.values.sets());
+        boolean unique = true;
+        for (Blob member : slice.elements()) {
+            unique &= set.add(member);
+        }
+        return unique;
     }
 }

@@ -3,6 +3,7 @@ package dev.dunlin.node.type;
 
 import dev.dunlin.formats.rdb.RdbType;
 import dev.dunlin.formats.rdb.SketchRecord;
+import dev.dunlin.formats.rdb.ValueSlice;
 import dev.dunlin.formats.sketch.SketchType;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.replication.DataFormat;
@@ -14,7 +15,7 @@ import dev.dunlin.store.value.sketch.TDigest;
 import java.nio.ByteBuffer;
 
 /// Filters and sketches, saved as RedisBloom saves them.
-enum SketchMethods implements TypeMethods.Inline {
+enum SketchMethods implements TypeMethods.Inline<ValueSlice.OfSketch> {
     INSTANCE;
 
     @Override
@@ -55,5 +56,11 @@ enum SketchMethods implements TypeMethods.Inline {
     public boolean writesInPieces(long entry) {
         // A t-digest has only short fields.
         return ValueKind.sketchType(entry) != SketchType.T_DIGEST;
+    }
+
+    @Override
+    public boolean load(LoadTarget to, ValueSlice.OfSketch slice) {
+        slice.bytes().copyTo(to.block(ValueKind.SKETCH, slice.bytes().bytes()));
+        return true;
     }
 }

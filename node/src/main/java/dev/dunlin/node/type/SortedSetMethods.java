@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.type;
 
+import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.rdb.RdbType;
+import dev.dunlin.formats.rdb.ValueSlice;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.resp.DoubleText;
 import dev.dunlin.store.keyspace.Keyspace;
@@ -10,9 +12,10 @@ import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.value.Values;
 import dev.dunlin.store.value.collection.SortedSetValue;
+import java.util.List;
 
 /// Sorted sets, which include geospatial indexes.
-enum SortedSetMethods implements TypeMethods {
+enum SortedSetMethods implements TypeMethods<ValueSlice.OfSortedSet> {
     INSTANCE;
 
     @Override
@@ -50,5 +53,21 @@ enum SortedSetMethods implements TypeMethods {
     @Override
     public void copyParts(Values values, int ref, int copyRef, long copyEntry) {
         values.sortedSets().open(ref).copyTo(Entry.value(copyEntry));
+    }
+
+    @Override
+    public boolean load(LoadTarget to, ValueSlice.OfSortedSet slice) {
+        List<Blob> elements = slice.elements();
+        SortedSetValue set = to.open(to.values.sortedSets());
+        int longest = 0;
+        for (int i = 0; i < elements.size(); i += 2) {
+            longest = Math.max(longest, elements.get(i).bytes());
+        }
+        set.expect(slice.count(), longest);
+        boolean unique = true;
+        for (int i = 0; i < elements.size(); i += 2) {
+            unique &= set.put(elements.get(i), elements.get(i + 1).view().getDouble());
+        }
+        return unique;
     }
 }

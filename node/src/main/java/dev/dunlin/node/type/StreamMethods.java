@@ -2,6 +2,7 @@
 package dev.dunlin.node.type;
 
 import dev.dunlin.formats.rdb.RdbType;
+import dev.dunlin.formats.rdb.ValueSlice;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.StreamLayout;
@@ -16,7 +17,7 @@ import dev.dunlin.store.value.stream.StreamValue;
 import java.util.function.LongConsumer;
 
 /// Streams. The snapshot's `StreamTail` writes the consumer groups, after the nodes.
-enum StreamMethods implements TypeMethods {
+enum StreamMethods implements TypeMethods<ValueSlice.OfStream> {
     INSTANCE;
 
     @Override
@@ -71,5 +72,10 @@ enum StreamMethods implements TypeMethods {
     @Override
     public long partBytes(Keyspace keyspace, Values values, int ref, long samples) {
         return values.streams().open(ref).memoryBytes();
+    }
+
+    @Override
+    public boolean load(LoadTarget to, ValueSlice.OfStream slice) {
+        return to.values.streamBuilder().add(to.open(to.values.streams()), slice.part());
     }
 }

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.type;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.rdb.RdbType;
+import dev.dunlin.formats.rdb.ValueSlice;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.value.Values;
 
 /// Strings, which include bitmaps and HyperLogLogs.
-enum StringMethods implements TypeMethods.Inline {
+enum StringMethods implements TypeMethods.Inline<ValueSlice.OfString> {
     INSTANCE;
 
     @Override
@@ -28,6 +31,13 @@ enum StringMethods implements TypeMethods.Inline {
 
     @Override
     public boolean writesInPieces(long entry) {
+        return true;
+    }
+
+    @Override
+    public boolean load(LoadTarget to, ValueSlice.OfString slice) {
+        long value = to.block(ValueKind.STRING, slice.bytes());
+        Memory.copyIn(slice.piece(), 0, value + slice.position(), slice.piece().length);
         return true;
     }
 }

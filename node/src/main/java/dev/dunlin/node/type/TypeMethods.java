@@ -3,6 +3,7 @@ package dev.dunlin.node.type;
 
 import dev.dunlin.base.Invariant;
 import dev.dunlin.formats.rdb.RdbType;
+import dev.dunlin.formats.rdb.ValueSlice;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.ValueType;
@@ -16,9 +17,11 @@ import dev.dunlin.store.value.Values;
 /// then [#writeEnd]. A type that never has parts implements [Inline].
 ///
 /// Thread: stateless; called on the node's loop.
-public interface TypeMethods {
+///
+/// @param <S> how the type is read from files and DUMP payloads
+public interface TypeMethods<S extends ValueSlice> {
     /// @param kind a [dev.dunlin.store.keyspace.ValueKind]
-    static TypeMethods of(int kind) {
+    static TypeMethods<?> of(int kind) {
         return switch (ValueType.of(kind)) {
             case STRING -> StringMethods.INSTANCE;
             case HASH -> HashMethods.INSTANCE;
@@ -32,6 +35,28 @@ public interface TypeMethods {
             case SKETCH -> SketchMethods.INSTANCE;
         };
     }
+
+    /// Calls [#load] of the slice's type.
+    static boolean loadAny(LoadTarget to, ValueSlice any) {
+        return switch (any) {
+            case ValueSlice.OfString slice -> StringMethods.INSTANCE.load(to, slice);
+            case ValueSlice.OfHash slice -> HashMethods.INSTANCE.load(to, slice);
+            case ValueSlice.OfList slice -> ListMethods.INSTANCE.load(to, slice);
+            case ValueSlice.OfSet slice -> SetMethods.INSTANCE.load(to, slice);
+            case ValueSlice.OfSortedSet slice -> SortedSetMethods.INSTANCE.load(to, slice);
+            case ValueSlice.OfStream slice -> StreamMethods.INSTANCE.load(to, slice);
+            case ValueSlice.OfArray slice -> ArrayMethods.INSTANCE.load(to, slice);
+            case ValueSlice.OfVectorSet slice -> VectorSetMethods.INSTANCE.load(to, slice);
+            case ValueSlice.OfJson slice -> JsonMethods.INSTANCE.load(to, slice);
+            case ValueSlice.OfSketch slice -> SketchMethods.INSTANCE.load(to, slice);
+        };
+    }
+
+    /// Adds a slice to a value. The first slice creates the key.
+    ///
+    /// @return false if an element came twice; the caller must then discard the value
+    /// @throws dev.dunlin.store.value.json.JsonException if a document is invalid
+    boolean load(LoadTarget to, S slice);
 
     /// Adds the number of the type and the content. The result must not depend on the encoding.
     void digest(Values values, int ref, long entry, Digest digest);
@@ -64,7 +89,7 @@ public interface TypeMethods {
     }
 
     /// A type whose values are completely inside their entries.
-    interface Inline extends TypeMethods {
+    interface Inline<S extends ValueSlice> extends TypeMethods<S> {
         /// {@return whether [#write] passes most of the value to [RdbOutput#string]} A snapshot
         /// then writes a long value in pieces.
         boolean writesInPieces(long entry);

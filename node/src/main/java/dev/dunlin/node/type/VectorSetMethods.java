@@ -8,6 +8,7 @@ import static dev.dunlin.formats.rdb.VectorSetFormat.WITH_MATRIX;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.rdb.ModuleData;
 import dev.dunlin.formats.rdb.RdbType;
+import dev.dunlin.formats.rdb.ValueSlice;
 import dev.dunlin.formats.rdb.VectorSetFormat;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.store.keyspace.Keyspace;
@@ -17,7 +18,7 @@ import dev.dunlin.store.value.Values;
 import dev.dunlin.store.value.vector.VectorSetValue;
 
 /// Vector sets, saved as [VectorSetFormat] describes. Their [#partForm] is the bytes of a vector.
-enum VectorSetMethods implements TypeMethods {
+enum VectorSetMethods implements TypeMethods<ValueSlice.OfVectorSet> {
     INSTANCE;
 
     @Override
@@ -126,5 +127,12 @@ enum VectorSetMethods implements TypeMethods {
     private static void string(RdbOutput to, long address, int bytes) {
         to.length(ModuleData.STRING);
         to.string(address, bytes);
+    }
+
+    @Override
+    public boolean load(LoadTarget to, ValueSlice.OfVectorSet slice) {
+        boolean first = to.isNew();
+        VectorSetValue set = to.open(to.values.vectorSets());
+        return to.values.vectorSetBuilder().add(set, slice.elements(), first);
     }
 }

@@ -46,6 +46,15 @@ public final class Blob {
         return of(copy);
     }
 
+    /// {@return eight bytes, little-endian}
+    public static Blob ofNumber(long number) {
+        return of(
+                ByteBuffer.allocate(Long.BYTES)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .putLong(number)
+                        .array());
+    }
+
     public int bytes() {
         return bytes;
     }

@@ -7,8 +7,6 @@ import dev.dunlin.formats.memory.Blob;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.List;
 
 /// The elements of an array with their indexes, in the order of the file, which may be any.
@@ -129,23 +127,10 @@ public final class ArrayElements implements RdbValue.Collection {
         return value;
     }
 
-    /// Adds the index together with [#nextInsertion] (8 bytes each, little-endian), and then the value.
+    /// Adds the index (8 bytes, little-endian), and then the value.
     @Override
     public void addTo(List<Blob> elements) {
-        elements.add(
-                Blob.of(
-                        ByteBuffer.allocate(2 * Long.BYTES)
-                                .order(ByteOrder.LITTLE_ENDIAN)
-                                .putLong(index)
-                                .putLong(nextInsertion)
-                                .array()));
+        elements.add(Blob.ofNumber(index));
         elements.add(value);
-    }
-
-    @Override
-    public void drain() throws IOException {
-        while (next()) {
-            // Reading an element also checks it.
-        }
     }
 }

@@ -41,17 +41,11 @@ public final class LoadBatches {
     private boolean ended;
     private long emptyKeysSkipped;
 
-    /// The collection that did not fit into the previous batch.
-    private RdbValue.@Nullable Collection collection;
+    /// The value that is being read. It may continue in the next batch.
+    private @Nullable ValueSlicer slicer;
 
-    /// The stream that did not fit into the previous batch.
-    private RdbValue.@Nullable StreamParts stream;
-
-    /// The string that did not fit into the previous batch.
-    private @Nullable LongString string;
-
-    private LoadStep.@Nullable Key collectionKey;
-    private boolean collectionBegun;
+    private LoadStep.@Nullable Key slicedKey;
+    private boolean firstSlice;
 
     public LoadBatches(RdbReader reader, int bytesMax, int stepsMax) {
         if (bytesMax < 1 || stepsMax < 1) {
@@ -73,12 +67,8 @@ public final class LoadBatches {
             throw Invariant.broken("the file has ended");
         }
         while (!isFull() && !ended) {
-            if (collection != null && collectionKey != null) {
-                takeElements(collectionKey, collection);
-            } else if (stream != null && collectionKey != null) {
-                takePart(collectionKey, stream);
-            } else if (string != null && collectionKey != null) {
-                takePiece(collectionKey, string);
+            if (slicer != null && slicedKey != null) {
+                takeSlice(slicedKey, slicer);
             } else {
                 take(reader.next());
             }
@@ -166,86 +156,23 @@ public final class LoadBatches {
                         entry.expireAtMs(),
                         entry.idleSeconds(),
                         entry.frequency());
-        switch (entry.value()) {
-            case RdbValue.StringBytes(byte[] value) ->
-                    add(
-                            new LoadStep.PutString(key, value),
-                            (long) key.name().length + value.length);
-            case LongString pieces -> {
-                string = pieces;
-                collectionKey = key;
-            }
-            case RdbValue.Sketch(Blob value) ->
-                    add(
-                            new LoadStep.PutPacked(key, RdbType.MODULE, value),
-                            (long) key.name().length + value.bytes());
-            case RdbValue.Json(Blob text) ->
-                    add(new LoadStep.PutJson(key, text), (long) key.name().length + text.bytes());
-            case RdbValue.Collection elements -> {
-                Blob blob = elements.blob();
-                if (blob != null && !blob.isNative() && blob.bytes() <= bytesMax) {
-                    add(
-                            new LoadStep.PutPacked(key, elements.type(), blob),
-                            (long) key.name().length + blob.bytes());
-                } else {
-                    collection = elements;
-                    collectionKey = key;
-                    collectionBegun = false;
-                }
-            }
-            case RdbValue.StreamParts parts -> {
-                stream = parts;
-                collectionKey = key;
-                collectionBegun = false;
-            }
-            case RdbValue.Opaque value ->
-                    add(new LoadStep.ModuleValue(key, value.module()), key.name().length);
+        if (entry.value() instanceof RdbValue.Opaque(String module)) {
+            add(new LoadStep.ModuleValue(key, module), key.name().length);
+        } else {
+            slicer = new ValueSlicer(entry.value(), ELEMENT_OVERHEAD_BYTES, bytesMax);
+            slicedKey = key;
+            firstSlice = true;
         }
     }
 
-    private void takePiece(LoadStep.Key key, LongString from) throws IOException {
-        var step = new LoadStep.PutPiece(key, from.bytes(), from.position(), from.next());
-        add(step, step.piece().length);
-        if (!from.hasNext()) {
-            string = null;
-            collectionKey = null;
+    private void takeSlice(LoadStep.Key key, ValueSlicer from) throws IOException {
+        ValueSlice slice = from.next(bytesMax - bytes - key.name().length);
+        if (slice != null) {
+            add(new LoadStep.Put(key, slice, firstSlice), key.name().length + from.sliceBytes());
+            firstSlice = false;
         }
-    }
-
-    private void takePart(LoadStep.Key key, RdbValue.StreamParts from) throws IOException {
-        StreamPart part = from.next();
-        if (part == null) {
-            stream = null;
-            collectionKey = null;
-            return;
-        }
-        add(new LoadStep.PutStream(key, part, !collectionBegun), key.name().length + part.bytes());
-        collectionBegun = true;
-    }
-
-    private void takeElements(LoadStep.Key key, RdbValue.Collection from) throws IOException {
-        List<Blob> taken = new ArrayList<>();
-        long payloadBytes = key.name().length;
-        boolean ends;
-        // Take at least one element, because a key as long as a batch would
-        // never get any further otherwise.
-        do {
-            int before = taken.size();
-            ends = !from.next();
-            if (!ends) {
-                from.addTo(taken);
-            }
-            for (Blob element : taken.subList(before, taken.size())) {
-                payloadBytes += (long) element.bytes() + ELEMENT_OVERHEAD_BYTES;
-            }
-        } while (!ends && bytes + payloadBytes < bytesMax);
-        if (!taken.isEmpty()) {
-            add(new LoadStep.PutElements(key, from.type(), taken, !collectionBegun), payloadBytes);
-            collectionBegun = true;
-        }
-        if (ends) {
-            collection = null;
-            collectionKey = null;
+        if (from.hasEnded()) {
+            slicer = null;
         }
     }
 }

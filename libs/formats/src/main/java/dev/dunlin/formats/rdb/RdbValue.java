@@ -4,7 +4,6 @@ package dev.dunlin.formats.rdb;
 import dev.dunlin.formats.memory.Blob;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -47,6 +46,13 @@ public sealed interface RdbValue
         /// Adds the current element to a list: field and value of a hash, member and score (8 bytes, IEEE 754, little-endian) of
         /// a sorted set, or else the element alone.
         void addTo(List<Blob> elements);
+
+        @Override
+        default void drain() throws IOException {
+            while (next()) {
+                // Reading an element also checks it.
+            }
+        }
 
         /// {@return the whole collection as one blob that passed every check and has no duplicates; null when the file does not
         /// contain it in a form that can be stored as it is}
@@ -261,19 +267,7 @@ public sealed interface RdbValue
         public void addTo(List<Blob> to) {
             to.add(field);
             to.add(value);
-            to.add(
-                    Blob.of(
-                            ByteBuffer.allocate(Long.BYTES)
-                                    .order(ByteOrder.LITTLE_ENDIAN)
-                                    .putLong(timeMs)
-                                    .array()));
-        }
-
-        @Override
-        public void drain() throws IOException {
-            while (next()) {
-                // Reading an element also checks it.
-            }
+            to.add(Blob.ofNumber(timeMs));
         }
     }
 
@@ -394,12 +388,7 @@ public sealed interface RdbValue
         @Override
         public void addTo(List<Blob> to) {
             to.add(member);
-            to.add(
-                    Blob.of(
-                            ByteBuffer.allocate(Double.BYTES)
-                                    .order(ByteOrder.LITTLE_ENDIAN)
-                                    .putDouble(score)
-                                    .array()));
+            to.add(Blob.ofNumber(Double.doubleToRawLongBits(score)));
         }
 
         @Override
@@ -423,13 +412,6 @@ public sealed interface RdbValue
         /// {@return the score of the current member, never NaN}
         public double score() {
             return score;
-        }
-
-        @Override
-        public void drain() throws IOException {
-            while (next()) {
-                // Reading an element also checks it.
-            }
         }
 
         private boolean isPacked() {

@@ -55,7 +55,7 @@ public final class ValueCommands {
                 count++;
             }
             if (!items.isEmpty()) {
-                piece(key, from.type(), items);
+                piece(key, from, items);
             }
         }
         if (from instanceof ArrayElements array && array.nextInsertion() != 0) {
@@ -63,19 +63,13 @@ public final class ValueCommands {
         }
     }
 
-    private void piece(byte[] key, RdbType type, List<Blob> items) throws IOException {
-        switch (type) {
-            case HASH, HASH_ZIPMAP, HASH_ZIPLIST, HASH_LISTPACK -> command("HMSET", key, items);
-            case HASH_METADATA,
-                    HASH_METADATA_PRE_GA,
-                    HASH_LISTPACK_TIMED,
-                    HASH_LISTPACK_TIMED_PRE_GA,
-                    HASH_TIMED_VALKEY ->
-                    timedPairs(key, items);
-            case SET, SET_INTSET, SET_LISTPACK -> command("SADD", key, items);
-            case LIST, LIST_ZIPLIST, LIST_QUICKLIST, LIST_QUICKLIST_2 ->
-                    command("RPUSH", key, items);
-            case SORTED_SET, SORTED_SET_2, SORTED_SET_ZIPLIST, SORTED_SET_LISTPACK -> {
+    private void piece(byte[] key, RdbValue.Collection from, List<Blob> items) throws IOException {
+        switch (from) {
+            case RdbValue.HashPairs _ -> command("HMSET", key, items);
+            case RdbValue.TimedHashPairs _ -> timedPairs(key, items);
+            case RdbValue.SetMembers _ -> command("SADD", key, items);
+            case RdbValue.ListElements _ -> command("RPUSH", key, items);
+            case RdbValue.ScoredMembers _ -> {
                 List<Object> words = new ArrayList<>();
                 for (int i = 0; i < items.size(); i += 2) {
                     words.add(score(items.get(i + 1).view().getDouble()));
@@ -83,7 +77,7 @@ public final class ValueCommands {
                 }
                 command("ZADD", key, words);
             }
-            case ARRAY -> {
+            case ArrayElements _ -> {
                 List<Object> words = new ArrayList<>();
                 for (int i = 0; i < items.size(); i += 2) {
                     words.add(Long.toUnsignedString(items.get(i).view().getLong()));
@@ -91,7 +85,7 @@ public final class ValueCommands {
                 }
                 command("ARMSET", key, words);
             }
-            default -> throw new IOException("a value of type " + type + " has no commands");
+            case VectorElements _ -> throw new IOException("a vector set has no commands");
         }
     }
 

@@ -152,13 +152,6 @@ public final class VectorElements implements RdbValue.Collection {
         elements.add(body);
     }
 
-    @Override
-    public void drain() throws IOException {
-        while (next()) {
-            // Reading an element also checks it.
-        }
-    }
-
     private int small(String what, int min, int max) throws IOException {
         long value = number();
         check(value >= min && value <= max, what);

@@ -38,44 +38,32 @@ class LoadBatchesTest {
         LoadStep.Key collection = null;
         for (LoadBatch batch : batches) {
             for (LoadStep step : batch.steps()) {
-                boolean goesOn = step instanceof LoadStep.PutElements part && !part.first();
+                boolean goesOn =
+                        step instanceof LoadStep.Put part
+                                && part.slice() instanceof ValueSlice.OfHash
+                                && !part.first();
                 assertThat(goesOn && collection == null).as("begins in the middle").isFalse();
                 if (collection != null && !goesOn) {
                     entries.add(hash(collection, pairs));
                     collection = null;
                 }
                 switch (step) {
-                    case LoadStep.PutPiece _ -> throw new AssertionError("no string here is long");
                     case LoadStep.PutStrings(StringRun run) -> entries.addAll(strings(run));
-                    case LoadStep.PutString(var key, byte[] value) ->
-                            entries.add(head(key) + "string " + hex(value));
-                    case LoadStep.PutJson _ -> throw new AssertionError("these files have no JSON");
-                    case LoadStep.PutPacked(var key, RdbType type, Blob _)
-                            when type == RdbType.SET_INTSET ->
-                            entries.add(head(key) + type);
-                    case LoadStep.PutPacked(var key, RdbType type, Blob listpack) -> {
-                        var input = new RdbInput(listpack.array(), 0, 0);
-                        var elements =
-                                ListpackElements.of(
-                                        listpack, new RdbDecoder(input, RdbLimits.DEFAULT));
-                        entries.add(
-                                head(key)
-                                        + RdbText.value(
-                                                new RdbValue.HashPairs(type, elements, listpack)));
-                    }
-                    case LoadStep.PutElements part -> {
-                        collection = part.key();
-                        int width = part.type().name().startsWith("HASH") ? 2 : 1;
-                        for (int i = 0; i < part.elements().size(); i += width) {
-                            pairs.add(
-                                    part.elements().subList(i, i + width).stream()
-                                            .map(RdbText::hex)
-                                            .collect(Collectors.joining("=")));
+                    case LoadStep.Put(var key, ValueSlice.OfString string, _) ->
+                            entries.add(head(key) + "string " + hex(string.piece()));
+                    case LoadStep.Put(var key, ValueSlice.OfSet set, _) when set.packed() ->
+                            entries.add(head(key) + RdbType.SET_INTSET);
+                    case LoadStep.Put(var key, ValueSlice.OfHash hash, _) when hash.packed() ->
+                            entries.add(head(key) + packedHash(hash.elements().getFirst()));
+                    case LoadStep.Put(var key, ValueSlice.OfHash(var elements, _, _), _) -> {
+                        collection = key;
+                        for (int i = 0; i < elements.size(); i += 2) {
+                            pairs.add(hex(elements.get(i)) + "=" + hex(elements.get(i + 1)));
                         }
                     }
-                    case LoadStep.PutStream(LoadStep.Key key, var _, boolean first) -> {
+                    case LoadStep.Put(var key, ValueSlice slice, boolean first) -> {
                         if (first) {
-                            entries.add(head(key) + "stream");
+                            entries.add(head(key) + slice.getClass().getSimpleName());
                         }
                     }
                     case LoadStep.ModuleValue(var key, String _) ->
@@ -91,6 +79,12 @@ class LoadBatchesTest {
             entries.add(hash(collection, pairs));
         }
         return entries;
+    }
+
+    private static String packedHash(Blob listpack) throws IOException {
+        var input = new RdbInput(listpack.array(), 0, 0);
+        var elements = ListpackElements.of(listpack, new RdbDecoder(input, RdbLimits.DEFAULT));
+        return RdbText.value(new RdbValue.HashPairs(RdbType.HASH_LISTPACK, elements, listpack));
     }
 
     private static List<String> strings(StringRun run) {
@@ -150,7 +144,7 @@ class LoadBatchesTest {
 
         assertThat(entries)
                 .hasSize(15)
-                .anyMatch(line -> line.endsWith("stream"))
+                .anyMatch(line -> line.endsWith("OfStream"))
                 .anyMatch(line -> line.endsWith("SET_INTSET"));
     }
 

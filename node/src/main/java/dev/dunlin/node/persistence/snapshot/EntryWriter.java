@@ -173,7 +173,7 @@ public final class EntryWriter {
 
     /// Writes a value without its tail.
     private void value(RdbEncoder values, ByteBuf out, long entry) {
-        TypeMethods type = TypeMethods.of(Entry.kind(entry));
+        TypeMethods<?> type = TypeMethods.of(Entry.kind(entry));
         RdbOutput to = output(values, out);
         long form = type.partForm(format, entry);
         type.write(to, entry);

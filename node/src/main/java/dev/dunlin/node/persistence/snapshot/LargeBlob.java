@@ -59,7 +59,7 @@ final class LargeBlob extends LargeValue {
     /// {@return whether an entry is written this way}
     static boolean suits(long entry) {
         return Entry.valueBytes(entry) >= BYTES_MIN
-                && TypeMethods.of(Entry.kind(entry)) instanceof TypeMethods.Inline type
+                && TypeMethods.of(Entry.kind(entry)) instanceof TypeMethods.Inline<?> type
                 && type.writesInPieces(entry);
     }
 

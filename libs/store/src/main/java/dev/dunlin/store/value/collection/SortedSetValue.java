@@ -3,7 +3,6 @@ package dev.dunlin.store.value.collection;
 
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.memory.Memory;
-import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Allocator;
@@ -15,10 +14,7 @@ import dev.dunlin.store.offheap.OrderedTree.Tie;
 import dev.dunlin.store.offheap.ScoreTree;
 import dev.dunlin.store.value.encoding.Listpack;
 import dev.dunlin.store.value.encoding.ListpackElement;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.random.RandomGenerator;
@@ -42,9 +38,6 @@ import java.util.random.RandomGenerator;
 ///
 /// Thread: owned by the node's loop.
 public final class SortedSetValue extends OpenValue<SortedSetValue> {
-    /// What [#createFrom] returns when a member comes twice.
-    public static final int DUPLICATE_MEMBER = Allocator.NULL;
-
     /// What [#rank] returns when there is no such member.
     public static final int NOT_FOUND = -1;
 
@@ -60,20 +53,6 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     public interface ElementVisitor {
         /// @param element the set, which shows the element
         void visit(SortedSetValue element);
-    }
-
-    /// The elements of a set that is to be created, from a file or another node.
-    public interface Elements {
-        /// Steps to the next element; false after the last one.
-        boolean next() throws IOException;
-
-        /// {@return how many elements there are altogether}
-        long count();
-
-        Blob member();
-
-        /// {@return the score, which is never NaN}
-        double score();
     }
 
     private final Keyspace keyspace;
@@ -120,50 +99,6 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     @Override
     protected int emptyKind() {
         return ValueKind.ZSET_LISTPACK;
-    }
-
-    /// Adds a set with these elements. The key must not be there yet.
-    ///
-    /// @return the entry, or [#DUPLICATE_MEMBER] when a member came twice; then nothing was added
-    /// @throws IOException thrown by `elements`; then nothing was added either
-    public int createFrom(
-            Database inDatabase,
-            int inSlot,
-            long key,
-            int keyBytes,
-            long hashOfKey,
-            long expireAtMs,
-            Elements elements)
-            throws IOException {
-        create(inDatabase, inSlot, key, keyBytes, hashOfKey, expireAtMs);
-        expect(elements.count(), 0);
-        boolean done = false;
-        try {
-            // Collect the elements first, because a long member may still make the set large.
-            List<Blob> members = new ArrayList<>();
-            List<Double> scores = new ArrayList<>();
-            while (isPacked() && elements.next()) {
-                members.add(elements.member());
-                scores.add(elements.score());
-                expect(0, elements.member().bytes());
-            }
-            for (int i = 0; i < members.size(); i++) {
-                if (!put(members.get(i), scores.get(i))) {
-                    return DUPLICATE_MEMBER;
-                }
-            }
-            while (elements.next()) {
-                if (!put(elements.member(), elements.score())) {
-                    return DUPLICATE_MEMBER;
-                }
-            }
-            done = true;
-            return ref;
-        } finally {
-            if (!done) {
-                inDatabase.delete(inSlot, ref, hashOfKey);
-            }
-        }
     }
 
     /// Prepares a set that is being loaded for its size. One that will not be small becomes large at once, because a listpack

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.formats.rdb;
+
+import dev.dunlin.base.Invariant;
+import dev.dunlin.formats.memory.Blob;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads one value of a file or of a DUMP payload as [ValueSlice]s.
+///
+/// Thread: that of the value's reader.
+public final class ValueSlicer {
+    private final RdbValue value;
+    private final int overheadBytes;
+    private final int packedBytesMax;
+    private long sliceBytes;
+    private boolean ended;
+
+    /// @param value any but an [RdbValue.Opaque]
+    /// @param overheadBytes what each string or number of an element counts besides its bytes
+    /// @param packedBytesMax up to this length, a [RdbValue.Collection#blob] is passed on as it is
+    public ValueSlicer(RdbValue value, int overheadBytes, int packedBytesMax) {
+        this.value = value;
+        this.overheadBytes = overheadBytes;
+        this.packedBytesMax = packedBytesMax;
+    }
+
+    public boolean hasEnded() {
+        return ended;
+    }
+
+    /// {@return the size of the last slice, with the overhead}
+    public long sliceBytes() {
+        return sliceBytes;
+    }
+
+    /// {@return the next slice, or null if only the end was left} Its long elements are valid until the next call.
+    ///
+    /// @param bytesMax a slice of this size gets no further elements; at most [Blob#LONG_BYTES]
+    public @Nullable ValueSlice next(long bytesMax) throws IOException {
+        return switch (value) {
+            case RdbValue.StringBytes(byte[] bytes) ->
+                    whole(new ValueSlice.OfString(bytes.length, 0, bytes), bytes.length);
+            case RdbValue.Sketch(Blob bytes) ->
+                    whole(new ValueSlice.OfSketch(bytes), bytes.bytes());
+            case RdbValue.Json(Blob text) -> whole(new ValueSlice.OfJson(text), text.bytes());
+            case LongString string -> piece(string);
+            case RdbValue.StreamParts parts -> part(parts.next());
+            case RdbValue.Collection collection -> elements(collection, bytesMax);
+            case RdbValue.Opaque(String module) -> throw Invariant.broken("module type " + module);
+        };
+    }
+
+    private ValueSlice whole(ValueSlice slice, long bytes) {
+        sliceBytes = bytes;
+        ended = true;
+        return slice;
+    }
+
+    private ValueSlice piece(LongString from) throws IOException {
+        var slice = new ValueSlice.OfString(from.bytes(), from.position(), from.next());
+        sliceBytes = slice.piece().length;
+        ended = !from.hasNext();
+        return slice;
+    }
+
+    private @Nullable ValueSlice part(@Nullable StreamPart part) {
+        if (part == null) {
+            ended = true;
+            return null;
+        }
+        sliceBytes = overheadBytes + part.bytes();
+        return new ValueSlice.OfStream(part);
+    }
+
+    private @Nullable ValueSlice elements(RdbValue.Collection from, long bytesMax)
+            throws IOException {
+        Blob blob = from.blob();
+        if (blob != null && !blob.isNative() && blob.bytes() <= packedBytesMax) {
+            return whole(slice(from, List.of(blob), true), blob.bytes());
+        }
+        List<Blob> taken = new ArrayList<>();
+        sliceBytes = 0;
+        // Take at least one element, because a key as long as a batch would
+        // never get any further otherwise.
+        do {
+            int before = taken.size();
+            ended = !from.next();
+            if (!ended) {
+                from.addTo(taken);
+            }
+            for (int i = before; i < taken.size(); i++) {
+                sliceBytes += (long) taken.get(i).bytes() + overheadBytes;
+            }
+        } while (!ended && sliceBytes < bytesMax);
+        return taken.isEmpty() ? null : slice(from, taken, false);
+    }
+
+    private static ValueSlice slice(RdbValue.Collection from, List<Blob> taken, boolean packed) {
+        return switch (from) {
+            case RdbValue.HashPairs _ -> new ValueSlice.OfHash(taken, false, packed);
+            case RdbValue.TimedHashPairs _ -> new ValueSlice.OfHash(taken, true, false);
+            case RdbValue.ListElements _ -> new ValueSlice.OfList(taken);
+            case RdbValue.SetMembers _ -> new ValueSlice.OfSet(taken, packed);
+            case RdbValue.ScoredMembers all -> new ValueSlice.OfSortedSet(taken, all.count());
+            case ArrayElements all -> new ValueSlice.OfArray(taken, all.nextInsertion());
+            case VectorElements _ -> new ValueSlice.OfVectorSet(taken);
+        };
+    }
+}
