@@ -336,6 +336,7 @@ final class NodeParts {
                         membership::member,
                         policy);
         server.onPrimaryPort(primaryPort::accept);
+        dataSet.listener(newRoleListener());
         retries.add(primaryPort::update);
         sentinel = new Sentinel(loop, settings, network::toPeer, pubSub, this::newPubSub);
         server.sentinelAnswers(() -> sentinel.answers(membership.member()));
@@ -439,8 +440,27 @@ final class NodeParts {
                         loadProgress.files(),
                         setAside,
                         setAsideFiles,
-                        newSetAsideHost()),
-                new RoleListener(this));
+                        newSetAsideHost()));
+    }
+
+    private RoleListener newRoleListener() {
+        return new RoleListener(
+                loop,
+                context,
+                clients,
+                guards,
+                held,
+                migrator,
+                slotMigrator,
+                primaryPort,
+                incarnation,
+                persistence,
+                tracking,
+                replication,
+                dataSet,
+                clusterOrders,
+                () -> NodeDuties.checkBlocked(this),
+                clustered);
     }
 
     private Replication newReplication() {

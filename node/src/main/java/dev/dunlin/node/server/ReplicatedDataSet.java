@@ -2,6 +2,7 @@
 package dev.dunlin.node.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.replication.ReplicatedCommand;
@@ -82,7 +83,6 @@ final class ReplicatedDataSet implements ReplicationHost {
     private final LoadProgress progress;
     private final CommandRunner runner;
     private final Executor background;
-    private final Listener listener;
     private final FullSyncGuard guard;
     private final Values values;
     private final Args args;
@@ -94,6 +94,7 @@ final class ReplicatedDataSet implements ReplicationHost {
     private long[] addresses = new long[16];
     private int[] lengths = new int[16];
     private @Nullable AppendOnlyFile appendOnly;
+    private @Nullable Listener listener;
     private InSyncPolicy inSync = InSyncPolicy.ASYNC;
     private @Nullable DataSetLoad load;
     private boolean warnedOfRestart;
@@ -108,8 +109,7 @@ final class ReplicatedDataSet implements ReplicationHost {
             CommandRunner runner,
             Values values,
             Executor background,
-            FullSyncGuard guard,
-            Listener listener) {
+            FullSyncGuard guard) {
         this.guard = guard;
         this.loop = loop;
         this.settings = settings;
@@ -119,7 +119,6 @@ final class ReplicatedDataSet implements ReplicationHost {
         this.runner = runner;
         this.values = values;
         this.background = background;
-        this.listener = listener;
         this.args = new Args(keyspace.index(), settings.get(Directives.CLUSTER_ENABLED));
         this.ahead = new StreamAhead(keyspace, args);
         this.errors =
@@ -269,7 +268,7 @@ final class ReplicatedDataSet implements ReplicationHost {
     /// The append-only file ends with a mark of the new id, and is rewritten, because memory may hold part of a transaction.
     @Override
     public void diverged() {
-        listener.diverged();
+        requireNonNull(listener).diverged();
         if (appendOnly != null) {
             appendOnly.beforeDataReplaced();
         }
@@ -292,6 +291,11 @@ final class ReplicatedDataSet implements ReplicationHost {
     void watch(AppendOnlyFile file, InSyncPolicy rules) {
         appendOnly = file;
         inSync = rules;
+    }
+
+    /// Call this before replication starts. The listener needs parts that are created after this one.
+    void listener(Listener roles) {
+        listener = roles;
     }
 
     @Override
@@ -353,7 +357,7 @@ final class ReplicatedDataSet implements ReplicationHost {
         if (appendOnly != null) {
             appendOnly.beforeDataReplaced();
         }
-        listener.beforeDataReplaced();
+        requireNonNull(listener).beforeDataReplaced();
         keyspace.clear();
         keyspace.libraries().clear();
         LOG.info("loading data set of the primary file={}", rdb);
@@ -431,7 +435,7 @@ final class ReplicatedDataSet implements ReplicationHost {
 
     @Override
     public void roleChanged(boolean isPrimary) {
-        listener.roleChanged(isPrimary);
+        requireNonNull(listener).roleChanged(isPrimary);
     }
 
     /// CONFIG GET and CONFIG REWRITE tell the primary of now, not that of the start. In a cluster, `nodes.conf` has the node's role.
@@ -446,11 +450,11 @@ final class ReplicatedDataSet implements ReplicationHost {
 
     @Override
     public void pauseWrites(boolean paused) {
-        listener.pauseWrites(paused);
+        requireNonNull(listener).pauseWrites(paused);
     }
 
     @Override
     public void linkChanged(LinkState state) {
-        listener.linkChanged(state);
+        requireNonNull(listener).linkChanged(state);
     }
 }

@@ -1,8 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.node.client.ClientRegistry;
+import dev.dunlin.node.client.HeldClients;
 import dev.dunlin.node.command.Client;
+import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.lossless.Incarnation;
+import dev.dunlin.node.migration.KeyMigrator;
+import dev.dunlin.node.migration.SlotMigrator;
+import dev.dunlin.node.persistence.DumpSaver;
+import dev.dunlin.node.relay.PrimaryPort;
 import dev.dunlin.node.replication.LinkState;
+import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.tracking.Tracking;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -10,55 +21,66 @@ import org.slf4j.LoggerFactory;
 /// Passes changes of the node's replication role, and of its link to the primary, on to the parts that depend on them.
 ///
 /// Thread: called on the node's loop.
-final class RoleListener implements ReplicatedDataSet.Listener {
+record RoleListener(
+        NodeLoop loop,
+        CommandContext context,
+        ClientRegistry clients,
+        NodeGuards guards,
+        HeldClients held,
+        KeyMigrator migrator,
+        SlotMigrator slotMigrator,
+        PrimaryPort primaryPort,
+        Incarnation incarnation,
+        DumpSaver persistence,
+        Tracking tracking,
+        Replication replication,
+        ReplicatedDataSet dataSet,
+        ClusterOrders clusterOrders,
+        Runnable checkBlocked,
+        boolean clustered)
+        implements ReplicatedDataSet.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
-
-    private final NodeParts parts;
-
-    RoleListener(NodeParts parts) {
-        this.parts = parts;
-    }
 
     @Override
     public void roleChanged(boolean primary) {
         LOG.info("role changed role={}", primary ? "primary" : "replica");
-        parts.context.replicaKeys().clear();
-        parts.migrator.roleChanged();
-        parts.slotMigrator.roleChanged();
+        context.replicaKeys().clear();
+        migrator.roleChanged();
+        slotMigrator.roleChanged();
         // As after a failover by Sentinel, readers ask again which nodes are replicas.
-        List.copyOf(parts.clients.all()).stream()
+        List.copyOf(clients.all()).stream()
                 .filter(Client::usesReplicaPort)
                 .forEach(Client::dismiss);
         if (!primary) {
-            if (parts.clustered) {
-                parts.primaryPort.update();
+            if (clustered) {
+                primaryPort.update();
                 // Clients that wait for keys get MOVED now, and not at the next tick.
-                NodeDuties.checkBlocked(parts);
+                checkBlocked.run();
             }
-            parts.clients.endWaitsForPrimary(parts.guards::redirect);
+            clients.endWaitsForPrimary(guards::redirect);
         }
     }
 
     @Override
     public void pauseWrites(boolean paused) {
-        parts.guards.pauseWrites(paused ? Long.MAX_VALUE : 0);
+        guards.pauseWrites(paused ? Long.MAX_VALUE : 0);
         if (!paused) {
             // Not in the middle of a batch of commands.
-            parts.loop.submit(parts.held::retry);
+            loop.submit(held::retry);
         }
     }
 
     @Override
     public void diverged() {
-        parts.incarnation.renew();
+        incarnation.renew();
     }
 
     @Override
     public void beforeDataReplaced() {
-        parts.incarnation.renew();
-        parts.persistence.cancelSave();
-        parts.tracking.flushed();
-        parts.context.replicaKeys().clear();
+        incarnation.renew();
+        persistence.cancelSave();
+        tracking.flushed();
+        context.replicaKeys().clear();
     }
 
     @Override
@@ -66,13 +88,10 @@ final class RoleListener implements ReplicatedDataSet.Listener {
         if (state == LinkState.CONNECTED) {
             var primary =
                     new Client(
-                            parts.clients.nextId(),
-                            new PrimaryLink(parts.replication),
-                            parts.loop.steadyMs(),
-                            true);
+                            clients.nextId(), new PrimaryLink(replication), loop.steadyMs(), true);
 
-            parts.dataSet.primary(primary);
+            dataSet.primary(primary);
         }
-        parts.clusterOrders.report();
+        clusterOrders.report();
     }
 }
