@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.config.StoredConfiguration;
+import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.node.loop.NodeLoop;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
@@ -152,17 +153,12 @@ public final class PeerCall extends SimpleChannelInboundHandler<ByteBuf> {
                 if (received.length() >= valueEnd + 2) {
                     answered(context, received.substring(end + 2, valueEnd));
                 }
-            } else if (line.startsWith("+") || isAuthWithoutNeed(line)) {
+            } else if (line.startsWith("+") || NodeLogin.isNotNeeded(line)) {
                 answered(context, line.substring(1));
             } else {
                 finish(onFailure, line);
             }
         }
-    }
-
-    /// Nodes get `masterauth` before they get `requirepass` when a cluster starts to use a password.
-    private static boolean isAuthWithoutNeed(String line) {
-        return line.contains("without any password configured");
     }
 
     private void answered(ChannelHandlerContext context, String reply) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
+import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.node.cluster.PeerCall;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.resp.ReplyLines;
@@ -121,7 +122,7 @@ final class TargetLink extends SimpleChannelInboundHandler<ByteBuf> implements M
     }
 
     private void onLine(String line) {
-        if (line.startsWith("-") && error == null) {
+        if (line.startsWith("-") && error == null && !NodeLogin.isNotNeeded(line)) {
             error = line;
         }
         // The target may refuse a long command before all of it has come.

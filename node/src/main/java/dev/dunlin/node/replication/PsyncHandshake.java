@@ -3,6 +3,7 @@ package dev.dunlin.node.replication;
 
 import dev.dunlin.base.Invariant;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.secrets.NodeLogin;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +84,7 @@ public final class PsyncHandshake {
     public enum Failure {
         /// The primary refused PING for a reason other than a missing password.
         PING_REFUSED,
-        /// The password is wrong, or the primary has none.
+        /// The password is wrong, or a primary outside a cluster has none.
         AUTH_REFUSED,
         /// The primary is loading, or has no link to its own primary. A later attempt may succeed.
         NOT_READY,
@@ -276,7 +277,9 @@ public final class PsyncHandshake {
 
     private List<Action> onReply(String line) {
         Expected answered = expected.remove();
-        if (answered == Expected.AUTH && line.startsWith("-")) {
+        // Outside a cluster, only the password shows that this is the intended primary.
+        boolean openMember = primaryId.isPresent() && NodeLogin.isNotNeeded(line);
+        if (answered == Expected.AUTH && line.startsWith("-") && !openMember) {
             return giveUp(Failure.AUTH_REFUSED, line);
         }
         if (answered == Expected.NODE_ID && line.startsWith("-")) {

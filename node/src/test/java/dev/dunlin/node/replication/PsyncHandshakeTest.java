@@ -121,6 +121,15 @@ class PsyncHandshakeTest {
     }
 
     @Test
+    void givenNoCluster_whenThePrimaryHasNoPassword_thenItGivesUpAsRedisDoes() {
+        Identity identity = new Identity(Optional.empty(), Optional.of("p"), 1, Optional.empty());
+        String reply = "-ERR AUTH <password> called without any password configured";
+
+        assertThat(talk(handshake(identity, PsyncRequest.NOTHING), "+PONG", reply))
+                .contains("give up AUTH_REFUSED: " + reply);
+    }
+
+    @Test
     void givenARefusedPing_whenRead_thenItGivesUpUnlessOnlyAPasswordIsMissing() {
         assertThat(talk(handshake(PLAIN, PsyncRequest.NOTHING), "-MASTERDOWN x"))
                 .endsWith("give up PING_REFUSED: -MASTERDOWN x");

@@ -42,4 +42,10 @@ public record NodeLogin(
     public String toString() {
         return "the login of " + (user.isEmpty() ? "default" : user);
     }
+
+    /// {@return whether this reply to AUTH says that the server has no password} That is no failure between members,
+    /// because nodes get `masterauth` before `requirepass` when a cluster starts to use a password.
+    public static boolean isNotNeeded(String reply) {
+        return reply.contains("AUTH <password> called without any password configured");
+    }
 }

@@ -114,6 +114,22 @@ class ClusterMigrationTest {
     }
 
     @Test
+    void givenMasterauthButNoPasswordYet_whenSlotsMigrateAndAReplicaSyncs_thenBothWork()
+            throws Exception {
+        int first = cluster.dunlin("masterauth", "new");
+        int second = cluster.dunlin("masterauth", "new");
+        int replica = cluster.dunlin("masterauth", "new");
+        cluster.form(first, second);
+        ok(first, "SET b 1");
+
+        migrate(first, second, "0 4000");
+        replicate(replica, second);
+
+        awaitReplicated(second, replica);
+        assertThat(ask(replica, "DBSIZE")).isEqualTo(":1");
+    }
+
+    @Test
     void givenDunlinAndRedis_whenUnusualKeysAndRequestsCome_thenTheyMigrateOrAreRefused()
             throws Exception {
         int dunlin = cluster.dunlin();
