@@ -3,6 +3,7 @@ package dev.dunlin.chaos.standby;
 
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.HashSlot;
 import dev.dunlin.chaos.cluster.NodeProbe;
 import dev.dunlin.chaos.cluster.Tool;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /// Switches back and forth under load. After a fault, one more run of the command must finish the switchover.
@@ -28,6 +30,9 @@ final class Switchovers {
 
     /// Longer than a switchover waits for the standby.
     private static final long CUT_MS_MAX = 12_000;
+
+    /// The verdict needs all acknowledgements. So many take about 300 MB.
+    private static final int ACKNOWLEDGEMENTS_MAX = 5_000_000;
 
     private enum Interruption {
         KILL_COMMAND,
@@ -50,6 +55,7 @@ final class Switchovers {
     private final LedgerClients clients;
     private final Findings findings;
     private final Queue<Acknowledgement> arriving = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger arrived = new AtomicInteger();
     private final List<Acknowledgement> all = new ArrayList<>();
     private final List<Killed> killed = new ArrayList<>();
     private Regions.Region standby;
@@ -74,7 +80,7 @@ final class Switchovers {
     void play(RunContext run, int plain, int interrupted) {
         List<Long> pausesMs = new ArrayList<>();
         try (Tool _ = regions.follow(regions.east)) {
-            clients.startWriters(run, arriving::add);
+            clients.startWriters(run, this::arrive);
             for (int done = 0; done < plain && findings.isSound(); done++) {
                 pausesMs.add(SwitchoverRules.pauseMs(switchOver(run, this::runCommand)));
             }
@@ -220,7 +226,19 @@ final class Switchovers {
         return probe.field("standby_role", "INFO", "cluster").filter(role::equals).isPresent();
     }
 
+    /// Thread: a writer's.
+    private void arrive(Acknowledgement each) {
+        if (arrived.incrementAndGet() <= ACKNOWLEDGEMENTS_MAX) {
+            arriving.add(each);
+        }
+    }
+
     private List<Acknowledgement> acknowledgements() {
+        if (arrived.get() > ACKNOWLEDGEMENTS_MAX) {
+            throw new HarnessException(
+                    "more than %d steps; lower --rate or --switchovers"
+                            .formatted(ACKNOWLEDGEMENTS_MAX));
+        }
         for (var each = arriving.poll(); each != null; each = arriving.poll()) {
             all.add(each);
         }
