@@ -24,6 +24,8 @@ TEXTS = ["summary", "complexity", "replaced_by", "history"]
 VALKEY_SYNTAX = {
     "bgsave", "client|kill", "client|list", "cluster|replicate", "cluster|setslot", "geosearch", "geosearchstore", "hsetex", "shutdown", "zscan",
 }
+# Options of Redis 8.10 that the servers do not have yet. They follow COUNT.
+LATER_OPTIONS = dict.fromkeys(["xread", "xreadgroup"], "[ MAXCOUNT=maxcount:integer ] [ MAXSIZE=maxsize:integer ]")
 # The version numbers of Redis and Valkey mean the same up to this one.
 LAST_COMMON_VERSION = (7, 2, 4)
 
@@ -157,6 +159,9 @@ def entry(name, own, redis, valkey, old):
         change for change in fields.get("history", []) if tuple(map(int, change[0].split("."))) <= LAST_COMMON_VERSION
     )
     fields["arguments"] = without_texts((valkey.docs[name] if name in VALKEY_SYNTAX else facts).get("arguments", []))
+    if name in LATER_OPTIONS:
+        after = [argument["name"] for argument in fields["arguments"]].index("count") + 1
+        fields["arguments"][after:after] = parse_alternatives(iter(LATER_OPTIONS[name].split()))[0]
     fields.update(own.get(name, {}))
     if "summary" not in fields:
         sys.exit(f"command-docs.own needs a summary for {name}")

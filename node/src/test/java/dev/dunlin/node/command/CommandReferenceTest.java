@@ -144,13 +144,25 @@ class CommandReferenceTest {
                         judge == Judge.REDIS_8_8
                                 ? List.of("since", "group", "arguments")
                                 : List.of("arguments")) {
-                    softly.assertThat(facts(ours.get(field)))
+                    softly.assertThat(facts(withoutLaterOptions(name, ours.get(field))))
                             .as("%s %s", name, field)
                             .isEqualTo(facts(real.get(field)));
                 }
             }
         }
         softly.assertAll();
+    }
+
+    /// Requires and removes the options of Redis 8.10, which no judge has.
+    private static @Nullable Reply withoutLaterOptions(String name, @Nullable Reply field) {
+        if (!name.startsWith("xread") || field == null || field.elements().isEmpty()) {
+            return field;
+        }
+        List<Reply> older = new ArrayList<>(field.elements());
+        for (String token : List.of("MAXCOUNT", "MAXSIZE")) {
+            assertThat(older.removeIf(each -> facts(each).contains(token))).as(token).isTrue();
+        }
+        return new Reply(field.type(), field.text(), older);
     }
 
     @Test

@@ -42,7 +42,7 @@ class CompatibilityTest {
             |---|---|
             | `LMOVEM`, `BLMOVEM` | Replicas and files get `LPUSH` or `RPUSH`, and `LPOP` or `RPOP`, as a transaction. |
             | `SUNIONCARD`, `SDIFFCARD` | The count is exact, also with `APPROX`. |
-            | `MAXCOUNT`, `MAXSIZE` of `XREAD` and `XREADGROUP` | `COMMAND DOCS` does not list them. |
+            | `MAXCOUNT`, `MAXSIZE` of `XREAD` and `XREADGROUP` | They limit the reply for all streams together. |
 
             A reply exceeds `MAXSIZE` only if its first entry does. With either option, `XREADGROUP` skips a stream that
             it names again, once it has delivered new entries of that stream, or any entries with `CLAIM`.
