@@ -184,12 +184,6 @@ public final class CommitTracker {
         return false;
     }
 
-    /// {@return whether an awaited replica is connected}
-    public boolean isConnected(Member member) {
-        Replica replica = find(member);
-        return replica != null && replica.connected;
-    }
-
     /// {@return the report for the engine} Call this about ten times a second.
     public InSyncStatus status(long incarnation, boolean acknowledges, long logOffset, long nowMs) {
         if (leadership == null) {

@@ -39,11 +39,6 @@ public final class Bytes implements Comparable<Bytes> {
         return content;
     }
 
-    /// {@return the content read as UTF-8}
-    public String text() {
-        return new String(content, UTF_8);
-    }
-
     @Override
     public int compareTo(Bytes other) {
         return Arrays.compareUnsigned(content, other.content);

@@ -3,39 +3,26 @@ package dev.dunlin.clusterbus.wire;
 
 import org.jspecify.annotations.Nullable;
 
-/// The types of bus message that the protocol defines, with their number on the wire and their name
-/// in `CLUSTER INFO`.
+/// The types of bus message that the protocol defines, with their number on the wire.
 public enum MessageType {
-    PING("ping"),
-    PONG("pong"),
-    MEET("meet"),
-    FAIL("fail"),
-    PUBLISH("publish"),
-    FAILOVER_AUTH_REQUEST("auth-req"),
-    FAILOVER_AUTH_ACK("auth-ack"),
-    UPDATE("update"),
-    MFSTART("mfstart"),
-    MODULE("module"),
-    PUBLISHSHARD("publishshard");
+    PING,
+    PONG,
+    MEET,
+    FAIL,
+    PUBLISH,
+    FAILOVER_AUTH_REQUEST,
+    FAILOVER_AUTH_ACK,
+    UPDATE,
+    MFSTART,
+    MODULE,
+    PUBLISHSHARD;
 
     private static final MessageType[] VALUES = values();
-
-    private final String statsName;
-
-    MessageType(String statsName) {
-        this.statsName = statsName;
-    }
 
     /// {@return the number on the wire}
     @SuppressWarnings("EnumOrdinal") // The constants are in the order of the protocol's numbers.
     public int code() {
         return ordinal();
-    }
-
-    /// {@return the part of the field name in `CLUSTER INFO`, as in
-    /// `cluster_stats_messages_auth-req_sent`}
-    public String statsName() {
-        return statsName;
     }
 
     /// {@return the type with this number, or null}

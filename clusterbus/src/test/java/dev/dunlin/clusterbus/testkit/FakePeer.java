@@ -67,11 +67,6 @@ public final class FakePeer implements AutoCloseable {
         return server.getLocalPort();
     }
 
-    /// {@return what it says about itself}
-    public BusHeader header() {
-        return header;
-    }
-
     /// Presents itself as a primary from now on.
     public BusHeader primary(SlotSet slots, long configEpoch, long currentEpoch) {
         header = header(slots, configEpoch, currentEpoch, null, NodeFlags.PRIMARY);

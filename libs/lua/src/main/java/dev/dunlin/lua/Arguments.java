@@ -38,10 +38,6 @@ public record Arguments(String function, Object[] all) {
         return converted;
     }
 
-    public double number(int number, double otherwise) {
-        return isNil(number) ? otherwise : number(number);
-    }
-
     /// {@return the number without its fraction, as C converts it}
     public int integer(int number) {
         return LuaNumbers.toInt(number(number));

@@ -117,12 +117,7 @@ public final class Command {
                         .toList();
     }
 
-    /// {@return a row like those that a module of Redis declares: any number of arguments, which the handler checks, and one key}
-    public static Command ofModule(String name, Handler handler, Flag... flags) {
-        return ofModule(name, handler, "", flags);
-    }
-
-    /// Same, with a category that rules can name.
+    /// {@return a row like those that a module of Redis declares} It has one key, and its handler checks the arity.
     public static Command ofModule(String name, Handler handler, String category, Flag... flags) {
         return ofModule(name, -1, handler, category, flags);
     }

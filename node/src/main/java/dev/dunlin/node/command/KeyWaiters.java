@@ -12,7 +12,6 @@ import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.tracking.Tracker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -57,24 +56,6 @@ public final class KeyWaiters {
             Consumer<ReplyWriter> timedOut,
             long retryMs,
             List<?> conditions) {
-        /// For a command whose result says nothing about that of any other.
-        public Wish(
-                List<byte[]> keys,
-                IntPredicate kinds,
-                boolean alsoWithoutKey,
-                long timeoutMs,
-                Consumer<ReplyWriter> timedOut,
-                long retryMs) {
-            this(
-                    keys,
-                    kinds,
-                    alsoWithoutKey,
-                    timeoutMs,
-                    timedOut,
-                    retryMs,
-                    Collections.nCopies(keys.size(), new Object()));
-        }
-
         private Need need(int key) {
             return new Need(kinds, alsoWithoutKey, conditions.get(key));
         }

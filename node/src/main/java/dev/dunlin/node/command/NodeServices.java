@@ -153,9 +153,6 @@ public interface NodeServices {
     /// {@return the part that shuts the node down}
     Shutdown shutdown();
 
-    /// {@return the port that clients connect to}
-    int port();
-
     /// {@return whether a data set is being loaded}
     boolean isLoading();
 

@@ -93,10 +93,4 @@ public final class LatencyHistogram {
         long sub = index - ((long) shift << SUB_BUCKETS_HALF_BITS);
         return ((sub + 1) << shift) - 1;
     }
-
-    /// Removes all records.
-    public void clear() {
-        java.util.Arrays.fill(counts, 0);
-        total = 0;
-    }
 }

@@ -71,11 +71,6 @@ public final class DataSetLoad {
         return load;
     }
 
-    /// {@return keys loaded so far}
-    long keys() {
-        return loader.keys();
-    }
-
     /// Stops the load; `onDone` is not called any more.
     public void cancel() {
         cancelled = true;

@@ -216,24 +216,6 @@ public final class ReplicationLog implements AutoCloseable {
         }
     }
 
-    /// One argument: `length` bytes of `buffer` from `index` on.
-    public void bulk(ByteBuf buffer, int index, int length) {
-        if (buffer.hasMemoryAddress()) {
-            bulk(buffer.memoryAddress() + index, length);
-        } else if (buffer.hasArray()) {
-            bulk(buffer.array(), buffer.arrayOffset() + index, length);
-        } else {
-            byte[] copy = new byte[length];
-            buffer.getBytes(index, copy);
-            bulk(copy, 0, length);
-        }
-    }
-
-    /// One argument: `value` in decimal, such as the milliseconds of PXAT.
-    public void bulk(long value) {
-        bulk(Long.toString(value).getBytes(US_ASCII));
-    }
-
     /// Appends a whole command, for effects that differ from what the client sent.
     public void propagate(int db, byte[]... arguments) {
         startCommand(db, arguments.length);

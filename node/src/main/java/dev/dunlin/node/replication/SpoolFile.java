@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// Thread: all methods and callbacks run on the node's loop. The file itself is used by one background task at a time, even after
 /// the loop has ended, so that [#close()] always deletes it.
 ///
-/// Memory: what was passed to [#write] and is not in the file yet ([#pendingBytes()]); the caller must pause
+/// Memory: what was passed to [#write] and is not in the file yet ([#pendingBytes]); the caller must pause
 /// above [#PENDING_BYTES_HIGH].
 final class SpoolFile implements AutoCloseable {
     /// Above this the caller should stop writing until it is called back.
@@ -69,10 +69,6 @@ final class SpoolFile implements AutoCloseable {
 
     Path path() {
         return path;
-    }
-
-    long pendingBytes() {
-        return pendingBytes;
     }
 
     /// {@return whether the caller should wait for room}

@@ -111,11 +111,6 @@ final class WiredServices implements NodeServices {
     }
 
     @Override
-    public int port() {
-        return parts.server.port();
-    }
-
-    @Override
     public boolean isLoading() {
         return parts.loadProgress.isLoading();
     }

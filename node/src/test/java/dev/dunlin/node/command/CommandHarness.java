@@ -440,11 +440,6 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     }
 
     @Override
-    public int port() {
-        return 0;
-    }
-
-    @Override
     public Timer after(long delayMs, Runnable task) {
         // Not needed, because `run` lets every wait time out at once.
         return () -> {};

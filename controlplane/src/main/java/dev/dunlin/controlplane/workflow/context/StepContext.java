@@ -40,31 +40,6 @@ public record StepContext(
         BooleanSupplier paused,
         @Nullable Step step)
         implements Preconditions.Cluster {
-    public StepContext(
-            NodeClient client,
-            KnownNodes known,
-            WorkflowStore store,
-            Pacer pacer,
-            RetryPolicy retry,
-            BackoffLimits backoff,
-            ProgressMeter meter,
-            CountDownLatch cancelled,
-            IntSupplier slotsPerSecondMax,
-            BooleanSupplier paused) {
-        this(
-                client,
-                known,
-                store,
-                pacer,
-                retry,
-                backoff,
-                meter,
-                cancelled,
-                slotsPerSecondMax,
-                paused,
-                null);
-    }
-
     /// Something a step waits for.
     @FunctionalInterface
     public interface Condition {

@@ -426,7 +426,8 @@ public final class WorkflowRunner implements AutoCloseable {
                         meter,
                         workflow.cancelled(),
                         () -> workflow.status().slotsPerSecondMax(),
-                        () -> workflow.status().paused());
+                        () -> workflow.status().paused(),
+                        null);
         try {
             for (int i = status.stepsDone(); i < plan.steps().size(); i++) {
                 context.awaitResumed();

@@ -93,13 +93,9 @@ public record FeedState(
         return handovers.stream().map(FeedTransfer::slots).reduce(SlotSet.EMPTY, SlotSet::union);
     }
 
-    /// {@return the state under a new replication id, after a restart or an operator's order}
+    /// {@return the state under a new replication id}
     ///
     /// @param fork where the history before it has ended; null if the new one continues none
-    public FeedState continued(String newHistory, @Nullable LogPosition fork) {
-        return continued(newHistory, fork, false);
-    }
-
     /// @param automatically whether an automatic failover or a running primary has begun the new history
     public FeedState continued(
             String newHistory, @Nullable LogPosition fork, boolean automatically) {

@@ -35,10 +35,6 @@ public record FeedStatus(
     private static final String PARTNER = "standby_partner_id";
     private static final String ANSWER = "standby_partner_answer";
 
-    public static FeedStatus of(FeedState state, StandbyPosition position, long unixMs) {
-        return of(state, position, unixMs, false);
-    }
-
     /// A shard without slots has no lag.
     ///
     /// @param asksPartner `standby-ask-partner`

@@ -39,24 +39,6 @@ public final class RdbEncoder {
         return compress;
     }
 
-    /// Appends a string value in native memory with its type.
-    public void stringValue(ByteBuf out, long address, int bytes) {
-        out.writeByte(RdbType.STRING.code());
-        string(out, address, bytes);
-    }
-
-    /// Appends a string value with its type.
-    public void stringValue(ByteBuf out, byte[] text, int index, int bytes) {
-        out.writeByte(RdbType.STRING.code());
-        string(out, text, index, bytes);
-    }
-
-    /// Appends the decimal text of an integer as a string value with its type.
-    public void stringValue(ByteBuf out, long value) {
-        out.writeByte(RdbType.STRING.code());
-        string(out, value);
-    }
-
     /// Appends the type of a hash and the number of its pairs, at least one. Two strings for each pair must follow.
     public void hashHeader(ByteBuf out, long pairs) {
         out.writeByte(RdbType.HASH.code());

@@ -174,26 +174,6 @@ public final class RdbWriter implements AutoCloseable {
         values.length(out, keysWithExpiry);
     }
 
-    /// Writes a key and its string value, both in native memory.
-    public void stringEntry(long key, int keyBytes, long expireAtMs, long value, int valueBytes) {
-        beginEntry(RdbType.STRING, key, keyBytes, expireAtMs);
-        values.string(out, value, valueBytes);
-    }
-
-    /// Writes a key and its hash, both in native memory. The hash is one listpack, with at least one pair and
-    /// without duplicate fields.
-    public void hashListpackEntry(
-            long key, int keyBytes, long expireAtMs, long listpack, int listpackBytes) {
-        beginEntry(RdbType.HASH_LISTPACK, key, keyBytes, expireAtMs);
-        values.string(out, listpack, listpackBytes);
-    }
-
-    /// Begins a hash of `pairs` pairs, at least one, under a key in native memory; two strings for each pair must follow.
-    public void beginHashEntry(long key, int keyBytes, long expireAtMs, long pairs) {
-        beginEntry(RdbType.HASH, key, keyBytes, expireAtMs);
-        values.length(out, pairs);
-    }
-
     /// Begins an entry of any type: expiry, type, key. The value without its type follows.
     ///
     /// @param expireAtMs Unix time in milliseconds, or [RdbRecord.Entry#NEVER]

@@ -68,11 +68,6 @@ public final class RdbTransferParser {
         return state == State.DONE;
     }
 
-    /// {@return whether the header line has arrived, so that the bytes after it are the data set}
-    public boolean started() {
-        return state != State.LINE;
-    }
-
     /// {@return whether a mark ends the data set: then the primary sends nothing more before the first ACK}
     public boolean marked() {
         return totalBytes == SnapshotSink.UNKNOWN_BYTES && state != State.LINE;

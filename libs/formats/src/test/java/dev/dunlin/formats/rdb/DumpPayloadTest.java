@@ -99,8 +99,9 @@ class DumpPayloadTest {
         ByteBuf direct = Unpooled.directBuffer();
         ByteBuf source = Unpooled.directBuffer(32).writeBytes(bytes(text));
 
-        encoder.stringValue(array, bytes(text), 0, text.length());
-        encoder.stringValue(direct, source.memoryAddress(), text.length());
+        encoder.string(array.writeByte(RdbType.STRING.code()), bytes(text), 0, text.length());
+        encoder.string(
+                direct.writeByte(RdbType.STRING.code()), source.memoryAddress(), text.length());
 
         assertThat(ByteBufUtil.hexDump(array)).isEqualTo(expected);
         assertThat(ByteBufUtil.hexDump(direct)).isEqualTo(expected);

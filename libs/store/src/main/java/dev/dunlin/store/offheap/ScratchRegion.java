@@ -19,10 +19,6 @@ public final class ScratchRegion implements AutoCloseable {
         this.bytes = bytes;
     }
 
-    public long bytes() {
-        return bytes;
-    }
-
     public long address() {
         if (region == null) {
             region = NativeRegion.reserve(bytes);

@@ -100,9 +100,13 @@ class RdbInteropTest {
                     ByteBuf native1 = memory(value);
                     ByteBuf out = Unpooled.directBuffer();
                     if (random.nextBoolean()) {
-                        encoder.stringValue(out, native1.memoryAddress(), value.length);
+                        encoder.string(
+                                out.writeByte(RdbType.STRING.code()),
+                                native1.memoryAddress(),
+                                value.length);
                     } else {
-                        encoder.stringValue(out, value, 0, value.length);
+                        encoder.string(
+                                out.writeByte(RdbType.STRING.code()), value, 0, value.length);
                     }
                     DumpPayload.seal(out, 0);
                     native1.release();
@@ -157,7 +161,8 @@ class RdbInteropTest {
                     byte[] value = anyText(random);
                     if (value.length <= 20) {
                         ByteBuf out = Unpooled.buffer();
-                        encoder.stringValue(out, value, 0, value.length);
+                        encoder.string(
+                                out.writeByte(RdbType.STRING.code()), value, 0, value.length);
                         DumpPayload.seal(out, 0);
                         redis().set(bytes("s"), value);
                         assertThat(array(out)).isEqualTo(redis().dump(bytes("s")));
@@ -285,24 +290,21 @@ class RdbInteropTest {
                                 : "key:" + i + "x".repeat(random.nextInt(40)));
         long expireAtMs = random.nextInt(4) == 0 ? 4_102_444_800_000L + i : RdbRecord.Entry.NEVER;
         ByteBuf keyMemory = memory(key);
+        long keyAddress = keyMemory.memoryAddress();
         String head = db + " " + hex(key) + " " + expireAtMs + " ";
         switch (random.nextInt(3)) {
             case 0 -> {
                 byte[] value = anyText(random);
                 ByteBuf memory = memory(value);
-                writer.stringEntry(
-                        keyMemory.memoryAddress(),
-                        key.length,
-                        expireAtMs,
-                        memory.memoryAddress(),
-                        value.length);
+                writer.beginEntry(RdbType.STRING, keyAddress, key.length, expireAtMs);
+                writer.values().string(writer.out(), memory.memoryAddress(), value.length);
                 memory.release();
                 expected.add(head + "string " + hex(value));
             }
             case 1 -> {
                 Map<String, String> pairs = anyPairs(random);
-                writer.beginHashEntry(
-                        keyMemory.memoryAddress(), key.length, expireAtMs, pairs.size());
+                writer.beginEntry(RdbType.HASH, keyAddress, key.length, expireAtMs);
+                writer.values().length(writer.out(), pairs.size());
                 pairs.forEach((field, value) -> {
                     writer.values().string(writer.out(), bytes(field), 0, field.length());
                     writer.values().string(writer.out(), bytes(value), 0, value.length());
@@ -312,12 +314,9 @@ class RdbInteropTest {
             default -> {
                 Map<String, String> pairs = anyPairs(random);
                 ByteBuf listpack = listpack(pairs);
-                writer.hashListpackEntry(
-                        keyMemory.memoryAddress(),
-                        key.length,
-                        expireAtMs,
-                        listpack.memoryAddress(),
-                        Listpack.bytes(listpack.memoryAddress()));
+                long address = listpack.memoryAddress();
+                writer.beginEntry(RdbType.HASH_LISTPACK, keyAddress, key.length, expireAtMs);
+                writer.values().string(writer.out(), address, Listpack.bytes(address));
                 listpack.release();
                 expected.add(head + "hash " + text(pairs));
             }
