@@ -4,7 +4,7 @@ package dev.dunlin.formats.rdb;
 import dev.dunlin.formats.memory.Blob;
 
 /// The elements of a listpack that was read into memory. For the layout see the node's `Listpack`.
-final class ListpackElements extends PackedElements {
+public final class ListpackElements extends PackedElements {
     private static final int HEADER_BYTES = 6;
     private static final int COUNT_UNKNOWN = 0xffff;
     private static final int END = 0xff;
@@ -19,6 +19,12 @@ final class ListpackElements extends PackedElements {
         var elements = new ListpackElements(blob);
         elements.check(decoder);
         return elements;
+    }
+
+    /// Checks a listpack as if it came from a file. {@return the number of its elements}
+    public static long checkedCount(byte[] listpack) throws RdbFormatException {
+        var decoder = new RdbDecoder(new RdbInput(listpack, 0, 0), RdbLimits.DEFAULT);
+        return of(Blob.of(listpack), decoder).count();
     }
 
     @Override
@@ -79,7 +85,8 @@ final class ListpackElements extends PackedElements {
         };
     }
 
-    private static int backlenBytes(long encoded) {
+    /// {@return how many bytes the back length of an element with this much encoding and data takes}
+    public static int backlenBytes(long encoded) {
         if (encoded <= 127) {
             return 1;
         }

@@ -2,6 +2,7 @@
 package dev.dunlin.store.value.encoding;
 
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.rdb.ListpackElements;
 
 /// A listpack in native memory: a sequence of strings and integers in one block, byte for byte as Redis has it.
 ///
@@ -12,7 +13,7 @@ import dev.dunlin.formats.memory.Memory;
 ///
 /// Nothing here allocates, neither native memory nor objects. To make a change, ask how many bytes it will need
 /// (`bytesAfter...`), give the blob that much room wherever its owner keeps it, then apply it. A blob from outside must have
-/// passed [ListpackCheck#deep] before anything else here touches it; bounds are not checked again.
+/// passed the checks of `ListpackElements` before anything here touches it; bounds are not checked again.
 ///
 /// Thread: the one that owns the memory.
 public final class Listpack extends PackFrame {
@@ -46,7 +47,7 @@ public final class Listpack extends PackFrame {
             return NOT_FOUND;
         }
         long encoded = ListpackEncoding.readBacklen(listpack + entry - 1);
-        return (int) (entry - encoded - ListpackEncoding.backlenBytes(encoded));
+        return (int) (entry - encoded - ListpackElements.backlenBytes(encoded));
     }
 
     /// {@return the element at `index`, counted from the end when negative (-1 is the last), or [#NOT_FOUND]}
@@ -196,6 +197,6 @@ public final class Listpack extends PackFrame {
 
     private static int entryBytes(long entry, int lead) {
         long encoded = ListpackEncoding.encodedBytes(entry, lead);
-        return (int) encoded + ListpackEncoding.backlenBytes(encoded);
+        return (int) encoded + ListpackElements.backlenBytes(encoded);
     }
 }

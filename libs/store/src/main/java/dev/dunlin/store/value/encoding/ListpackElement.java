@@ -4,6 +4,7 @@ package dev.dunlin.store.value.encoding;
 import dev.dunlin.formats.codec.IntegerText;
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.rdb.ListpackElements;
 
 /// Text to put into a listpack or to look for in one. It is examined once, and can then be used several times.
 ///
@@ -89,7 +90,7 @@ public final class ListpackElement {
 
     /// {@return how many bytes this takes in a listpack, including encoding and back length}
     public int entryBytes() {
-        return encodedBytes + ListpackEncoding.backlenBytes(encodedBytes);
+        return encodedBytes + ListpackElements.backlenBytes(encodedBytes);
     }
 
     /// {@return how many bytes this takes in a [Pack]}

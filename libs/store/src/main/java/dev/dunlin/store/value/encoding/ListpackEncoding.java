@@ -2,6 +2,7 @@
 package dev.dunlin.store.value.encoding;
 
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.rdb.ListpackElements;
 
 /// How one element of a listpack is laid out.
 ///
@@ -172,22 +173,9 @@ public final class ListpackEncoding {
         return target + 5;
     }
 
-    public static int backlenBytes(long encodedBytes) {
-        if (encodedBytes <= 127) {
-            return 1;
-        }
-        if (encodedBytes < 16383) {
-            return 2;
-        }
-        if (encodedBytes < 2097151) {
-            return 3;
-        }
-        return encodedBytes < 268435455 ? 4 : 5;
-    }
-
     /// Writes a back length, and returns the address after it.
     public static long writeBacklen(long target, int encodedBytes) {
-        int bytes = backlenBytes(encodedBytes);
+        int bytes = ListpackElements.backlenBytes(encodedBytes);
         int rest = encodedBytes;
         for (int i = bytes - 1; i > 0; i--) {
             Memory.putByte(target + i, (byte) ((rest & 0x7f) | 0x80));

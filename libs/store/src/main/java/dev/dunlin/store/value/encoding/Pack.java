@@ -2,6 +2,7 @@
 package dev.dunlin.store.value.encoding;
 
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.rdb.ListpackElements;
 import java.util.function.IntPredicate;
 
 /// A [Listpack] without back lengths, for values that are only read from their start: small hashes and sets. That halves what a short
@@ -134,7 +135,7 @@ public final class Pack extends PackFrame {
     public static int listpackBytes(long pack) {
         int bytes = bytes(pack);
         for (int at = HEADER_BYTES; !isEnd(pack, at); at = next(pack, at)) {
-            bytes += ListpackEncoding.backlenBytes(next(pack, at) - at);
+            bytes += ListpackElements.backlenBytes(next(pack, at) - at);
         }
         return bytes;
     }

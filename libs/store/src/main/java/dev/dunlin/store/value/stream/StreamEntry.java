@@ -2,6 +2,7 @@
 package dev.dunlin.store.value.stream;
 
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.rdb.ListpackElements;
 import dev.dunlin.store.value.encoding.ListpackEncoding;
 import dev.dunlin.store.value.encoding.Pack;
 
@@ -53,7 +54,7 @@ final class StreamEntry {
     /// Reads the entry that ends at `end`.
     StreamEntry readBefore(long ofNode, int end) {
         int bytes = (int) ListpackEncoding.readBacklen(ofNode + end - 1);
-        return read(ofNode, end - ListpackEncoding.backlenBytes(bytes) - bytes);
+        return read(ofNode, end - ListpackElements.backlenBytes(bytes) - bytes);
     }
 
     /// Describes a new entry of a node.
@@ -73,7 +74,7 @@ final class StreamEntry {
                         + ListpackEncoding.integerBytes(msDelta)
                         + ListpackEncoding.integerBytes(storedSeq)
                         + (hasMasterFields() ? 0 : ListpackEncoding.integerBytes(fields));
-        return bytes + ListpackEncoding.backlenBytes(bytes);
+        return bytes + ListpackElements.backlenBytes(bytes);
     }
 
     /// Begins to write the new entry to its node, which may have moved, and returns the address for its texts.
@@ -141,6 +142,6 @@ final class StreamEntry {
 
     int end() {
         int at = Pack.skip(content, firstText, texts());
-        return at + ListpackEncoding.backlenBytes(at - start);
+        return at + ListpackElements.backlenBytes(at - start);
     }
 }

@@ -16,7 +16,7 @@ import dev.dunlin.store.offheap.NodeChain;
 import dev.dunlin.store.offheap.SlabAllocator;
 import dev.dunlin.store.value.Values;
 import dev.dunlin.store.value.encoding.Listpack;
-import dev.dunlin.store.value.encoding.ListpackCheck;
+import dev.dunlin.store.value.encoding.NativeBlob;
 import dev.dunlin.testkit.Repetition;
 import java.util.ArrayList;
 import java.util.List;
@@ -170,8 +170,7 @@ class ListValueTest {
             long value = Entry.value(entry);
             ListLimit rule = ListLimit.of(limit);
             if (Entry.kind(entry) == ValueKind.LIST_LISTPACK) {
-                assertThat(ListpackCheck.deep(value, Entry.valueBytes(entry)))
-                        .isInstanceOf(ListpackCheck.Sound.class);
+                assertThat(NativeBlob.checkedCount(value, Entry.valueBytes(entry))).isNotNegative();
                 return;
             }
             NodeChain chains = keyspace.chains();
@@ -183,8 +182,8 @@ class ListValueTest {
                 assertThat(chains.previous(node)).isEqualTo(before);
                 if (!ListValue.isPlain(chains, node)) {
                     int bytes = chains.bytes(node);
-                    assertThat(ListpackCheck.deep(chains.content(node), bytes))
-                            .isInstanceOf(ListpackCheck.Sound.class);
+                    assertThat(NativeBlob.checkedCount(chains.content(node), bytes))
+                            .isNotNegative();
                     assertThat(bytes)
                             .isGreaterThan(Listpack.EMPTY_BYTES)
                             .isLessThanOrEqualTo(rule.nodeBytesMax());

@@ -3,6 +3,7 @@ package dev.dunlin.store.value.encoding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.formats.rdb.ListpackElements;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,7 +27,7 @@ class ListpackEncodingTest {
     })
     void givenASize_whenWrittenBehindAnElement_thenItTakesTheBytesOfRedisAndReadsBack(
             int encodedBytes, int bytes) {
-        assertThat(ListpackEncoding.backlenBytes(encodedBytes)).isEqualTo(bytes);
+        assertThat(ListpackElements.backlenBytes(encodedBytes)).isEqualTo(bytes);
         try (NativeBlob blob = new NativeBlob(bytes)) {
             ListpackEncoding.writeBacklen(blob.address(), encodedBytes);
 

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import dev.dunlin.formats.codec.IntegerText;
+import dev.dunlin.formats.rdb.ListpackElements;
+import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
 import java.io.InputStream;
@@ -127,8 +129,8 @@ class ListpackTest {
                                                             .digest(blob.content()))
                                     : hex(blob.content()))
                     .isEqualTo(expected);
-            assertThat(ListpackCheck.deep(blob.address(), blob.bytes()))
-                    .isEqualTo(new ListpackCheck.Sound(elements.size()));
+            assertThat(NativeBlob.checkedCount(blob.address(), blob.bytes()))
+                    .isEqualTo(elements.size());
             assertThat(Listpack.count(blob.address())).isEqualTo(elements.size());
             assertThat(texts(blob))
                     .isEqualTo(elements.stream().map(e -> new String(e, ISO_8859_1)).toList());
@@ -168,8 +170,7 @@ class ListpackTest {
     void givenAnIntegerKeptAsAString_whenItIsSought_thenItIsFoundAllTheSame() {
         // None of our encoders writes this, but Redis reads it, so a file may contain it.
         try (NativeBlob blob = NativeBlob.of(HexFormat.of().parseHex("0a0000000100813702ff"))) {
-            assertThat(ListpackCheck.deep(blob.address(), blob.bytes()))
-                    .isEqualTo(new ListpackCheck.Sound(1));
+            assertThat(NativeBlob.checkedCount(blob.address(), blob.bytes())).isEqualTo(1);
             assertThat(find(blob.address(), new ListpackElement().ofInteger(7))).isEqualTo(6);
             assertThat(find(blob.address(), new ListpackElement().ofBytes(bytes("7"))))
                     .isEqualTo(6);
@@ -178,30 +179,28 @@ class ListpackTest {
 
     @ParameterizedTest
     @CsvSource({
-        "0700000000, TOO_SHORT, 5",
-        "080000000000ff, WRONG_SIZE, 0",
-        "07000000000000, NO_END_MARK, 6",
-        "09000000010001ffff, WRONG_BACK_LENGTH, 6",
-        "090000000100ff01ff, EARLY_END_MARK, 6",
-        "090000000100f501ff, UNKNOWN_ENCODING, 6",
-        "090000000100fe01ff, UNKNOWN_ENCODING, 6",
-        "0900000001008201ff, ELEMENT_PAST_END, 6",
-        "090000000100e101ff, ELEMENT_PAST_END, 6",
-        "080000000100e1ff, ELEMENT_PAST_END, 6",
-        "0d0000000100f0ffffffff01ff, ELEMENT_PAST_END, 6",
-        "0d0000000100f4010101010101ff, WRONG_SIZE, 0",
-        "0e0000000100f401010101010101ff, WRONG_SIZE, 0",
-        "0f0000000100f401010101010101ff, ELEMENT_PAST_END, 6",
-        "0900000001000102ff, WRONG_BACK_LENGTH, 6",
-        "0900000001000181ff, WRONG_BACK_LENGTH, 6",
-        "0900000002000101ff, WRONG_COUNT, 4",
+        "0700000000, wrong size",
+        "080000000000ff, wrong size",
+        "07000000000000, no end mark",
+        "09000000010001ffff, 'wrong back length, at 6'",
+        "090000000100ff01ff, '255 is no encoding, at 6'",
+        "090000000100f501ff, 'is no encoding, at 6'",
+        "090000000100fe01ff, 'is no encoding, at 6'",
+        "0900000001008201ff, 'past the end, at 6'",
+        "090000000100e101ff, 'past the end, at 6'",
+        "080000000100e1ff, 'past the end, at 6'",
+        "0d0000000100f0ffffffff01ff, 'past the end, at 6'",
+        "0d0000000100f4010101010101ff, wrong size",
+        "0e0000000100f401010101010101ff, wrong size",
+        "0f0000000100f401010101010101ff, 'past the end, at 6'",
+        "0900000001000102ff, 'wrong back length, at 6'",
+        "0900000001000181ff, 'wrong back length, at 6'",
+        "0900000002000101ff, '2 elements stated, 1 found'",
     })
-    void givenABrokenBlob_whenChecked_thenTheDefectIsNamed(
-            String hex, ListpackCheck.Defect defect, long offset) {
-        try (NativeBlob blob = NativeBlob.of(HexFormat.of().parseHex(hex))) {
-            assertThat(ListpackCheck.deep(blob.address(), blob.bytes()))
-                    .isEqualTo(new ListpackCheck.Broken(defect, offset));
-        }
+    void givenABrokenBlob_whenChecked_thenTheDefectIsNamed(String hex, String defect) {
+        assertThatThrownBy(() -> ListpackElements.checkedCount(HexFormat.of().parseHex(hex)))
+                .isInstanceOf(RdbFormatException.class)
+                .hasMessageContaining(defect);
     }
 
     @Test
@@ -217,11 +216,11 @@ class ListpackTest {
                             mutated[random.nextInt(mutated.length)] = (byte) random.nextInt(256);
                         }
                         try (NativeBlob blob = NativeBlob.of(mutated)) {
-                            if (ListpackCheck.deep(blob.address(), blob.bytes())
-                                    instanceof ListpackCheck.Sound(int count)) {
-                                assertThat(texts(blob)).hasSize(count);
-                                assertThat(textsBackwards(blob)).hasSize(count);
-                            }
+                            int count = (int) ListpackElements.checkedCount(mutated);
+                            assertThat(texts(blob)).hasSize(count);
+                            assertThat(textsBackwards(blob)).hasSize(count);
+                        } catch (RdbFormatException refused) {
+                            assertThat(refused).hasMessageContaining("listpack: ");
                         }
                     });
         }
@@ -238,8 +237,8 @@ class ListpackTest {
                     try (NativeBlob arguments = new NativeBlob(20_000)) {
                         for (int step = 0; step < 150; step++) {
                             operate(random, model, blob, element, arguments);
-                            assertThat(ListpackCheck.deep(blob.address(), blob.bytes()))
-                                    .isEqualTo(new ListpackCheck.Sound(model.size()));
+                            assertThat(NativeBlob.checkedCount(blob.address(), blob.bytes()))
+                                    .isEqualTo(model.size());
                         }
                         assertThat(texts(blob)).isEqualTo(model);
                         assertThat(textsBackwards(blob).reversed()).isEqualTo(model);
@@ -360,8 +359,7 @@ class ListpackTest {
             blob.resize(after);
 
             assertThat(Listpack.count(blob.address())).isEqualTo(65_527);
-            assertThat(ListpackCheck.deep(blob.address(), blob.bytes()))
-                    .isEqualTo(new ListpackCheck.Sound(65_527));
+            assertThat(NativeBlob.checkedCount(blob.address(), blob.bytes())).isEqualTo(65_527);
         }
     }
 

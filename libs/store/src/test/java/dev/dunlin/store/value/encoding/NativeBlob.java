@@ -4,6 +4,8 @@ package dev.dunlin.store.value.encoding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.rdb.ListpackElements;
+import dev.dunlin.testkit.Io;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
@@ -24,6 +26,13 @@ public final class NativeBlob implements AutoCloseable {
         var blob = new NativeBlob(content.length);
         blob.put(content);
         return blob;
+    }
+
+    /// {@return the number of elements of a listpack} It throws if a file with that listpack would be refused.
+    public static long checkedCount(long listpack, int bytes) {
+        byte[] copy = new byte[bytes];
+        Memory.copyOut(listpack, copy, 0, bytes);
+        return Io.get(() -> ListpackElements.checkedCount(copy));
     }
 
     public long address() {
