@@ -28,6 +28,7 @@ class ArchitectureTest {
                                     .and(not(resideInAPackage("dev.dunlin.base.secrets")))
                                     .and(not(resideInAPackage("dev.dunlin.base.file")))
                                     .and(not(resideInAPackage("dev.dunlin.base.build")))
+                                    .and(not(name("dev.dunlin.base.Digests")))
                                     .and(not(name("dev.dunlin.controlplane.access.Tokens")))
                                     .and(
                                             not(

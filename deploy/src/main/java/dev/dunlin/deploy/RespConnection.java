@@ -3,6 +3,7 @@ package dev.dunlin.deploy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.formats.resp.MalformedReplyException;
 import dev.dunlin.formats.resp.Reply;
 import dev.dunlin.formats.resp.RespClient;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,14 +67,7 @@ final class RespConnection implements AutoCloseable {
         if (!answer.toString().startsWith("#")) {
             throw failure(answer, "INFO", section);
         }
-        var fields = new HashMap<String, String>();
-        for (String line : answer.toString().lines().toList()) {
-            int colon = line.indexOf(':');
-            if (colon > 0) {
-                fields.put(line.substring(0, colon), line.substring(colon + 1));
-            }
-        }
-        return fields;
+        return Info.parse(answer.toString());
     }
 
     List<?> list(String... command) throws IOException {

@@ -3,6 +3,7 @@ package dev.dunlin.cli.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.base.Digests;
 import dev.dunlin.base.secrets.Passwords;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Connection;
@@ -19,10 +20,7 @@ import dev.dunlin.controlplane.v1.ItemKind;
 import dev.dunlin.controlplane.v1.SetUser;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -128,7 +126,9 @@ final class UserCommand implements Callable<Integer> {
                     "clusterctl user set NAME RULES --new-password-file FILE");
         }
         var user = SetUser.newBuilder().setName(arguments.getFirst()).addAllRules(rules);
-        passwords().forEach(password -> user.addRules("#" + sha256(password)));
+        passwords()
+                .forEach(password ->
+                        user.addRules("#" + Digests.sha256Hex(password.getBytes(UTF_8))));
         return user.build();
     }
 
@@ -152,16 +152,6 @@ final class UserCommand implements Callable<Integer> {
                             .all();
         } catch (IOException e) {
             throw CliException.usage(String.valueOf(e.getMessage()), "clusterctl user --help");
-        }
-    }
-
-    private static String sha256(String password) {
-        try {
-            return HexFormat.of()
-                    .formatHex(
-                            MessageDigest.getInstance("SHA-256").digest(password.getBytes(UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 

@@ -4,7 +4,7 @@ package dev.dunlin.cli.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.backup.store.Digests;
+import dev.dunlin.base.Digests;
 import dev.dunlin.cli.Cli;
 import dev.dunlin.controlplane.v1.ChangeConfigurationRequest;
 import dev.dunlin.controlplane.v1.ChangeResponse;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.backup.run.Progress;
-import dev.dunlin.backup.store.Digests;
+import dev.dunlin.base.Digests;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;

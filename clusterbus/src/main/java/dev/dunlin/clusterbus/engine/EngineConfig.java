@@ -138,36 +138,23 @@ public record EngineConfig(
     }
 
     public EngineConfig withNodeTimeoutMs(long newNodeTimeoutMs) {
-        return new EngineConfig(
-                announced,
-                humanNodename,
-                location,
-                endpoints,
-                newNodeTimeoutMs,
-                0,
-                fastFailover,
-                voterSet,
-                replicaValidityFactor,
-                replicaPingPeriodSeconds,
-                migrationBarrier,
-                allowReplicaMigration,
-                requireFullCoverage,
-                replicaNoFailover,
-                0,
-                blacklistTtlSeconds,
-                manualFailoverTimeoutMs,
-                writableDelayMs);
+        return with(announced, location, newNodeTimeoutMs, 0);
     }
 
     /// {@return the same settings for a node with another address or location}
     public EngineConfig at(NodeAddress newAnnounced, Location newLocation) {
+        return with(newAnnounced, newLocation, nodeTimeoutMs, leaseMs);
+    }
+
+    private EngineConfig with(
+            NodeAddress address, Location place, long timeoutMs, long newLeaseMs) {
         return new EngineConfig(
-                newAnnounced,
+                address,
                 humanNodename,
-                newLocation,
+                place,
                 endpoints,
-                nodeTimeoutMs,
-                leaseMs,
+                timeoutMs,
+                newLeaseMs,
                 fastFailover,
                 voterSet,
                 replicaValidityFactor,

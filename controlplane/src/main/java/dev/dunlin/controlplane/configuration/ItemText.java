@@ -4,7 +4,7 @@ package dev.dunlin.controlplane.configuration;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.base.Sha256;
+import dev.dunlin.base.Digests;
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.config.StoredConfiguration;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class ItemText {
             case LIBRARY ->
                     value.length()
                             + " bytes, sha256 "
-                            + Sha256.shortHex(value.getBytes(ISO_8859_1));
+                            + Digests.shortHex(value.getBytes(ISO_8859_1));
         };
     }
 

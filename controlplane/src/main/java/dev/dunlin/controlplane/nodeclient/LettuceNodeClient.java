@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.ClusterNodesParser;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.LastView;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotRange;
@@ -36,7 +37,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -106,7 +106,7 @@ public final class LettuceNodeClient implements NodeClient {
 
     @Override
     public Map<String, String> clusterInfo(HostPort node) throws NodeException {
-        return lines(text(node, cluster("INFO")));
+        return Info.parse(text(node, cluster("INFO")));
     }
 
     @Override
@@ -126,7 +126,7 @@ public final class LettuceNodeClient implements NodeClient {
 
     private Map<String, String> info(HostPort node, CommandArgs<byte[], byte[]> sections)
             throws NodeException {
-        return lines(
+        return Info.parse(
                 new String(
                         orEmpty(
                                 connections.ask(
@@ -545,16 +545,5 @@ public final class LettuceNodeClient implements NodeClient {
 
     private static byte[] orEmpty(byte @Nullable [] bytes) {
         return bytes == null ? new byte[0] : bytes;
-    }
-
-    private static Map<String, String> lines(String text) {
-        var fields = new HashMap<String, String>();
-        for (String line : text.split("\r?\n", -1)) {
-            int colon = line.indexOf(':');
-            if (colon > 0 && !line.startsWith("#")) {
-                fields.put(line.substring(0, colon), line.substring(colon + 1));
-            }
-        }
-        return fields;
     }
 }

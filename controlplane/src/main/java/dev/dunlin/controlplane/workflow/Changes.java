@@ -635,9 +635,9 @@ public final class Changes {
                 }
             }
         }
-        return plan.withKeys(keys)
-                .withLoad(
-                        plan.metric(),
-                        plan.metric() == null ? Math.round(bytes) : plan.bytesToMove());
+        return plan.withLoad(
+                plan.metric(),
+                keys,
+                plan.metric() == null ? Math.round(bytes) : plan.bytesToMove());
     }
 }

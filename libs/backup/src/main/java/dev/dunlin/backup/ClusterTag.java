@@ -5,11 +5,10 @@ import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Info;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /// The identity of the cluster that a backup is from or goes to, if it has one (ADR 70).
 ///
@@ -53,15 +52,7 @@ public record ClusterTag(String id, String name) {
         if (reply instanceof Link.Refusal) {
             return NONE;
         }
-        Map<String, String> fields =
-                reply.toString()
-                        .lines()
-                        .map(line -> line.split(":", 2))
-                        .filter(pair -> pair.length == 2)
-                        .collect(
-                                Collectors.toMap(
-                                        pair -> pair[0], pair -> pair[1], (first, _) -> first));
-        return ClusterIdentity.of(fields)
+        return ClusterIdentity.of(Info.parse(reply.toString()))
                 .map(found -> new ClusterTag(found.id(), found.name()))
                 .orElse(NONE);
     }

@@ -3,8 +3,8 @@ package dev.dunlin.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.backup.store.Digests;
 import dev.dunlin.backup.store.Store;
+import dev.dunlin.base.Digests;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HexFormat;

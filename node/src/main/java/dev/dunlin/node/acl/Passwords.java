@@ -3,10 +3,8 @@ package dev.dunlin.node.acl;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.base.Invariant;
+import dev.dunlin.base.Digests;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -70,13 +68,6 @@ final class Passwords {
     }
 
     private static String hash(String password) {
-        try {
-            return HexFormat.of()
-                    .formatHex(
-                            MessageDigest.getInstance("SHA-256")
-                                    .digest(password.getBytes(ISO_8859_1)));
-        } catch (NoSuchAlgorithmException e) {
-            throw Invariant.broken("every JDK has SHA-256", e);
-        }
+        return Digests.sha256Hex(password.getBytes(ISO_8859_1));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
+import dev.dunlin.formats.codec.IntegerText;
 import java.util.List;
 
 /// Decides when a node that imports slots from a Redis acknowledges the stream, and until when it may take the slots (ADR 41).
@@ -30,13 +31,9 @@ final class RedisImportRules {
     /// A line with the length lies between a name and its value.
     private static long value(List<String> config, String name, long fallback) {
         int at = config.indexOf(name);
-        try {
-            return at < 0 || at + 2 >= config.size()
-                    ? fallback
-                    : Long.parseLong(config.get(at + 2));
-        } catch (NumberFormatException unknownForm) {
-            return fallback;
-        }
+        return at < 0 || at + 2 >= config.size()
+                ? fallback
+                : IntegerText.parseOr(config.get(at + 2), fallback);
     }
 
     /// {@return whether to acknowledge `offset` now} If more than the limit has followed the last acknowledgement, it began no pause.

@@ -2,6 +2,7 @@
 package dev.dunlin.node.migration;
 
 import dev.dunlin.base.secrets.NodeLogin;
+import dev.dunlin.formats.codec.IntegerText;
 import dev.dunlin.node.cluster.PeerCall;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.resp.ReplyLines;
@@ -138,11 +139,7 @@ final class TargetLink extends SimpleChannelInboundHandler<ByteBuf> implements M
 
     /// {@return the number in a reply, or 0}
     static long number(String line) {
-        try {
-            return line.startsWith(":") ? Long.parseLong(line, 1, line.length(), 10) : 0;
-        } catch (NumberFormatException notANumber) {
-            return 0;
-        }
+        return line.startsWith(":") ? IntegerText.parseOr(line.substring(1), 0) : 0;
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.config.Version;
+import dev.dunlin.node.loop.Failures;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.persistence.aof.BaseText;
 import dev.dunlin.node.persistence.aof.NewBase;
@@ -173,11 +174,7 @@ public final class AofBases {
     /// Deletes the file of a result that is not needed any more.
     void discard(@Nullable Result result) {
         if (result instanceof Result.Made(NewBase base)) {
-            try {
-                background.execute(() -> delete(base.file()));
-            } catch (RejectedExecutionException stopping) {
-                LOG.debug("the node is stopping", stopping);
-            }
+            Failures.offer(background, () -> delete(base.file()));
         }
     }
 

@@ -5,6 +5,7 @@ import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.durability.DiskProgress;
+import dev.dunlin.node.loop.Failures;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.persistence.aof.AofFiles;
@@ -21,7 +22,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -195,11 +195,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
     }
 
     private void inBackground(Runnable task) {
-        try {
-            background.execute(task);
-        } catch (RejectedExecutionException stopping) {
-            LOG.debug("the node is stopping", stopping);
-        }
+        Failures.offer(background, task);
     }
 
     private AofLog begin(AofLog.Opened opened) {

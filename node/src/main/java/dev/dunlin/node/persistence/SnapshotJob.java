@@ -16,8 +16,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Writes a snapshot to a file while the node continues to serve: for BGSAVE, and for the base of an append-only file.
 ///
@@ -38,8 +36,6 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread: owned by the node's loop; `onEnd` is called there.
 public final class SnapshotJob {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotJob.class);
-
     private static final int QUEUE_SLICES = 64;
 
     /// How long a turn may take when nothing else needs the loop ([#hurry]).
@@ -294,10 +290,6 @@ public final class SnapshotJob {
     }
 
     private void post(Runnable task) {
-        try {
-            loop.execute(Failures.reported(task));
-        } catch (RejectedExecutionException ended) {
-            LOG.debug("loop has ended", ended);
-        }
+        Failures.offer(loop, Failures.reported(task));
     }
 }

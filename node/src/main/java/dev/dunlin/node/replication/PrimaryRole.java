@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.formats.codec.IntegerText;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -147,13 +148,13 @@ public final class PrimaryRole {
         if (feed == null || arguments.size() < 2) {
             return;
         }
-        long offset = parseOffset(arguments.get(1));
+        long offset = IntegerText.parseOr(arguments.get(1), -1);
         if (offset < 0) {
             return;
         }
         feed.onAck(offset);
         if (arguments.size() >= 4 && arguments.get(2).equalsIgnoreCase("fack")) {
-            feed.progress().onFsynced(parseOffset(arguments.get(3)));
+            feed.progress().onFsynced(IntegerText.parseOr(arguments.get(3), -1));
         }
         int at = arguments.size() - 4;
         ReplicaIdentity identity =
@@ -165,18 +166,12 @@ public final class PrimaryRole {
             host.inSync()
                     .acknowledged(
                             identity,
-                            Math.min(parseOffset(arguments.getLast()), state.log().offset()));
+                            Math.min(
+                                    IntegerText.parseOr(arguments.getLast(), -1),
+                                    state.log().offset()));
         }
         waits.check(acks(), host.steadyMs());
         replication.checkFailover();
-    }
-
-    private static long parseOffset(String text) {
-        try {
-            return Long.parseLong(text);
-        } catch (NumberFormatException notAnOffset) {
-            return -1;
-        }
     }
 
     /// PSYNC id offset [FAILOVER]. On success the feed writes the reply, so all replies before it must have been sent.

@@ -4,6 +4,7 @@ package dev.dunlin.node.replication;
 import dev.dunlin.base.Invariant;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.secrets.NodeLogin;
+import dev.dunlin.formats.codec.IntegerText;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -353,20 +354,12 @@ public final class PsyncHandshake {
     private static Action fullSync(String[] words) {
         Optional<ReplicationId> id =
                 words.length > 1 ? ReplicationId.parse(words[1]) : Optional.empty();
-        long offset = words.length > 2 ? parseOffset(words[2]) : -1;
-        long shared = words.length > 3 ? parseOffset(words[3]) : -1;
+        long offset = words.length > 2 ? IntegerText.parseOr(words[2], -1) : -1;
+        long shared = words.length > 3 ? IntegerText.parseOr(words[3], -1) : -1;
         return offset < 0
                 ? new Action.FullSync(Optional.empty(), -1, OptionalLong.empty())
                 : new Action.FullSync(
                         id, offset, shared < 0 ? OptionalLong.empty() : OptionalLong.of(shared));
-    }
-
-    private static long parseOffset(String text) {
-        try {
-            return Long.parseLong(text);
-        } catch (NumberFormatException notANumber) {
-            return -1;
-        }
     }
 
     private List<Action> giveUp(Failure failure, String detail) {

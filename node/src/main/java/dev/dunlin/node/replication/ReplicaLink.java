@@ -167,11 +167,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
             host.background()
                     .execute(() -> {
                         Runnable next = resolved(channels, primaryHost, primaryPort);
-                        try {
-                            loop.execute(Failures.reported(next));
-                        } catch (RejectedExecutionException ended) {
-                            LOG.debug("loop has ended", ended);
-                        }
+                        Failures.offer(loop, Failures.reported(next));
                     });
         } catch (RejectedExecutionException stopping) {
             close("node is stopping: " + stopping.getMessage(), false);

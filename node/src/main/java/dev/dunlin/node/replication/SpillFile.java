@@ -72,7 +72,7 @@ final class SpillFile implements AutoCloseable {
             } finally {
                 slices.forEach(ByteBuf::release);
             }
-            post(result, () -> {});
+            Failures.post(loop, result, () -> {});
         });
     }
 
@@ -81,9 +81,9 @@ final class SpillFile implements AutoCloseable {
         use(() -> {
             try {
                 ByteBuf read = readIn(offset - startOffset, bytes);
-                post(() -> onRead.accept(read), read::release);
+                Failures.post(loop, () -> onRead.accept(read), read::release);
             } catch (IOException | OutOfMemoryError e) {
-                post(() -> onError.accept(e.toString()), () -> {});
+                Failures.post(loop, () -> onError.accept(e.toString()), () -> {});
             }
         });
     }
@@ -116,15 +116,6 @@ final class SpillFile implements AutoCloseable {
     }
 
     // ---- In the background ----
-
-    private void post(Runnable result, Runnable drop) {
-        try {
-            loop.execute(Failures.reported(result));
-        } catch (RejectedExecutionException ended) {
-            LOG.debug("loop has ended", ended);
-            drop.run();
-        }
-    }
 
     private FileChannel open() throws IOException {
         FileChannel opened = file;

@@ -114,7 +114,7 @@ final class SpoolFile implements AutoCloseable {
         full |= pendingBytes > PENDING_BYTES_HIGH;
         enqueue(() -> {
             IOException error = writeOut(bytes);
-            post(() -> written(length, error), () -> {});
+            Failures.post(loop, () -> written(length, error), () -> {});
         });
     }
 
@@ -122,7 +122,7 @@ final class SpoolFile implements AutoCloseable {
     void finish(Consumer<Optional<IOException>> onFinished) {
         enqueue(() -> {
             IOException error = sync();
-            post(() -> finished(error, onFinished), () -> {});
+            Failures.post(loop, () -> finished(error, onFinished), () -> {});
         });
     }
 
@@ -140,7 +140,8 @@ final class SpoolFile implements AutoCloseable {
         enqueue(() -> {
             ByteBuf into = Unpooled.directBuffer(length, length);
             IOException error = readIn(into, position, length);
-            post(
+            Failures.post(
+                    loop,
                     () -> {
                         if (closed) {
                             into.release();
@@ -205,16 +206,6 @@ final class SpoolFile implements AutoCloseable {
                 }
             }
             task.run();
-        }
-    }
-
-    /// Passes a result to the loop, or drops it when the loop has ended.
-    private void post(Runnable result, Runnable drop) {
-        try {
-            loop.execute(Failures.reported(result));
-        } catch (RejectedExecutionException ended) {
-            LOG.debug("loop has ended", ended);
-            drop.run();
         }
     }
 

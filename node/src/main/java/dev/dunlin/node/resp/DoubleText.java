@@ -4,6 +4,7 @@ package dev.dunlin.node.resp;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.formats.number.Decimal;
+import dev.dunlin.formats.number.ScoreText;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -76,15 +77,15 @@ public final class DoubleText {
         long whole = (long) size;
         double fraction = size - whole;
         if (fraction == 0) {
-            return writeDigits(whole, digits(whole), target, at);
+            return ScoreText.putDigits(whole, digits(whole), target, at);
         }
         // Leading zeros do not count among the seventeen digits.
         int places = whole > 0 ? DIGITS - digits(whole) : DIGITS + leadingZeros(size);
         long scaled = scaled(fraction, places);
         if (places < 19 && scaled == pow10(places)) {
-            return writeDigits(whole + 1, digits(whole + 1), target, at);
+            return ScoreText.putDigits(whole + 1, digits(whole + 1), target, at);
         }
-        at = writeDigits(whole, digits(whole), target, at);
+        at = ScoreText.putDigits(whole, digits(whole), target, at);
         if (scaled == 0) {
             return at;
         }
@@ -93,7 +94,7 @@ public final class DoubleText {
             places--;
         }
         target[at++] = '.';
-        return writeDigits(scaled, places, target, at);
+        return ScoreText.putDigits(scaled, places, target, at);
     }
 
     private static int leadingZeros(double size) {
@@ -156,15 +157,6 @@ public final class DoubleText {
         }
         byte[] bytes = text.getBytes(ISO_8859_1);
         return put(bytes, 0, target);
-    }
-
-    private static int writeDigits(long number, int digits, byte[] target, int from) {
-        long rest = number;
-        for (int at = from + digits - 1; at >= from; at--) {
-            target[at] = (byte) ('0' + rest % 10);
-            rest /= 10;
-        }
-        return from + digits;
     }
 
     private static int digits(long number) {

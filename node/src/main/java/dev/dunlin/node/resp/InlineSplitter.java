@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.resp;
 
+import dev.dunlin.formats.codec.ConfigWords;
 import dev.dunlin.formats.memory.Memory;
 
 /// Splits an inline command into arguments, with the quoting rules of redis-cli.
@@ -47,7 +48,11 @@ final class InlineSplitter {
                                     Memory.putByte(write++, (byte) hex);
                                     at += 4;
                                 } else {
-                                    Memory.putByte(write++, escape(Memory.getByte(at + 1)));
+                                    Memory.putByte(
+                                            write++,
+                                            (byte)
+                                                    ConfigWords.escaped(
+                                                            (char) Memory.getByte(at + 1)));
                                     at += 2;
                                 }
                                 continue;
@@ -90,17 +95,6 @@ final class InlineSplitter {
         int high = Character.digit(Memory.getByte(at + 2), 16);
         int low = Character.digit(Memory.getByte(at + 3), 16);
         return high < 0 || low < 0 ? -1 : high << 4 | low;
-    }
-
-    private static byte escape(byte c) {
-        return switch (c) {
-            case 'n' -> '\n';
-            case 'r' -> '\r';
-            case 't' -> '\t';
-            case 'b' -> '\b';
-            case 'a' -> 7;
-            default -> c;
-        };
     }
 
     private static boolean isSpace(byte c) {

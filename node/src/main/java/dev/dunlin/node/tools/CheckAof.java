@@ -9,6 +9,7 @@ import dev.dunlin.formats.aof.AofVerifier;
 import dev.dunlin.formats.aof.CommandBlock;
 import dev.dunlin.formats.aof.ManifestException;
 import dev.dunlin.formats.aof.ManifestText;
+import dev.dunlin.formats.codec.IntegerText;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbReader;
@@ -99,7 +100,7 @@ public final class CheckAof {
             fix = true;
             file = words.get(1);
         } else if (words.size() == 3 && words.getFirst().equals("--truncate-to-timestamp")) {
-            until = seconds(words.get(1));
+            until = IntegerText.parseOr(words.get(1), 0);
             if (until <= 0) {
                 out.println("Invalid timestamp, aborting...");
                 return 1;
@@ -120,14 +121,6 @@ public final class CheckAof {
             out.println(file + ": " + e.getMessage() + ", aborting...");
         }
         return 1;
-    }
-
-    private static long seconds(String word) {
-        try {
-            return Long.parseLong(word);
-        } catch (NumberFormatException none) {
-            return 0;
-        }
     }
 
     private void check(Path file) throws IOException, GivenUp, ManifestException {
@@ -313,7 +306,7 @@ public final class CheckAof {
         if (untilSeconds == 0 || !annotation.startsWith("#TS:")) {
             return false;
         }
-        long written = seconds(annotation.substring("#TS:".length()).strip());
+        long written = IntegerText.parseOr(annotation.substring("#TS:".length()).strip(), 0);
         if (written == 0) {
             throw new IOException("Invalid timestamp annotation");
         }

@@ -3,7 +3,7 @@ package dev.dunlin.controlplane.workflow.journal;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.base.Sha256;
+import dev.dunlin.base.Digests;
 import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.controlplane.workflow.plan.PlanCache;
@@ -39,13 +39,13 @@ public final class ConfigurationFiles {
     }
 
     public static String digest(StoredConfiguration configuration) {
-        return Sha256.shortHex(configuration.text().getBytes(ISO_8859_1));
+        return Digests.shortHex(configuration.text().getBytes(ISO_8859_1));
     }
 
     public synchronized StoredConfiguration read(String digest) throws IOException {
         Path file = directory.resolve(digest + SUFFIX);
         byte[] bytes = Files.readAllBytes(file);
-        if (!Sha256.shortHex(bytes).equals(digest)) {
+        if (!Digests.shortHex(bytes).equals(digest)) {
             throw new IOException(file + " is damaged");
         }
         return StoredConfiguration.parse(new String(bytes, ISO_8859_1));

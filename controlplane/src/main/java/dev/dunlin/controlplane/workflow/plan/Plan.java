@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
-import dev.dunlin.base.Sha256;
+import dev.dunlin.base.Digests;
 import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.NodeId;
@@ -111,7 +111,7 @@ public record Plan(
             long keysToMove) {
         String text =
                 kind + "\n" + fingerprint + "\n" + JournalCodec.write(steps.toArray(Step[]::new));
-        String hash = Sha256.shortHex(text.getBytes(StandardCharsets.UTF_8));
+        String hash = Digests.shortHex(text.getBytes(StandardCharsets.UTF_8));
         return new Plan(
                 kind,
                 fingerprint,
@@ -129,7 +129,7 @@ public record Plan(
     /// {@return the same plan with other steps, and so with another hash}
     public Plan withSteps(List<Step> changed) {
         return of(kind, fingerprint, changed, shards, warnings, keysToMove)
-                .withLoad(metric, bytesToMove)
+                .withLoad(metric, keysToMove, bytesToMove)
                 .withCopies(copies)
                 .madeFor(cluster);
     }
@@ -164,7 +164,7 @@ public record Plan(
                 cluster);
     }
 
-    public Plan withKeys(long keys) {
+    public Plan withLoad(@Nullable Metric balanced, long keys, long bytes) {
         return new Plan(
                 kind,
                 fingerprint,
@@ -172,21 +172,6 @@ public record Plan(
                 shards,
                 warnings,
                 keys,
-                hash,
-                bytesToMove,
-                metric,
-                copies,
-                cluster);
-    }
-
-    public Plan withLoad(@Nullable Metric balanced, long bytes) {
-        return new Plan(
-                kind,
-                fingerprint,
-                steps,
-                shards,
-                warnings,
-                keysToMove,
                 hash,
                 bytes,
                 balanced,

@@ -198,6 +198,6 @@ public final class RebalanceLoad {
         result.moves().forEach(move -> move.slots().forEach(slot -> moved[0] += bytes[slot]));
         return RebalanceSlots.plan(snapshot.topology(), result.moves(), table)
                 .withWarnings(warnings)
-                .withLoad(metric, moved[0]);
+                .withLoad(metric, 0, moved[0]);
     }
 }

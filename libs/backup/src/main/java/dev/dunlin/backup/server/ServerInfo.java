@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.server;
 
-import java.util.HashMap;
+import dev.dunlin.base.cluster.Info;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -12,12 +12,7 @@ public record ServerInfo(Map<String, String> fields) {
     private static final Pattern KEYS = Pattern.compile("keys=(\\d{1,18}),");
 
     static ServerInfo parse(String text) {
-        Map<String, String> fields = new HashMap<>();
-        text.lines()
-                .map(line -> line.split(":", 2))
-                .filter(pair -> pair.length == 2)
-                .forEach(pair -> fields.put(pair[0], pair[1]));
-        return new ServerInfo(fields);
+        return new ServerInfo(Info.parse(text));
     }
 
     /// {@return a field, empty when it is missing}

@@ -8,6 +8,7 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.ClusterNodesParser;
 import dev.dunlin.base.cluster.CopyAge;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.cluster.LastView;
 import dev.dunlin.base.cluster.SetAsideCopy;
@@ -15,7 +16,6 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -30,11 +30,7 @@ record NodeAnswer(HostPort address, ServerInfo info, boolean lost, List<ClusterN
         if (!(link.attempt("CLUSTER", "INFO") instanceof String text)) {
             return new NodeAnswer(link.address(), info, false, List.of());
         }
-        Map<String, String> fields = new HashMap<>();
-        text.lines()
-                .map(line -> line.split(":", 2))
-                .filter(pair -> pair.length == 2)
-                .forEach(pair -> fields.put(pair[0], pair[1]));
+        Map<String, String> fields = Info.parse(text);
         String lastView = LastView.clusterNodes(fields);
         return new NodeAnswer(
                 link.address(),

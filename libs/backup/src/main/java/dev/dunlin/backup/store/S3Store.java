@@ -4,6 +4,7 @@ package dev.dunlin.backup.store;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.ScratchFile;
+import dev.dunlin.base.Digests;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,6 +2,7 @@
 package dev.dunlin.backup.store;
 
 import dev.dunlin.backup.run.ScratchFile;
+import dev.dunlin.base.Digests;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.security.MessageDigest;

@@ -3,6 +3,7 @@ package dev.dunlin.backup.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.base.Digests;
 import java.io.ByteArrayOutputStream;
 import java.net.URLDecoder;
 import java.util.Arrays;

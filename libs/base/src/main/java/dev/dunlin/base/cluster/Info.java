@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.cluster;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
-/// Reads numbers from the fields of `INFO`.
+/// Reads the fields of `INFO`.
 public final class Info {
     private static final Pattern DATABASE = Pattern.compile("db\\d{1,9}");
     private static final Pattern NUMBER = Pattern.compile("-?\\d{1,18}");
@@ -21,6 +22,18 @@ public final class Info {
         return number(info, "warming_up", 0) == 1
                 && uptimeSeconds >= 0
                 && uptimeSeconds < WARM_UP_SECONDS_MAX;
+    }
+
+    /// {@return the fields in a reply to `INFO` or `CLUSTER INFO`}
+    public static Map<String, String> parse(String text) {
+        var fields = new HashMap<String, String>();
+        for (String line : text.lines().toList()) {
+            int colon = line.indexOf(':');
+            if (colon > 0 && !line.startsWith("#")) {
+                fields.put(line.substring(0, colon), line.substring(colon + 1));
+            }
+        }
+        return fields;
     }
 
     /// {@return the whole number in a field, or `otherwise`}

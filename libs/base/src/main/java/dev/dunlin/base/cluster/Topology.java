@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.cluster;
 
-import dev.dunlin.base.Sha256;
+import dev.dunlin.base.Digests;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -144,6 +144,6 @@ public record Topology(List<ClusterNode> nodes) {
                     .append(node.slots())
                     .append('\n');
         }
-        return Sha256.shortHex(text.toString().getBytes(StandardCharsets.UTF_8));
+        return Digests.shortHex(text.toString().getBytes(StandardCharsets.UTF_8));
     }
 }

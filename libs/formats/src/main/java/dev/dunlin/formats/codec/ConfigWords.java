@@ -111,7 +111,8 @@ public final class ConfigWords {
                 && Character.digit(line.charAt(at + 3), 16) >= 0;
     }
 
-    private static char escaped(char c) {
+    /// {@return what a character stands for after a backslash}
+    public static char escaped(char c) {
         return switch (c) {
             case 'n' -> '\n';
             case 'r' -> '\r';

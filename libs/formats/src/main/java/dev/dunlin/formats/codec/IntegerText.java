@@ -51,6 +51,15 @@ public final class IntegerText {
         return -sum(text, index, bytes);
     }
 
+    /// {@return the number in a text of any spelling that Java accepts, or `otherwise`}
+    public static long parseOr(String text, long otherwise) {
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException _) {
+            return otherwise;
+        }
+    }
+
     /// Sums downwards, because there is one more negative number than there are positive ones.
     private static long sum(byte[] text, int first, int digits) {
         long sum = 0;

@@ -164,7 +164,8 @@ public final class ScoreText {
         return putDigits(digits % power, places, target, at);
     }
 
-    private static int putDigits(long number, int count, byte[] target, int from) {
+    /// Writes the last `count` digits of a number. {@return the index after them}
+    public static int putDigits(long number, int count, byte[] target, int from) {
         long rest = number;
         for (int at = from + count - 1; at >= from; at--) {
             target[at] = (byte) ('0' + rest % 10);

@@ -175,12 +175,8 @@ public final class HashExpiryCommands {
         HashValue hash = Hashes.read(ctx, args, 1);
         FieldArgs fields = FieldArgs.afterKey(args);
         reply.array(fields.count());
-        if (hash == null) {
-            replyAll(NO_FIELD, fields, reply);
-            return;
-        }
         for (int i = fields.first(); i < fields.end(); i++) {
-            if (!hash.find(args.address(i), args.bytes(i))) {
+            if (hash == null || !hash.find(args.address(i), args.bytes(i))) {
                 reply.integer(NO_FIELD);
             } else if (hash.timeMs() == HashValue.NO_TIME) {
                 reply.integer(NO_EXPIRY);

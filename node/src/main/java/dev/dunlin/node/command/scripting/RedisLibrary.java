@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.scripting;
 
+import dev.dunlin.base.Digests;
 import dev.dunlin.lua.Arguments;
 import dev.dunlin.lua.Builtin;
 import dev.dunlin.lua.LuaBuffer;
@@ -15,7 +16,6 @@ import dev.dunlin.lua.library.Libraries;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.resp.RespError;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +26,7 @@ import org.slf4j.LoggerFactory;
 /// another.
 final class RedisLibrary {
     /// Each EVAL needs one, and looking up the algorithm is slow.
-    private static final ThreadLocal<MessageDigest> SHA1 =
-            ThreadLocal.withInitial(RedisLibrary::newSha1);
+    private static final ThreadLocal<MessageDigest> SHA1 = ThreadLocal.withInitial(Digests::sha1);
 
     private static final Logger LOG = LoggerFactory.getLogger("script");
     static final LuaString ERR = LuaString.of("err");
@@ -202,14 +201,6 @@ final class RedisLibrary {
     /// {@return the SHA-1 in hexadecimal}
     static String sha1(byte[] bytes) {
         return HexFormat.of().formatHex(SHA1.get().digest(bytes));
-    }
-
-    private static MessageDigest newSha1() {
-        try {
-            return MessageDigest.getInstance("SHA-1");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-1", e);
-        }
     }
 
     private static Object log(LuaState state, Arguments arguments) {

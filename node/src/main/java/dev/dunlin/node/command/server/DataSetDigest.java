@@ -3,6 +3,7 @@ package dev.dunlin.node.command.server;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.dunlin.base.Digests;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.type.Digest;
 import dev.dunlin.node.type.TypeMethods;
@@ -10,7 +11,6 @@ import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.value.Values;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /// DEBUG DIGEST: a fingerprint of the data that does not depend on how it is stored, so that two servers can be compared.
 ///
@@ -20,16 +20,11 @@ public final class DataSetDigest {
 
     private final Keyspace keyspace;
     private final Values values;
-    private final MessageDigest sha1;
+    private final MessageDigest sha1 = Digests.sha1();
 
     public DataSetDigest(Keyspace keyspace, Values values) {
         this.keyspace = keyspace;
         this.values = values;
-        try {
-            this.sha1 = MessageDigest.getInstance("SHA-1");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-1", e);
-        }
     }
 
     /// {@return the fingerprint of all keys of all databases, in hexadecimal}

@@ -2,6 +2,7 @@
 package dev.dunlin.node.persistence.snapshot;
 
 import dev.dunlin.base.feed.FeedMarks;
+import dev.dunlin.formats.codec.IntegerText;
 import dev.dunlin.formats.rdb.LoadBatch;
 import dev.dunlin.formats.rdb.LoadStep;
 import dev.dunlin.formats.rdb.RdbRecord;
@@ -195,11 +196,11 @@ public final class KeyspaceLoader {
     private void note(String name, String value) {
         switch (name) {
             case "repl-stream-db" -> {
-                long number = number(value);
+                long number = IntegerText.parseOr(value, -1);
                 streamDatabase = number > 0 && number < keyspace.databases() ? (int) number : 0;
             }
             case "repl-id" -> historyId = ReplicationId.parse(value).orElse(null);
-            case "repl-offset" -> historyOffset = number(value);
+            case "repl-offset" -> historyOffset = IntegerText.parseOr(value, -1);
             case MigratingSlots.NAME -> keyspace.moving().read(value);
             case ActiveTimes.NAME -> {
                 if (lastStream != null) {
@@ -210,17 +211,8 @@ public final class KeyspaceLoader {
             case FeedMarks.STATE, FeedMarks.POSITION -> keyspace.feed().read(name, value);
             case MigratingSlots.REDIS_TASK -> keyspace.moving().readRedisTask(value, _ -> true);
             case "valkey-ver" -> ofValkey = true;
-            case "used-mem" -> usedMemoryThen = Math.max(0, number(value));
+            case "used-mem" -> usedMemoryThen = Math.max(0, IntegerText.parseOr(value, -1));
             default -> {}
-        }
-    }
-
-    /// {@return the number, or -1}
-    private static long number(String value) {
-        try {
-            return Long.parseLong(value);
-        } catch (NumberFormatException notANumber) {
-            return -1;
         }
     }
 
