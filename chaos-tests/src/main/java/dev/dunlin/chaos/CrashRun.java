@@ -19,24 +19,18 @@ import dev.dunlin.chaos.run.Runner;
 import dev.dunlin.chaos.run.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The command line of the crash matrix.
 @Command(
         name = "crash",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
-        usageHelpAutoWidth = true,
         description = {
             "Kills one node at random instants under load, starts it again, and checks what it promised to keep.",
             "",
@@ -45,17 +39,14 @@ import picocli.CommandLine.Option;
                     + " the acknowledged is lost, and its age is judged by the setting.",
             ""
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  chaos crash --server redis --runs 5               a look at the control group",
             "  chaos crash --side-by-side --runs 200             the whole matrix, an hour or two",
             "  chaos crash --setting everysec --crash power      how much a power cut costs",
             "  chaos crash --setting rewrite --filler 1000000    crashes in the midst of long rewrites"
         })
-final class CrashRun implements Callable<Integer> {
+final class CrashRun extends ExperimentRun {
     private static final int RUNS_MAX = 100_000;
-
-    @Mixin private final ServerOptions options = new ServerOptions();
 
     @Option(
             names = "--setting",
@@ -119,13 +110,6 @@ final class CrashRun implements Callable<Integer> {
             description = "Seed of everything random in the harness. Default: a new one.")
     private long seed = new SplittableRandom().nextLong() >>> 16;
 
-    @Option(
-            names = "--out",
-            paramLabel = "DIR",
-            description =
-                    "Folder for index.html, summary.json, and histories and files of bad runs. Default: target/crash.")
-    private Path out = Path.of("target/crash");
-
     @Override
     public Integer call() throws IOException {
         List<Setting> wantedSettings =
@@ -143,16 +127,13 @@ final class CrashRun implements Callable<Integer> {
         options.requireBetween("--filler", filler, 0, 20_000_000);
         options.requireBetween("--runs-per-folder", runsPerFolder, 1, 10_000);
         var report =
-                new Report(
-                        options.out(),
-                        out,
+                newReport(
                         seed,
-                        List.of(
-                                Measure.OPERATIONS,
-                                Measure.LOST_WRITES,
-                                Measure.OLDEST_LOST_MS,
-                                Measure.READY_MS,
-                                Measure.IN_SNAPSHOT));
+                        Measure.OPERATIONS,
+                        Measure.LOST_WRITES,
+                        Measure.OLDEST_LOST_MS,
+                        Measure.READY_MS,
+                        Measure.IN_SNAPSHOT);
         report.start(servers, "process", ClusterSettings.standalone(directives));
         List<String> notRun = new ArrayList<>();
         for (Setting setting : wantedSettings) {

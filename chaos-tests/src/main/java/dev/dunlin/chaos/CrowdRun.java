@@ -3,7 +3,6 @@ package dev.dunlin.chaos;
 
 import dev.dunlin.chaos.cluster.ServerUnderTest;
 import dev.dunlin.chaos.crowd.Crowd;
-import dev.dunlin.chaos.report.Report;
 import dev.dunlin.chaos.run.Clusters;
 import dev.dunlin.chaos.run.Experiment;
 import dev.dunlin.chaos.run.Measure;
@@ -11,34 +10,25 @@ import dev.dunlin.chaos.run.RunPlan;
 import dev.dunlin.chaos.run.Runner;
 import dev.dunlin.chaos.run.Verdict;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The command line of the crowd.
 @Command(
         name = "crowd",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
-        usageHelpAutoWidth = true,
         description = {
             "Gives one small node more than it can take: thousands of connections, values of megabytes, clients that do not read, replicas that"
                     + " hang. It must refuse clearly, answer PING all the time, and never end.",
             ""
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  chaos crowd --server dunlin --minutes 60",
             "  chaos crowd --server dunlin --minutes 60 --connections 500 --file-handles 500"
         })
-final class CrowdRun implements Callable<Integer> {
+final class CrowdRun extends ExperimentRun {
     private static final int WAIT_MS_MAX = 1_000;
-
-    @Mixin private final ServerOptions options = new ServerOptions();
 
     @Option(names = "--minutes", paramLabel = "N", description = "How long. Default: 5.")
     private int minutes = 5;
@@ -68,12 +58,6 @@ final class CrowdRun implements Callable<Integer> {
             description = "Pause of a client between two commands. Default: 1.")
     private int pauseMs = 1;
 
-    @Option(
-            names = "--out",
-            paramLabel = "DIR",
-            description = "Directory for the report and the node's log. Default: target/crowd.")
-    private Path out = Path.of("target/crowd");
-
     @Override
     public Integer call() throws IOException {
         if (minutes < 1 || memoryMib < 256 || connections < 1 || pauseMs < 0) {
@@ -88,12 +72,7 @@ final class CrowdRun implements Callable<Integer> {
                         Duration.ofMillis(pauseMs),
                         Duration.ofMillis(WAIT_MS_MAX));
         List<ServerUnderTest> servers = options.servers();
-        var report =
-                new Report(
-                        options.out(),
-                        out,
-                        0,
-                        List.of(Measure.OPERATIONS, Measure.LONGEST_WAIT_MS, Measure.MEMORY_MIB));
+        var report = newReport(0, Measure.OPERATIONS, Measure.LONGEST_WAIT_MS, Measure.MEMORY_MIB);
         report.start(servers, "process", plan.settings());
         String arguments =
                 " --minutes %d --memory %d --connections %d --file-handles %d --pause %d"

@@ -16,21 +16,15 @@ import dev.dunlin.chaos.run.RunPlan;
 import dev.dunlin.chaos.run.Runner;
 import dev.dunlin.chaos.run.Verdict;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The command line of the disk faults.
 @Command(
         name = "disk",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
-        usageHelpAutoWidth = true,
         description = {
             "Gives one node a bad disk: full, read-only, hanging. Writes must be refused with the standard error, nothing"
                     + " acknowledged may be lost once the disk is repaired, and the node goes on by itself where it can.",
@@ -38,17 +32,14 @@ import picocli.CommandLine.Option;
             "The disk is a file system of its own on a loop device, in a mount namespace of its own; needs root.",
             ""
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  chaos disk --server redis",
             "  chaos disk --side-by-side --setting always,everysec --fault full"
         })
-final class DiskRun implements Callable<Integer> {
+final class DiskRun extends ExperimentRun {
     private static final List<Setting> SETTINGS =
             List.of(Setting.ALWAYS, Setting.EVERYSEC, Setting.NO, Setting.RDB);
     private static final int REPEAT_MAX = 1000;
-
-    @Mixin private final ServerOptions options = new ServerOptions();
 
     @Option(
             names = "--setting",
@@ -67,13 +58,6 @@ final class DiskRun implements Callable<Integer> {
     @Option(names = "--repeat", paramLabel = "N", description = "Runs of each. Default: 1.")
     private int repeat = 1;
 
-    @Option(
-            names = "--out",
-            paramLabel = "DIR",
-            description =
-                    "Folder for index.html, summary.json, and files of bad runs. Default: target/disk.")
-    private Path out = Path.of("target/disk");
-
     @Override
     public Integer call() throws IOException {
         List<Setting> wantedSettings =
@@ -83,16 +67,13 @@ final class DiskRun implements Callable<Integer> {
         options.requireBetween("--repeat", repeat, 1, REPEAT_MAX);
         List<ServerUnderTest> servers = options.servers();
         var report =
-                new Report(
-                        options.out(),
-                        out,
+                newReport(
                         0,
-                        List.of(
-                                Measure.OPERATIONS,
-                                Measure.LOST_WRITES,
-                                Measure.EXITS,
-                                Measure.LONGEST_WAIT_MS,
-                                Measure.RESUMED_MS));
+                        Measure.OPERATIONS,
+                        Measure.LOST_WRITES,
+                        Measure.EXITS,
+                        Measure.LONGEST_WAIT_MS,
+                        Measure.RESUMED_MS);
         Optional<String> obstacle = PrivateDisk.obstacle();
         if (obstacle.isPresent()) {
             report.notRun(obstacle.get());

@@ -3,7 +3,6 @@ package dev.dunlin.chaos;
 
 import dev.dunlin.chaos.cluster.Durability;
 import dev.dunlin.chaos.cluster.HarnessException;
-import dev.dunlin.chaos.cluster.ServerKind;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
 import dev.dunlin.chaos.cluster.Targets;
 import dev.dunlin.chaos.drill.Disaster;
@@ -15,23 +14,16 @@ import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.run.Runner;
 import dev.dunlin.chaos.run.Verdict;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The command line of the disaster drills.
 @Command(
         name = "drills",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
-        usageHelpAutoWidth = true,
         description = {
             "Destroys nodes for good while clients write. A scripted operator then does only what clusterctl check advises. At most three commands and 60 s must lead"
                     + " to a cluster that serves all slots. Afterwards the lost nodes return with their old files, and must do no harm.",
@@ -39,14 +31,13 @@ import picocli.CommandLine.Option;
             "Each drill forms a new cluster. clusterctl.log in its directory has the output of every command.",
             ""
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  chaos drills",
             "      all 30 drills",
             "  chaos drills --disaster shard --durability lossless",
             "  chaos drills --shards 1 --repeat 5"
         })
-final class DrillsRun implements Callable<Integer> {
+final class DrillsRun extends ClusterRun {
     private static final int REPEAT_MAX = 1000;
     private static final List<String> TARGETS = List.of("netns", "process");
     private static final List<Durability> MODES = List.of(Durability.ASYNC, Durability.LOSSLESS);
@@ -92,37 +83,17 @@ final class DrillsRun implements Callable<Integer> {
                     "Where nodes run: netns or process. Default: netns, or process without root.")
     private @Nullable String target;
 
-    @Option(
-            names = "--node-timeout",
-            paramLabel = "MS",
-            description =
-                    "cluster-node-timeout, at most 4000: the operator waits only 10 s for a failover. Default: 2000.")
-    private long nodeTimeoutMs = 2000;
-
-    @Option(
-            names = "--seed",
-            paramLabel = "N",
-            description = "Seed of the victims and workloads. Default: a new one.")
-    private long seed = new SplittableRandom().nextInt(Integer.MAX_VALUE);
-
-    @Option(
-            names = "--out",
-            paramLabel = "DIR",
-            description = "Directory for the report, histories and logs. Default: target/drills.")
-    private Path out = Path.of("target/drills");
-
-    @Mixin private final ServerOptions options = new ServerOptions();
+    DrillsRun() {
+        super(2000);
+    }
 
     @Override
     public Integer call() throws IOException {
         options.requireBetween("--repeat", repeat, 1, REPEAT_MAX);
+        // The operator waits only 10 s for a failover.
         options.requireBetween("--node-timeout", nodeTimeoutMs, 200, 4000);
         List<Drill> drills = drills();
-        ServerUnderTest server = options.servers("dunlin").getFirst();
-        if (server.kind() == ServerKind.REDIS) {
-            throw options.usage(
-                    "the drills need Dunlin nodes; leave out --server and --side-by-side");
-        }
+        ServerUnderTest server = serverForDrills();
         String where = targetName();
         var report = new Report(options.out(), out, seed, COLUMNS);
         report.start(List.of(server), where, drills.getFirst().settings(nodeTimeoutMs));

@@ -8,48 +8,38 @@ import dev.dunlin.chaos.cluster.ServerUnderTest;
 import dev.dunlin.chaos.cluster.Targets;
 import dev.dunlin.chaos.move.MigrationFault;
 import dev.dunlin.chaos.move.MigrationSchedule;
-import dev.dunlin.chaos.report.Report;
 import dev.dunlin.chaos.run.Clusters;
 import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.run.RunPlan;
 import dev.dunlin.chaos.run.Runner;
 import dev.dunlin.chaos.run.Verdict;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The command line of the crash matrix of moves.
 @Command(
         name = "move-faults",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
-        usageHelpAutoWidth = true,
         description = {
             "Moves whole slots while clients write, with a kill, pause or partition at each step. After healing, and without help, each slot must have one owner,"
                     + " which has every acknowledged write exactly once. Only a write that no replica had confirmed may be lost with the primary that took it. Partitions need root.",
             ""
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  chaos move-faults --server dunlin --runs 1000 --clusters 4",
             "  chaos move-faults --server dunlin --runs 1000 --clusters 4 --maxmemory",
             "  chaos move-faults --server dunlin --step taking --harm kill --victim target --runs 20"
         })
-final class MoveFaultsRun implements Callable<Integer> {
+final class MoveFaultsRun extends ClusterRun {
     private static final int CLUSTERS_MAX = 32;
-
-    @Mixin private final ServerOptions options = new ServerOptions();
 
     @Option(
             names = "--runs",
@@ -102,27 +92,11 @@ final class MoveFaultsRun implements Callable<Integer> {
             description = "How long a pause or a partition lasts. Default: 10000.")
     private long outageMs = 10_000;
 
-    @Option(
-            names = "--node-timeout",
-            paramLabel = "MS",
-            description = "cluster-node-timeout. Default: 3000.")
-    private long nodeTimeoutMs = 3000;
-
-    @Option(
-            names = "--seed",
-            paramLabel = "N",
-            description =
-                    "Seed of the order of runs and the moments of faults. Default: a new one.")
-    private long seed = new SplittableRandom().nextInt(Integer.MAX_VALUE);
-
-    @Option(
-            names = "--out",
-            paramLabel = "DIR",
-            description =
-                    "Directory for the report, histories and logs. Default: target/move-faults.")
-    private Path out = Path.of("target/move-faults");
-
     private final AtomicInteger begun = new AtomicInteger();
+
+    MoveFaultsRun() {
+        super(3000);
+    }
 
     @Override
     public Integer call() throws IOException {
@@ -145,15 +119,12 @@ final class MoveFaultsRun implements Callable<Integer> {
         runs = runs == 0 ? matrix.size() : runs;
         ClusterSettings settings = MigrationSchedule.settings(nodeTimeoutMs, maxmemory, syncAlways);
         var report =
-                new Report(
-                        options.out(),
-                        out,
+                newReport(
                         seed,
-                        List.of(
-                                Measure.OPERATIONS,
-                                Measure.MIGRATED,
-                                Measure.FAILOVERS,
-                                Measure.LOST_WRITES));
+                        Measure.OPERATIONS,
+                        Measure.MIGRATED,
+                        Measure.FAILOVERS,
+                        Measure.LOST_WRITES);
         report.start(List.of(server), where, settings);
         report.note(runs + " runs of " + matrix.size() + " combinations");
         Runnable worker =

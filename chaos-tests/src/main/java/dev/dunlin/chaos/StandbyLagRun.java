@@ -5,32 +5,23 @@ import dev.dunlin.chaos.cluster.ClusterSettings;
 import dev.dunlin.chaos.standby.Regions;
 import dev.dunlin.chaos.standby.StandbyBenchmark;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The command line of the measurement of a standby and an archive.
 @Command(
         name = "standby-lag",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
-        usageHelpAutoWidth = true,
         description = {
             "Measures a standby and an archive under steady writes: their lag, the CPU time that a follower and a replica cost the primaries,"
                     + " and the follower's memory with two sizes of data. Needs an idle machine.",
             ""
         },
-        footerHeading = "%nExamples:%n",
         footer = {"  chaos standby-lag", "  chaos standby-lag --rate 30000 --round-trip 20"})
-final class StandbyLagRun implements Callable<Integer> {
+final class StandbyLagRun extends ExperimentRun {
     /// No node may count as failed while replicas are paused.
     private static final long NODE_TIMEOUT_MS = 60_000;
-
-    @Mixin private final ServerOptions options = new ServerOptions();
 
     @Option(names = "--rate", paramLabel = "N", description = "Writes a second. Default: 10000.")
     private int rate = 10_000;
@@ -58,12 +49,6 @@ final class StandbyLagRun implements Callable<Integer> {
             paramLabel = "N",
             description = "The smaller data set; the other has ten times that. Default: 100.")
     private int megabytes = 100;
-
-    @Option(
-            names = "--out",
-            paramLabel = "DIR",
-            description = "Directory for the logs. Default: target/standby-lag.")
-    private Path out = Path.of("target/standby-lag");
 
     @Override
     public Integer call() throws IOException {

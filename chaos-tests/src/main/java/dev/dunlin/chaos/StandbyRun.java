@@ -1,40 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos;
 
-import dev.dunlin.chaos.cluster.ClusterSettings;
 import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.standby.StandbySchedule;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The command line of the trial of a standby and an archive.
 @Command(
         name = "standby",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
-        usageHelpAutoWidth = true,
         description = {
             "Runs an active cluster, a standby and an archive. Both clusters fail over and migrate slots, the followers are killed, and the link is cut."
                     + " Each complete slot of the standby must be a prefix of its source's history.",
             "Then it restores random times, and switches over under load, also with faults. Needs no root.",
             ""
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  chaos standby --minutes 30 --durability lossless --restores 20",
             "  chaos standby --minutes 0 --switchovers 20",
             "  chaos standby --shards 1 --tls"
         })
-final class StandbyRun implements Callable<Integer> {
-    @Mixin private final ServerOptions options = new ServerOptions();
-
+final class StandbyRun extends RegionRun {
     @Option(
             names = "--minutes",
             paramLabel = "N",
@@ -77,19 +67,9 @@ final class StandbyRun implements Callable<Integer> {
             description = "Scripts a second, each with eight writes. Default: 200.")
     private int rate = 200;
 
-    @Option(
-            names = "--node-timeout",
-            paramLabel = "MS",
-            description = "cluster-node-timeout. Default: 3000.")
-    private long nodeTimeoutMs = 3000;
-
-    @Mixin private final RegionOptions regionOptions = new RegionOptions();
-
-    @Option(
-            names = "--out",
-            paramLabel = "DIR",
-            description = "Directory for the report and the logs. Default: target/standby.")
-    private Path out = Path.of("target/standby");
+    StandbyRun() {
+        super(3000);
+    }
 
     @Override
     public Integer call() throws IOException {
@@ -114,16 +94,13 @@ final class StandbyRun implements Callable<Integer> {
                 "standby --minutes %s --restores %d --switchovers %d --interrupted %d"
                                 .formatted(minutes, restores, switchovers, withFaults)
                         + " --shards %d%s --rate %d".formatted(shards, tls ? " --tls" : "", rate);
-        return regionOptions.run(
-                options,
-                new RegionOptions.Layout(settings(shards), settings(shards == 1 ? 1 : 4), false),
-                out,
+        return run(
+                new Layout(
+                        settings(shards).withTls(tls),
+                        settings(shards == 1 ? 1 : 4).withTls(tls),
+                        false),
                 replay,
                 Measure.SWITCHOVERS,
                 (regions, findings) -> StandbySchedule.experiment(regions, plan, findings));
-    }
-
-    private ClusterSettings settings(int primaries) {
-        return regionOptions.settings(primaries, nodeTimeoutMs).withTls(tls);
     }
 }

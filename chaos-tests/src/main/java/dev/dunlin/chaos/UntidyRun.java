@@ -4,7 +4,6 @@ package dev.dunlin.chaos;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.HarnessException;
-import dev.dunlin.chaos.cluster.ServerKind;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
 import dev.dunlin.chaos.cluster.Target;
 import dev.dunlin.chaos.cluster.Targets;
@@ -20,8 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -29,15 +26,11 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The command line of the untidy drills.
 @Command(
         name = "untidy",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
-        usageHelpAutoWidth = true,
         description = {
             "Untidy disasters. The seed draws for each node whether it is gone, cut off, frozen, loading, empty or stale, and when it returns. It also draws a backup,"
                     + " an archive, a running migration and an interrupted command. A scripted operator then does only what clusterctl advises. Each write that any"
@@ -46,13 +39,12 @@ import picocli.CommandLine.Option;
             "Each drill forms a new cluster. clusterctl.log in its directory has the output of every command. Without root, nodes are frozen instead of cut off.",
             ""
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  chaos untidy --drills 20 --at-once 2",
             "  chaos untidy --drills 1 --seed 7",
             "      repeat one drill"
         })
-final class UntidyRun implements Callable<Integer> {
+final class UntidyRun extends ClusterRun {
     @Option(
             names = "--drills",
             paramLabel = "N",
@@ -65,36 +57,16 @@ final class UntidyRun implements Callable<Integer> {
             description = "How many run at the same time. Default: 1.")
     private int atOnce = 1;
 
-    @Option(
-            names = "--node-timeout",
-            paramLabel = "MS",
-            description = "cluster-node-timeout. Default: 3000.")
-    private long nodeTimeoutMs = 3000;
-
-    @Option(
-            names = "--seed",
-            paramLabel = "N",
-            description = "Seed of the first drill. Default: a new one.")
-    private long seed = new SplittableRandom().nextInt(Integer.MAX_VALUE);
-
-    @Option(
-            names = "--out",
-            paramLabel = "DIR",
-            description = "Directory for the logs. Default: target/untidy.")
-    private Path out = Path.of("target/untidy");
-
-    @Mixin private final ServerOptions options = new ServerOptions();
+    UntidyRun() {
+        super(3000);
+    }
 
     @Override
     public Integer call() throws InterruptedException, ExecutionException {
         options.requireBetween("--drills", drills, 1, 1000);
         options.requireBetween("--at-once", atOnce, 1, 8);
         options.requireBetween("--node-timeout", nodeTimeoutMs, 1000, 15_000);
-        ServerUnderTest server = options.servers("dunlin").getFirst();
-        if (server.kind() == ServerKind.REDIS) {
-            throw options.usage(
-                    "the drills need Dunlin nodes; leave out --server and --side-by-side");
-        }
+        ServerUnderTest server = serverForDrills();
         List<Verdict> verdicts = new ArrayList<>();
         try (var threads = Executors.newFixedThreadPool(atOnce)) {
             for (Future<Verdict> drill :

@@ -6,20 +6,14 @@ import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.standby.S3Server;
 import dev.dunlin.chaos.standby.YearSchedule;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The command line of a year in the life of a standby and an archive.
 @Command(
         name = "year",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
-        usageHelpAutoWidth = true,
         description = {
             "Does to a standby and an archive what a year would, and never restarts a follower."
                     + " Passwords, certificates, the CA and the store's credentials are renewed three times."
@@ -31,11 +25,8 @@ import picocli.CommandLine.Option;
             "Needs SeaweedFS (bin/dev setup), openssl and curl, but no root.",
             ""
         },
-        footerHeading = "%nExamples:%n",
         footer = {"  chaos year --durability lossless", "  chaos year --minutes 8 --restores 3"})
-final class YearRun implements Callable<Integer> {
-    @Mixin private final ServerOptions options = new ServerOptions();
-
+final class YearRun extends RegionRun {
     @Option(
             names = "--minutes",
             paramLabel = "N",
@@ -55,19 +46,9 @@ final class YearRun implements Callable<Integer> {
             description = "Scripts a second, each with eight writes. Default: 50.")
     private int rate = 50;
 
-    @Option(
-            names = "--node-timeout",
-            paramLabel = "MS",
-            description = "cluster-node-timeout. Default: 10000.")
-    private long nodeTimeoutMs = 10_000;
-
-    @Mixin private final RegionOptions regionOptions = new RegionOptions();
-
-    @Option(
-            names = "--out",
-            paramLabel = "DIR",
-            description = "Directory for the report and the logs. Default: target/year.")
-    private Path out = Path.of("target/year");
+    YearRun() {
+        super(10_000);
+    }
 
     @Override
     public Integer call() throws IOException {
@@ -80,14 +61,9 @@ final class YearRun implements Callable<Integer> {
                         Duration.ofMinutes(minutes), restores, rate, S3Server.program());
         // The optimising compiler would take more CPU time than it saves at this rate.
         ClusterSettings settings =
-                regionOptions
-                        .settings(1, nodeTimeoutMs)
-                        .withTls(true)
-                        .withJavaOptions(List.of("-XX:TieredStopAtLevel=1"));
-        return regionOptions.run(
-                options,
-                new RegionOptions.Layout(settings, settings, true),
-                out,
+                settings(1).withTls(true).withJavaOptions(List.of("-XX:TieredStopAtLevel=1"));
+        return run(
+                new Layout(settings, settings, true),
                 "year --minutes %d --restores %d --rate %d".formatted(minutes, restores, rate),
                 Measure.FOLLOWER_STOP_MS,
                 (regions, findings) -> YearSchedule.experiment(regions, plan, findings));

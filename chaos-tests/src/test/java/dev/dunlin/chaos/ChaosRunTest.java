@@ -62,6 +62,16 @@ class ChaosRunTest {
         assertThat(dir).isEmptyDirectory();
     }
 
+    @ParameterizedTest
+    @CsvSource({"drills,2000", "move-faults,3000", "untidy,3000", "standby,3000", "year,10000"})
+    void givenSharedOptions_whenHelpIsShown_thenTheSubcommandHasItsDefaults(String name, int ms) {
+        var out = new StringWriter();
+
+        ChaosRun.commandLine().setOut(new PrintWriter(out)).execute(name, "--help");
+
+        assertThat(out.toString()).contains("target/" + name, ms + ".", "--seed", "Examples:");
+    }
+
     @Test
     void givenHelpOrList_whenStarted_thenItSucceeds() {
         assertThat(ChaosRun.execute("--help")).isEqualTo(ExitCode.OK);

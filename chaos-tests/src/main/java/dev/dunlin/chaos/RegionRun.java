@@ -4,23 +4,20 @@ package dev.dunlin.chaos;
 import dev.dunlin.chaos.cluster.ClusterSettings;
 import dev.dunlin.chaos.cluster.Durability;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
-import dev.dunlin.chaos.report.Report;
 import dev.dunlin.chaos.run.Experiment;
 import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.run.Runner;
 import dev.dunlin.chaos.standby.Findings;
 import dev.dunlin.chaos.standby.Regions;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.function.BiFunction;
 import picocli.CommandLine.Option;
 
-/// The options of the subcommands that break two regions, and their way through the runner.
-final class RegionOptions {
+/// A subcommand that injects faults into two regions.
+abstract class RegionRun extends ClusterRun {
     private static final String TARGET = "process";
 
     /// @param renewable whether passwords and certificates can be renewed
@@ -38,13 +35,11 @@ final class RegionOptions {
             description = "Of the link between the regions. Default: 80.")
     private long roundTripMs = 80;
 
-    @Option(
-            names = "--seed",
-            paramLabel = "N",
-            description = "Seed of the faults and the times. Default: a new one.")
-    private long seed = new SplittableRandom().nextInt(Integer.MAX_VALUE);
+    RegionRun(long defaultNodeTimeoutMs) {
+        super(defaultNodeTimeoutMs);
+    }
 
-    ClusterSettings settings(int primaries, long nodeTimeoutMs) {
+    ClusterSettings settings(int primaries) {
         String sync = durability == Durability.LOSSLESS ? "always" : "everysec";
         return new ClusterSettings(
                         primaries,
@@ -59,9 +54,7 @@ final class RegionOptions {
     /// @param command the subcommand with its own options, for the replay
     /// @param figure the last column of the report
     int run(
-            ServerOptions options,
             Layout layout,
-            Path out,
             String command,
             Measure figure,
             BiFunction<Regions, Findings, Experiment> experiment)
@@ -80,12 +73,7 @@ final class RegionOptions {
                                 durability.word(),
                                 roundTripMs,
                                 seed);
-        var report =
-                new Report(
-                        options.out(),
-                        out,
-                        seed,
-                        List.of(Measure.OPERATIONS, Measure.FAULTS, Measure.RESTORES, figure));
+        var report = newReport(seed, Measure.OPERATIONS, Measure.FAULTS, Measure.RESTORES, figure);
         report.start(List.of(server), TARGET, layout.east());
         report.note("and a standby of %d nodes; logs in %s".formatted(layout.west().nodes(), out));
         var findings = new Findings(report::note);
