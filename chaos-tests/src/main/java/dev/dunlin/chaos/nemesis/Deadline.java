@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.nemesis;
 
-import dev.dunlin.chaos.cluster.HarnessException;
+import dev.dunlin.chaos.cluster.Cluster;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -33,11 +34,6 @@ record Deadline(long nanos) {
     }
 
     static void sleep(long millis) {
-        try {
-            Thread.sleep(millis);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new HarnessException("interrupted while a fault was active", e);
-        }
+        Cluster.pass(Duration.ofMillis(millis));
     }
 }

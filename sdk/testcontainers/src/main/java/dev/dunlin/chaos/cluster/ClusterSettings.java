@@ -4,6 +4,7 @@ package dev.dunlin.chaos.cluster;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// What every node of a cluster is started with.
@@ -39,19 +40,7 @@ public record ClusterSettings(
             Durability durability,
             int minCopies,
             boolean tls,
-            List<String> javaOptions) {
-        /// Options that leave the JVM as it is.
-        public Options(
-                boolean clustered,
-                long diskBytes,
-                boolean fakeClock,
-                List<String> launcher,
-                Durability durability,
-                int minCopies,
-                boolean tls) {
-            this(clustered, diskBytes, fakeClock, launcher, durability, minCopies, tls, List.of());
-        }
-    }
+            List<String> javaOptions) {}
 
     /// Checks the bounds: it takes three primaries, or one shard with three nodes, to agree on a failure.
     public ClusterSettings {
@@ -81,7 +70,7 @@ public record ClusterSettings(
                 replicas,
                 nodeTimeoutMs,
                 directives,
-                new Options(true, 0, false, List.of(), Durability.ASYNC, 1, false));
+                new Options(true, 0, false, List.of(), Durability.ASYNC, 1, false, List.of()));
     }
 
     /// {@return the settings of one node without cluster mode}
@@ -91,105 +80,42 @@ public record ClusterSettings(
                 0,
                 1000,
                 directives,
-                new Options(false, 0, false, List.of(), Durability.ASYNC, 1, false));
+                new Options(false, 0, false, List.of(), Durability.ASYNC, 1, false, List.of()));
     }
 
     /// {@return a copy in which each node has a private disk of this size}
     public ClusterSettings withDisks(long bytes) {
-        return with(
-                new Options(
-                        options.clustered(),
-                        bytes,
-                        options.fakeClock(),
-                        options.launcher(),
-                        options.durability(),
-                        options.minCopies(),
-                        options.tls(),
-                        options.javaOptions()));
+        return with(draft -> draft.diskBytes = bytes);
     }
 
     /// {@return a copy in which each node has a wall clock of its own}
     public ClusterSettings withFakeClock() {
-        return with(
-                new Options(
-                        options.clustered(),
-                        options.diskBytes(),
-                        true,
-                        options.launcher(),
-                        options.durability(),
-                        options.minCopies(),
-                        options.tls(),
-                        options.javaOptions()));
+        return with(draft -> draft.fakeClock = true);
     }
 
     /// {@return a copy in which this program starts each server}
     public ClusterSettings withLauncher(List<String> launcher) {
-        return with(
-                new Options(
-                        options.clustered(),
-                        options.diskBytes(),
-                        options.fakeClock(),
-                        List.copyOf(launcher),
-                        options.durability(),
-                        options.minCopies(),
-                        options.tls(),
-                        options.javaOptions()));
+        return with(draft -> draft.launcher = List.copyOf(launcher));
     }
 
     /// {@return a copy with this mode}
     public ClusterSettings withDurability(Durability mode) {
-        return with(
-                new Options(
-                        options.clustered(),
-                        options.diskBytes(),
-                        options.fakeClock(),
-                        options.launcher(),
-                        mode,
-                        options.minCopies(),
-                        options.tls(),
-                        options.javaOptions()));
+        return with(draft -> draft.durability = mode);
     }
 
     /// {@return a copy with this `min-copies` for lossless mode}
     public ClusterSettings withMinCopies(int copies) {
-        return with(
-                new Options(
-                        options.clustered(),
-                        options.diskBytes(),
-                        options.fakeClock(),
-                        options.launcher(),
-                        options.durability(),
-                        copies,
-                        options.tls(),
-                        options.javaOptions()));
+        return with(draft -> draft.minCopies = copies);
     }
 
     /// {@return a copy with or without TLS and ACL users}
     public ClusterSettings withTls(boolean tls) {
-        return with(
-                new Options(
-                        options.clustered(),
-                        options.diskBytes(),
-                        options.fakeClock(),
-                        options.launcher(),
-                        options.durability(),
-                        options.minCopies(),
-                        tls,
-                        options.javaOptions()));
+        return with(draft -> draft.tls = tls);
     }
 
     /// {@return a copy in which the JVM of each Dunlin node has these options}
     public ClusterSettings withJavaOptions(List<String> javaOptions) {
-        return with(
-                new Options(
-                        options.clustered(),
-                        options.diskBytes(),
-                        options.fakeClock(),
-                        options.launcher(),
-                        options.durability(),
-                        options.minCopies(),
-                        options.tls(),
-                        List.copyOf(javaOptions)));
+        return with(draft -> draft.javaOptions = List.copyOf(javaOptions));
     }
 
     /// {@return the options for a node's JVM: those of these settings, then those in the variable `DUNLIN_JAVA_OPTS`, which win}
@@ -237,7 +163,32 @@ public record ClusterSettings(
         return primaries * (1 + replicas);
     }
 
-    private ClusterSettings with(Options changed) {
-        return new ClusterSettings(primaries, replicas, nodeTimeoutMs, directives, changed);
+    private ClusterSettings with(Consumer<Draft> change) {
+        var draft = new Draft();
+        change.accept(draft);
+        return new ClusterSettings(primaries, replicas, nodeTimeoutMs, directives, draft.build());
+    }
+
+    /// A copy of the options that can be changed.
+    private final class Draft {
+        long diskBytes = options.diskBytes();
+        boolean fakeClock = options.fakeClock();
+        List<String> launcher = options.launcher();
+        Durability durability = options.durability();
+        int minCopies = options.minCopies();
+        boolean tls = options.tls();
+        List<String> javaOptions = options.javaOptions();
+
+        Options build() {
+            return new Options(
+                    options.clustered(),
+                    diskBytes,
+                    fakeClock,
+                    launcher,
+                    durability,
+                    minCopies,
+                    tls,
+                    javaOptions);
+        }
     }
 }
