@@ -312,7 +312,7 @@ class HostilePeersTest {
         return text.toString();
     }
 
-    /// Members are as they were, answer commands, and keep no connection to strangers.
+    /// Members are as they were, answer commands, and keep no connection to unknown nodes.
     private void assertAsBefore(String before) throws Exception {
         Await.until(
                 "unknown nodes are disconnected",
@@ -390,7 +390,7 @@ class HostilePeersTest {
         return new GossipEntry(id, 0, 0, "127.0.0.1", 1, 0, 1, NodeFlags.of(flags));
     }
 
-    /// A stranger's PING is answered, which also shows that everything sent before it was processed.
+    /// An unknown node's PING is answered, which also shows that everything sent before it was processed.
     private void assertConnectionStillWorks(Socket socket) throws IOException {
         socket.getOutputStream().write(pingOfUnknownNode());
         assertThat(socket.getInputStream().readNBytes(4))

@@ -61,7 +61,7 @@ class LockedClusterTest {
     void givenEveryLock_whenTheClusterChangesAndSecretsAreRenewed_thenNothingFailsAndNoSecretShows()
             throws Exception {
         create();
-        strangersAreToldWhatTheyLack();
+        clientsWithoutCredentialsAreToldWhatTheyLack();
         nodesTellWhatTheyLack();
         slotsMoveAndAnInterruptedMoveIsFinished();
         aMoveOutlastsANewPassword();
@@ -99,7 +99,7 @@ class LockedClusterTest {
         assertThat(cluster.call(node(0), "MSET {b}1 one {b}2 two")).endsWith("OK");
     }
 
-    private void strangersAreToldWhatTheyLack() {
+    private void clientsWithoutCredentialsAreToldWhatTheyLack() {
         assertThat(run(as("admin").with("DUNLIN_TOKEN", ""), 7, "status"))
                 .contains("requires a token", "--token-file");
         assertThat(run(as("nobody"), 7, "status")).contains("does not know this token");
@@ -245,7 +245,7 @@ class LockedClusterTest {
 
         // The nodes still have the first authority, so new connections show which one is in use.
         Await.until(
-                "the nodes are strangers",
+                "the nodes are not trusted",
                 LockedCluster.TIMEOUT_MS,
                 () -> {
                     cluster.callAll("CLIENT KILL USER controlplane");

@@ -62,10 +62,10 @@ class LettuceNodeClientTest {
         try (var secured = new OneLiner("secret");
                 var open = new OneLiner("");
                 var client = client("secret");
-                var stranger = client()) {
+                var anonymous = client()) {
             assertThat(client.info(secured.address())).containsEntry("role", "master");
             assertThat(client.info(open.address())).containsEntry("role", "master");
-            assertThatThrownBy(() -> stranger.info(secured.address()))
+            assertThatThrownBy(() -> anonymous.info(secured.address()))
                     .isInstanceOfSatisfying(
                             NodeException.class,
                             e -> assertThat(e.reason()).isEqualTo(NodeException.Reason.DENIED));

@@ -72,8 +72,8 @@ public final class TlsServers implements AutoCloseable {
     }
 
     /// {@return a client that trusts our authority, and has a certificate from another one of the same name}
-    public Authority.Issued stranger() throws IOException {
-        var issued = new Authority(directory.resolve("forged/ours")).issue("stranger");
+    public Authority.Issued untrusted() throws IOException {
+        var issued = new Authority(directory.resolve("forged/ours")).issue("untrusted");
         return new Authority.Issued(issued.certificate(), issued.key(), authority.certificate());
     }
 

@@ -237,7 +237,7 @@ class MemberRulesTest {
                 "n - | w active,2,true | 0,demoted,0,false | true",
                 "t>w standby,2,true | w>e active,2,true | 0,demoted,0,false | true",
             })
-    void givenAClusterThatRejoins_whenPlanned_thenOnlyAStrangerReplacesAMember(
+    void givenAClusterThatRejoins_whenPlanned_thenOnlyAnUnknownClusterReplacesAMember(
             String own, String active, String role, boolean replaces) throws BackupException {
         assertThat(RejoinRules.stoppedRole(cluster(own), cluster(active)).encode()).isEqualTo(role);
         assertThat(RejoinRules.replacesMember(cluster(own), cluster(active))).isEqualTo(replaces);

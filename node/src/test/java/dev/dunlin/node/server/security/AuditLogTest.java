@@ -241,7 +241,7 @@ class AuditLogTest {
         try (var servers = new TlsServers(dir)) {
             var node = servers.node("--audit-logfile", FILE, "--tls-auth-clients-user CN");
             node.ask("PING");
-            var untrusted = TlsServers.sockets(servers.stranger());
+            var untrusted = TlsServers.sockets(servers.untrusted());
             assertThatThrownBy(
                             () -> {
                                 try (var client = new RawConnection(node.tlsPort(), untrusted)) {

@@ -161,7 +161,7 @@ class TlsPeersTest {
 
     @Test
     void givenMigrate_whenEitherCertificateIsForged_thenTheKeyStays() throws Exception {
-        var forged = servers.stranger();
+        var forged = servers.untrusted();
         var node = servers.node("--tls-cluster yes");
         var impostor = servers.node(forged.serverOptions());
         var redis = servers.redis();
@@ -188,10 +188,10 @@ class TlsPeersTest {
 
     /// Each side asks to meet the other, and the node does not hear a single message.
     private static void staysAlone(
-            TlsServers.Server node, int port, Map<TlsServers.Server, Integer> strangers)
+            TlsServers.Server node, int port, Map<TlsServers.Server, Integer> untrusted)
             throws Exception {
-        strangers.forEach((stranger, itsPort) -> {
-            assertThat(stranger.askPlain("CLUSTER", "MEET", "127.0.0.1", port)).isEqualTo("+OK");
+        untrusted.forEach((peer, itsPort) -> {
+            assertThat(peer.askPlain("CLUSTER", "MEET", "127.0.0.1", port)).isEqualTo("+OK");
             node.askPlain("CLUSTER", "MEET", "127.0.0.1", itsPort);
         });
         Await.holds(
@@ -203,10 +203,10 @@ class TlsPeersTest {
     }
 
     @Test
-    void givenATlsBus_whenStrangersCome_thenTheyAreRefusedThoughClientsNeedNoCertificate()
+    void givenATlsBus_whenUntrustedNodesCome_thenTheyAreRefusedThoughClientsNeedNoCertificate()
             throws Exception {
         var node = servers.node(CLUSTER, "--tls-auth-clients no");
-        var forged = servers.redis(CLUSTER, servers.stranger().serverOptions());
+        var forged = servers.redis(CLUSTER, servers.untrusted().serverOptions());
         var plain = servers.redis("--cluster-enabled", "yes");
 
         staysAlone(node, node.tlsPort(), Map.of(forged, forged.tlsPort(), plain, plain.port()));

@@ -102,7 +102,7 @@ class TlsTest {
             throws Exception {
         var node = servers.node(option, "--port 0");
         var none = List.of("--tls", "--cacert", servers.authority.certificate().toString());
-        var forged = servers.stranger().cliOptions();
+        var forged = servers.untrusted().cliOptions();
         assertThat(ping(node, servers.client.cliOptions())).isEqualTo("PONG");
         assertThat(ping(node)).doesNotContain("PONG");
         assertThat(ping(node, none)).doesNotContain("PONG");
