@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.Invariant;
 import dev.dunlin.node.testkit.FailingAllocator;
-import dev.dunlin.store.offheap.DebugAllocator;
-import dev.dunlin.store.offheap.SlabAllocator;
 import dev.dunlin.testkit.Seeds;
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
@@ -64,8 +62,7 @@ class AllocationFailureTest {
 
     /// Sends commands until the node ends or the client is closed.
     private final class Comparison {
-        private final FailingAllocator memory =
-                new FailingAllocator(new DebugAllocator(SlabAllocator.create()));
+        private final FailingAllocator memory = new FailingAllocator();
         private final ReplyMemory replies = new ReplyMemory();
         private final CommandHarness failing = new CommandHarness(memory);
         private final CommandHarness healthy = new CommandHarness(false);

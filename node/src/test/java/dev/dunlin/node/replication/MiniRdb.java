@@ -3,25 +3,44 @@ package dev.dunlin.node.replication;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.formats.rdb.RdbReader;
+import dev.dunlin.formats.rdb.RdbRecord;
+import dev.dunlin.formats.rdb.RdbSource;
+import dev.dunlin.formats.rdb.RdbValue;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// RDB files with nothing but strings, so that these tests need no codec.
+/// RDB files with nothing but short strings.
 final class MiniRdb {
-    private final ByteBuffer in;
     private final Map<Integer, Map<String, String>> data = new TreeMap<>();
     private int streamDb;
 
-    private MiniRdb(byte[] file) {
-        in = ByteBuffer.wrap(file).order(ByteOrder.BIG_ENDIAN);
-        parse();
+    private MiniRdb() {}
+
+    static MiniRdb read(byte[] file) throws IOException {
+        var read = new MiniRdb();
+        var source = RdbSource.of(new ByteArrayInputStream(file));
+        try (var reader = new RdbReader(source, RdbLimits.DEFAULT)) {
+            for (var next = reader.next(); !(next instanceof RdbRecord.End); next = reader.next()) {
+                read.add(next);
+            }
+        }
+        return read;
     }
 
-    static MiniRdb read(byte[] file) {
-        return new MiniRdb(file);
+    private void add(RdbRecord record) {
+        if (record instanceof RdbRecord.Aux aux && aux.name().equals("repl-stream-db")) {
+            streamDb = Integer.parseInt(aux.value());
+        } else if (record instanceof RdbRecord.Entry entry) {
+            byte[] value = ((RdbValue.StringBytes) entry.value()).bytes();
+            data.computeIfAbsent(entry.db(), _ -> new TreeMap<>())
+                    .put(new String(entry.key(), ISO_8859_1), new String(value, ISO_8859_1));
+        }
     }
 
     Map<Integer, Map<String, String>> data() {
@@ -64,61 +83,5 @@ final class MiniRdb {
         out.write(0x80);
         out.writeBytes(ByteBuffer.allocate(4).putInt(text.length()).array());
         out.writeBytes(text.getBytes(ISO_8859_1));
-    }
-
-    private void parse() {
-        in.position(9);
-        Map<String, String> keys = data.computeIfAbsent(0, db -> new TreeMap<>());
-        while (true) {
-            int opcode = in.get() & 0xff;
-            switch (opcode) {
-                case 0xff -> {
-                    data.values().removeIf(Map::isEmpty);
-                    return;
-                }
-                case 0xfe -> keys = data.computeIfAbsent((int) length(), db -> new TreeMap<>());
-                case 0xfb -> {
-                    length();
-                    length();
-                }
-                case 0xfa -> {
-                    String name = string();
-                    String value = string();
-                    if (name.equals("repl-stream-db")) {
-                        streamDb = Integer.parseInt(value);
-                    }
-                }
-                case 0 -> {
-                    String key = string();
-                    keys.put(key, string());
-                }
-                default -> throw new IllegalStateException("not a string: type " + opcode);
-            }
-        }
-    }
-
-    private long length() {
-        int first = in.get() & 0xff;
-        return switch (first >> 6) {
-            case 0 -> first;
-            case 1 -> (first & 0x3f) << 8 | (in.get() & 0xff);
-            default -> first == 0x80 ? in.getInt() & 0xffffffffL : in.getLong();
-        };
-    }
-
-    private String string() {
-        int first = in.get(in.position()) & 0xff;
-        if (first < 0xc0) {
-            byte[] bytes = new byte[(int) length()];
-            in.get(bytes);
-            return new String(bytes, ISO_8859_1);
-        }
-        in.get();
-        return switch (first) {
-            case 0xc0 -> Integer.toString(in.get());
-            case 0xc1 -> Integer.toString(Short.reverseBytes(in.getShort()));
-            case 0xc2 -> Integer.toString(Integer.reverseBytes(in.getInt()));
-            default -> throw new IllegalStateException("compressed");
-        };
     }
 }

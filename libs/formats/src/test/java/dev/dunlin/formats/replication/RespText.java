@@ -3,16 +3,14 @@ package dev.dunlin.formats.replication;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.testkit.RespClient;
+
 /// Commands as the text they are on the wire, one character per byte.
 public final class RespText {
     private RespText() {}
 
     public static String resp(String... words) {
-        StringBuilder text = new StringBuilder("*" + words.length + "\r\n");
-        for (String word : words) {
-            text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
-        }
-        return text.toString();
+        return RespClient.request((Object[]) words);
     }
 
     /// {@return a data set as a primary sends it}

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// fault throws an [AssertionError], which says where the block was allocated if that is known.
 ///
 /// Thread: same as the allocator it wraps.
-public final class DebugAllocator extends Allocator {
+public class DebugAllocator extends Allocator {
     private static final int RED_ZONE_BYTES = 16;
     private static final byte RED = (byte) 0xFD;
     private static final byte FRESH = (byte) 0xA5;
