@@ -109,6 +109,10 @@ public record ShardRecord(
     }
 
     public ShardRecord withMembers(List<Member> newMembers) {
+        return withMembers(newMembers, lossesAccepted);
+    }
+
+    private ShardRecord withMembers(List<Member> newMembers, long losses) {
         return new ShardRecord(
                 shard,
                 term,
@@ -121,7 +125,7 @@ public record ShardRecord(
                 nextKeepers,
                 slots,
                 transfers,
-                lossesAccepted);
+                losses);
     }
 
     /// {@return this record without any incarnation of `node`}
@@ -163,18 +167,6 @@ public record ShardRecord(
 
     /// {@return this record with `survivor` as its only member, and one more accepted loss}
     public ShardRecord restartedFrom(Member survivor) {
-        return new ShardRecord(
-                shard,
-                term,
-                version,
-                lossless,
-                primary,
-                List.of(survivor),
-                copiesMin,
-                keepers,
-                nextKeepers,
-                slots,
-                transfers,
-                lossesAccepted + 1);
+        return withMembers(List.of(survivor), lossesAccepted + 1);
     }
 }

@@ -135,33 +135,11 @@ public record Plan(
     }
 
     public Plan withWarnings(List<String> more) {
-        return new Plan(
-                kind,
-                fingerprint,
-                steps,
-                shards,
-                Stream.concat(warnings.stream(), more.stream()).toList(),
-                keysToMove,
-                hash,
-                bytesToMove,
-                metric,
-                copies,
-                cluster);
+        return with(Stream.concat(warnings.stream(), more.stream()).toList(), copies, cluster);
     }
 
     public Plan withCopies(List<Copy> found) {
-        return new Plan(
-                kind,
-                fingerprint,
-                steps,
-                shards,
-                warnings,
-                keysToMove,
-                hash,
-                bytesToMove,
-                metric,
-                found,
-                cluster);
+        return with(warnings, found, cluster);
     }
 
     public Plan withLoad(@Nullable Metric balanced, long keys, long bytes) {
@@ -180,17 +158,22 @@ public record Plan(
     }
 
     public Plan madeFor(@Nullable ClusterIdentity identity) {
+        return with(warnings, copies, identity);
+    }
+
+    private Plan with(
+            List<String> allWarnings, List<Copy> found, @Nullable ClusterIdentity identity) {
         return new Plan(
                 kind,
                 fingerprint,
                 steps,
                 shards,
-                warnings,
+                allWarnings,
                 keysToMove,
                 hash,
                 bytesToMove,
                 metric,
-                copies,
+                found,
                 identity);
     }
 

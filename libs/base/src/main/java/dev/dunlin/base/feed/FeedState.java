@@ -118,53 +118,25 @@ public record FeedState(
     }
 
     public FeedState beginningAt(LogPosition mark) {
-        return new FeedState(
-                id,
-                owned,
-                handovers,
-                mark,
-                history,
-                ancestors,
-                automatic,
-                pairing,
-                archivedMs,
-                notes);
+        return with(mark, pairing, archivedMs, notes);
     }
 
     /// With another role or generation, what was noted about the standby is void.
     public FeedState paired(Pairing next) {
-        FeedNotes valid = notes.after(pairing, next);
-        return new FeedState(
-                id,
-                owned,
-                handovers,
-                since,
-                history,
-                ancestors,
-                automatic,
-                next,
-                archivedMs,
-                valid);
+        return with(since, next, archivedMs, notes.after(pairing, next));
     }
 
     public FeedState archived(long untilMs) {
-        return new FeedState(
-                id, owned, handovers, since, history, ancestors, automatic, pairing, untilMs,
-                notes);
+        return with(since, pairing, untilMs, notes);
     }
 
     public FeedState noting(FeedNotes next) {
+        return with(since, pairing, archivedMs, next);
+    }
+
+    private FeedState with(LogPosition mark, Pairing pair, long untilMs, FeedNotes noted) {
         return new FeedState(
-                id,
-                owned,
-                handovers,
-                since,
-                history,
-                ancestors,
-                automatic,
-                pairing,
-                archivedMs,
-                next);
+                id, owned, handovers, mark, history, ancestors, automatic, pair, untilMs, noted);
     }
 
     /// {@return up to which offset this log contains a history; -1 if it is not known to contain any of it}
