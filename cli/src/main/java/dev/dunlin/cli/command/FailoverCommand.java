@@ -57,10 +57,8 @@ final class FailoverCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (force && !acceptDataLoss) {
-            throw new CliException(
-                    ExitCode.USAGE,
+            throw CliException.usage(
                     "--force loses the writes that the replica has not received",
-                    "nothing was changed",
                     "clusterctl failover " + node + " --force --accept-data-loss");
         }
         var request =

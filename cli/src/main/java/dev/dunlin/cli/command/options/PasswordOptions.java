@@ -6,7 +6,6 @@ import dev.dunlin.base.secrets.Passwords;
 import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Environment;
-import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.Terminal;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -84,10 +83,8 @@ public final class PasswordOptions {
         if (ask) {
             return terminal.password("Password of the nodes: ")
                     .orElseThrow(() ->
-                            new CliException(
-                                    ExitCode.USAGE,
+                            CliException.usage(
                                     "cannot ask for the password without a terminal",
-                                    "nothing was changed",
                                     "clusterctl COMMAND --password-file FILE, or set DUNLIN_PASSWORD"));
         }
         String own = environment.variable("DUNLIN_PASSWORD");

@@ -35,10 +35,8 @@ public record Session(Terminal terminal, Environment environment) {
             return inProcess(seeds(options, options.seed), nodeLogin(options));
         }
         if (options.password.isGiven()) {
-            throw new CliException(
-                    ExitCode.USAGE,
+            throw CliException.usage(
                     "a password is for --seed; a control plane has its own",
-                    "nothing was changed",
                     "clusterctl up --password-file FILE (gives it to the local control plane)");
         }
         if (options.nodeTls.isGiven()) {
@@ -122,10 +120,8 @@ public record Session(Terminal terminal, Environment environment) {
                 return text;
             }
         }
-        throw new CliException(
-                ExitCode.USAGE,
+        throw CliException.usage(
                 option + " wants HOST:PORT with a port from 1 to 65535, not \"" + text + "\"",
-                "nothing was changed",
                 "clusterctl status "
                         + option
                         + " 127.0.0.1:"

@@ -12,7 +12,6 @@ import dev.dunlin.store.value.stream.StreamGroups;
 import dev.dunlin.store.value.stream.StreamId;
 import dev.dunlin.store.value.stream.StreamValue;
 import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
 
 /// XCLAIM and XAUTOCLAIM: a consumer takes over pending entries from others.
 ///
@@ -98,7 +97,7 @@ public final class StreamClaimCommands {
     static void xclaim(CommandContext ctx, Args args, ReplyWriter reply) {
         Streams.requireLoadableName(ctx, args, 3);
         StreamValue stream = Streams.read(ctx, args, 1);
-        int group = findGroup(stream, args);
+        int group = Streams.findGroup(stream, args);
         if (stream == null || group == StreamGroups.MISSING) {
             throw StreamPendingCommands.noSuchGroup(args);
         }
@@ -141,12 +140,6 @@ public final class StreamClaimCommands {
             StreamEffects.groupAdvanced(ctx, stream, args.copy(1), args.copy(2), group);
         }
         replyClaimed(stream, claimed, options.justIds, reply);
-    }
-
-    private static int findGroup(@Nullable StreamValue stream, Args args) {
-        return stream == null
-                ? StreamGroups.MISSING
-                : stream.groups().find(args.address(2), args.bytes(2));
     }
 
     private static int consumer(CommandContext ctx, StreamValue stream, int group, Args args) {
@@ -277,7 +270,7 @@ public final class StreamClaimCommands {
             }
         }
         StreamValue stream = Streams.read(ctx, args, 1);
-        int group = findGroup(stream, args);
+        int group = Streams.findGroup(stream, args);
         if (stream == null || group == StreamGroups.MISSING) {
             throw StreamPendingCommands.noSuchGroup(args);
         }

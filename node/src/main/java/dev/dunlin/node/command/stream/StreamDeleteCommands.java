@@ -89,10 +89,7 @@ final class StreamDeleteCommands {
     static void xackdel(CommandContext ctx, Args args, ReplyWriter reply) {
         StreamValue stream = Streams.write(ctx, args, 1);
         Request request = Request.parse(args, 3);
-        int group =
-                stream == null
-                        ? StreamGroups.MISSING
-                        : stream.groups().find(args.address(2), args.bytes(2));
+        int group = Streams.findGroup(stream, args);
         delete(ctx, args, group == StreamGroups.MISSING ? null : stream, group, request, reply);
     }
 

@@ -74,10 +74,7 @@ final class StreamNackCommand {
 
     static void xnack(CommandContext ctx, Args args, ReplyWriter reply) {
         StreamValue stream = Streams.write(ctx, args, 1);
-        int group =
-                stream == null
-                        ? StreamGroups.MISSING
-                        : stream.groups().find(args.address(2), args.bytes(2));
+        int group = Streams.findGroup(stream, args);
         if (stream == null || group == StreamGroups.MISSING) {
             throw StreamPendingCommands.noSuchGroup(args);
         }

@@ -18,10 +18,7 @@ public final class StreamPendingCommands {
 
     static void xack(CommandContext ctx, Args args, ReplyWriter reply) {
         StreamValue stream = Streams.read(ctx, args, 1);
-        int group =
-                stream == null
-                        ? StreamGroups.MISSING
-                        : stream.groups().find(args.address(2), args.bytes(2));
+        int group = Streams.findGroup(stream, args);
         if (stream == null || group == StreamGroups.MISSING) {
             reply.integer(0);
             return;
@@ -71,10 +68,7 @@ public final class StreamPendingCommands {
             consumer = first + 3 < args.count() ? first + 3 : 0;
         }
         StreamValue stream = Streams.read(ctx, args, 1);
-        int group =
-                stream == null
-                        ? StreamGroups.MISSING
-                        : stream.groups().find(args.address(2), args.bytes(2));
+        int group = Streams.findGroup(stream, args);
         if (stream == null || group == StreamGroups.MISSING) {
             throw noSuchGroup(args);
         }

@@ -120,4 +120,11 @@ final class Streams {
             replyEntry(stream, cursor, reply);
         }
     }
+
+    /// {@return the group that argument 2 names, or [StreamGroups#MISSING]}
+    static int findGroup(@Nullable StreamValue stream, Args args) {
+        return stream == null
+                ? StreamGroups.MISSING
+                : stream.groups().find(args.address(2), args.bytes(2));
+    }
 }

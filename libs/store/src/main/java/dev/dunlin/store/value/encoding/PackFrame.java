@@ -2,7 +2,6 @@
 package dev.dunlin.store.value.encoding;
 
 import dev.dunlin.base.Invariant;
-import dev.dunlin.formats.codec.IntegerText;
 import dev.dunlin.formats.memory.Memory;
 
 /// The header and the end mark of a blob of elements, and how one element is read: all that does not depend on what lies between elements.
@@ -79,23 +78,6 @@ public abstract sealed class PackFrame permits Listpack, Pack {
         int lead = lead(blob + entry);
         return (int) ListpackEncoding.encodedBytes(blob + entry, lead)
                 - ListpackEncoding.headerBytes(lead);
-    }
-
-    /// {@return the size of an element as text, whichever way it is stored}
-    public static int textBytes(long blob, int entry) {
-        return isInteger(blob, entry)
-                ? IntegerText.textBytes(integer(blob, entry))
-                : stringBytes(blob, entry);
-    }
-
-    /// Copies an element as text into `target` and returns its size.
-    public static int copyText(long blob, int entry, byte[] target, int index) {
-        if (isInteger(blob, entry)) {
-            return IntegerText.write(integer(blob, entry), target, index);
-        }
-        int bytes = stringBytes(blob, entry);
-        Memory.copyOut(stringAddress(blob, entry), target, index, bytes);
-        return bytes;
     }
 
     /// {@return whether the element has the same text as `wanted`}

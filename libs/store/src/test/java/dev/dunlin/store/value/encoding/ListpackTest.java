@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import dev.dunlin.formats.codec.IntegerText;
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.rdb.ListpackElements;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.testkit.Seeds;
@@ -32,9 +33,12 @@ class ListpackTest {
     }
 
     private static String text(long listpack, int entry) {
-        byte[] text =
-                new byte[Math.max(IntegerText.TEXT_BYTES_MAX, Listpack.textBytes(listpack, entry))];
-        return new String(text, 0, Listpack.copyText(listpack, entry, text, 0), ISO_8859_1);
+        if (Listpack.isInteger(listpack, entry)) {
+            return Long.toString(Listpack.integer(listpack, entry));
+        }
+        byte[] text = new byte[Listpack.stringBytes(listpack, entry)];
+        Memory.copyOut(Listpack.stringAddress(listpack, entry), text, 0, text.length);
+        return new String(text, ISO_8859_1);
     }
 
     private static List<String> texts(NativeBlob blob) {
