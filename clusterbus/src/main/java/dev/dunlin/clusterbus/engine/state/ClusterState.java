@@ -15,6 +15,7 @@ import dev.dunlin.clusterbus.model.ClusterHealth.Reason;
 /// - It also stays in fail during its `RestartCheck`.
 /// - One that comes back from a minority stays in fail for a node timeout (0.5 to 5 s), for the
 ///   same reason. A new node without slots does not, because it has never served and may get slots at once.
+///   Nor does a new node that gets its slots during the first delay, as in Redis.
 ///
 /// The write lease is separate: it stops a primary long before the state does, and does not show in
 /// `CLUSTER INFO`.
@@ -101,7 +102,8 @@ public final class ClusterState {
     }
 
     private boolean isRejoining() {
-        boolean joins = wasBlank && core.myself().slotCount() == 0;
+        boolean whileStarting = minorityAtMs - core.startedMs < core.config.writableDelayMs();
+        boolean joins = wasBlank && (whileStarting || core.myself().slotCount() == 0);
         return !joins && core.nowMs - minorityAtMs < rejoinDelayMs();
     }
 
