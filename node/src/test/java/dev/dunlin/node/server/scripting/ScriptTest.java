@@ -188,13 +188,20 @@ class ScriptTest {
             awaitBusy(busy);
 
             String before = ask(nodes.get(1), "CLUSTER", "NODES");
-            long endNs = System.nanoTime() + 9_000_000_000L;
-            while (System.nanoTime() < endNs) {
-                String seen = ask(nodes.get(1), "CLUSTER", "NODES");
-                assertThat(seen).doesNotContain("fail");
-                assertThat(seen.lines().filter(line -> line.contains("master")).count())
-                        .isEqualTo(before.lines().filter(line -> line.contains("master")).count());
-            }
+            Await.holds(
+                    "no node fails",
+                    9000,
+                    () -> {
+                        String seen = ask(nodes.get(1), "CLUSTER", "NODES");
+                        assertThat(seen).doesNotContain("fail");
+                        assertThat(seen.lines().filter(line -> line.contains("master")).count())
+                                .isEqualTo(
+                                        before.lines()
+                                                .filter(line -> line.contains("master"))
+                                                .count());
+                        return true;
+                    });
+
             assertThat(ask(busy, "SCRIPT", "KILL")).isEqualTo("+OK");
             assertThat(ask(busy, "SET", "b", "1")).isEqualTo("+OK");
         } finally {

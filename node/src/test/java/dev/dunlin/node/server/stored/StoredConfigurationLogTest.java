@@ -12,7 +12,6 @@ import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandHarness;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
-import dev.dunlin.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,12 +44,8 @@ class StoredConfigurationLogTest {
     }
 
     private Node start(String appendOnly) throws Exception {
-        Node node =
-                TestNodes.clustered(
-                        dir, "appendonly", appendOnly, "propagation-error-behavior panic");
-        ask(node, "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
-        Await.until("it serves", () -> TestNodes.isOk(node));
-        return node;
+        return TestNodes.withAllSlots(
+                dir, "appendonly", appendOnly, "propagation-error-behavior panic");
     }
 
     private static void apply(Node node, StoredConfiguration stored) {
