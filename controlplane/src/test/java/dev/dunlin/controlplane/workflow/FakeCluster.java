@@ -295,10 +295,12 @@ public final class FakeCluster {
     }
 
     Optional<Node> find(NodeId id) {
-        return nodes.values().stream()
-                .filter(node -> node.id.equals(id))
-                .findFirst()
-                .or(() -> Optional.ofNullable(lost.get(id)));
+        for (Node node : nodes.values()) {
+            if (node.id.equals(id)) {
+                return Optional.of(node);
+            }
+        }
+        return Optional.ofNullable(lost.get(id));
     }
 
     /// The node dies with its volume, and a blank one starts at its address.
@@ -375,8 +377,8 @@ public final class FakeCluster {
         nodes.values().forEach(this::forgetAsOthersDid);
         for (Node loser : nodes.values()) {
             for (Node winner : nodes.values()) {
-                boolean heard = loser.known.contains(winner.id) && winner.up && loser.up;
-                if (heard && winner.epoch > loser.epoch && winner.slots.intersects(loser.slots)) {
+                boolean beaten = winner.epoch > loser.epoch && winner.slots.intersects(loser.slots);
+                if (beaten && winner.up && loser.up && loser.known.contains(winner.id)) {
                     loser.slots = loser.slots.minus(winner.slots);
                 }
             }
@@ -422,9 +424,9 @@ public final class FakeCluster {
     private SlotSet claimedByGreater(Node viewer, Node node) {
         var taken = SlotSet.EMPTY;
         for (Node other : nodes.values()) {
-            boolean seen = other == viewer || viewer.known.contains(other.id);
-            boolean greater = other != node && other.epoch > node.epoch;
-            if (seen && greater && other.slots.intersects(node.slots)) {
+            if (other.epoch > node.epoch
+                    && other.slots.intersects(node.slots)
+                    && (other == viewer || viewer.known.contains(other.id))) {
                 taken = taken.union(other.slots);
             }
         }
@@ -457,14 +459,16 @@ public final class FakeCluster {
     void clientWrites(Random random) {
         String key = "key" + random.nextInt(200);
         int slot = Slot.ofKey(key.getBytes(StandardCharsets.UTF_8));
-        var owner =
-                nodes.values().stream()
-                        .filter(node -> node.up && node.isPrimary() && node.slots.contains(slot))
-                        .max(Comparator.comparingLong(node -> node.epoch));
-        if (owner.isEmpty()) {
+        Node at = null;
+        for (Node node : nodes.values()) {
+            boolean claims = node.slots.contains(slot) && node.up && node.isPrimary();
+            if (claims && (at == null || node.epoch > at.epoch)) {
+                at = node;
+            }
+        }
+        if (at == null) {
             return;
         }
-        Node at = owner.get();
         NodeId target = at.migrating.get(slot);
         if (target != null && !at.data.keys(slot).containsKey(key)) {
             Node asked = byId(target);
@@ -516,9 +520,8 @@ public final class FakeCluster {
 
     private void transfer(Node source, Node target, SlotSet slots) {
         slots.forEach(slot -> {
-            target.data.slot(slot).clear();
-            target.data.slot(slot).putAll(source.data.keys(slot));
-            source.data.slot(slot).clear();
+            Map<String, String> keys = source.data.bySlot.remove(slot);
+            target.data.bySlot.compute(slot, (_, _) -> keys);
         });
         source.slots = source.slots.minus(slots);
         target.slots = target.slots.union(slots);

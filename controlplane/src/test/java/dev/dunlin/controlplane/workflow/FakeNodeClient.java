@@ -51,6 +51,8 @@ public final class FakeNodeClient implements NodeClient {
         }
     }
 
+    private static final int DATABASES = 2;
+
     private final FakeCluster cluster;
     private final Random random;
     private Fault fault;
@@ -178,13 +180,13 @@ public final class FakeNodeClient implements NodeClient {
                     if (node.declaredLost) {
                         return Map.of("cluster_state", "fail", "cluster_declared_lost", "1");
                     }
-                    var seen = SlotSet.EMPTY;
+                    var seen = SlotSet.builder();
                     for (ClusterNode other : cluster.view(node)) {
-                        seen = seen.union(other.slots());
+                        seen.addAll(other.slots());
                     }
                     return Map.of(
                             "cluster_state",
-                            seen.equals(SlotSet.ALL) && !node.rejoining ? "ok" : "fail");
+                            seen.build().equals(SlotSet.ALL) && !node.rejoining ? "ok" : "fail");
                 });
     }
 
@@ -526,9 +528,9 @@ public final class FakeNodeClient implements NodeClient {
         return failures;
     }
 
-    /// Every key has its place in one of two databases.
+    /// Every key has its place in one of the databases.
     static int databaseOf(String key) {
-        return key.hashCode() & 1;
+        return Math.floorMod(key.hashCode(), DATABASES);
     }
 
     @Override
@@ -540,6 +542,7 @@ public final class FakeNodeClient implements NodeClient {
                                 .flatMap(keys -> keys.keySet().stream())
                                 .map(FakeNodeClient::databaseOf)
                                 .distinct()
+                                .limit(DATABASES)
                                 .sorted()
                                 .toList());
     }

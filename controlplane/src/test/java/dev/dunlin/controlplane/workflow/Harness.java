@@ -23,6 +23,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -44,6 +45,9 @@ public final class Harness implements AutoCloseable {
     public final KnownNodes known;
     public final Pacer pacer;
     public final CountDownLatch crashed = new CountDownLatch(1);
+
+    /// Gets a permit when the thread of a workflow ends. A wait for each change would wake up for each slot.
+    private final Semaphore ended = new Semaphore(0);
 
     /// A control plane whose calls all succeed.
     public Harness(Path directory, FakeCluster cluster) throws IOException {
@@ -69,18 +73,20 @@ public final class Harness implements AutoCloseable {
                         directory.resolve("nodes"),
                         seeds,
                         new ClusterReader(client, SameThread::new));
-        runner =
-                new WorkflowRunner(
-                        store,
-                        client,
-                        known,
-                        pacer,
-                        RETRY,
-                        task ->
-                                Thread.ofVirtual()
-                                        .uncaughtExceptionHandler((_, _) -> crashed.countDown())
-                                        .unstarted(task));
+        runner = new WorkflowRunner(store, client, known, pacer, RETRY, this::newThread);
         changes = new Changes(client, known, new PlanCache(), runner);
+    }
+
+    private Thread newThread(Runnable task) {
+        return Thread.ofVirtual()
+                .uncaughtExceptionHandler((_, _) -> {
+                    crashed.countDown();
+                    ended.release();
+                })
+                .unstarted(() -> {
+                    task.run();
+                    ended.release();
+                });
     }
 
     /// Starts a plan as a request does, and waits for its end.
@@ -120,7 +126,8 @@ public final class Harness implements AutoCloseable {
         while (!status.state().ended()
                 && crashed.getCount() > 0
                 && System.nanoTime() < deadlineNs) {
-            status = workflow.awaitChange(status.cursor(), 5);
+            var _ = ended.tryAcquire(20, TimeUnit.MILLISECONDS);
+            status = workflow.status();
         }
         if (!status.state().ended() && crashed.getCount() > 0) {
             throw new AssertionError("still running: " + status);

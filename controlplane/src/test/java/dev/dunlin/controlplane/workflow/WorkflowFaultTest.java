@@ -202,11 +202,12 @@ class WorkflowFaultTest {
     })
     void givenAFaultAtTheNthCall_whenResumed_thenItEndsAsIfNothingHadHappened(
             Scenario scenario, Fault fault) throws Exception {
+        Plan plan = scenario.plan(scenario.cluster(), temp.resolve("plan"));
         int lastFault = 0;
         for (int n = firstCall(fault); ; n += STRIDE) {
             cluster = scenario.cluster();
             Path directory = temp.resolve(scenario + "-" + fault + "-" + n);
-            boolean reached = runWithFault(scenario, cluster, directory, fault, n);
+            boolean reached = runWithFaults(plan, cluster, directory, fault, n, Fault.NONE, 0);
             assertThat(cluster.verify()).as("%s %s at call %d", scenario, fault, n).isEmpty();
             if (!reached) {
                 break;
@@ -236,14 +237,6 @@ class WorkflowFaultTest {
 
     private static int firstCall(Fault fault) {
         return 1 + List.of(Fault.values()).indexOf(fault) % STRIDE;
-    }
-
-    /// {@return whether the workflow made at least `n` calls, so that the fault happened}
-    private static boolean runWithFault(
-            Scenario scenario, FakeCluster cluster, Path directory, Fault fault, int n)
-            throws Exception {
-        Plan plan = scenario.plan(cluster, directory.resolve("plan"));
-        return runWithFaults(plan, cluster, directory, fault, n, Fault.NONE, 0);
     }
 
     /// Runs the plan with a fault at the `n`-th call. If that is a crash, resumes it with a second fault, at the `m`-th call
@@ -294,7 +287,7 @@ class WorkflowFaultTest {
                 Path directory = temp.resolve("resumed-" + n + "-" + m);
                 reached =
                         runWithFaults(
-                                planOfOneSlot(cluster, directory.resolve("plan")),
+                                plan,
                                 cluster,
                                 directory,
                                 Fault.CRASH_AFTER,
@@ -377,10 +370,11 @@ class WorkflowFaultTest {
     @EnumSource(names = {"MIGRATE", "MIGRATE_WHOLE"})
     void givenEitherEndFailsOverInMidMove_whenItGoesOn_thenNothingIsLost(Scenario scenario)
             throws Exception {
+        Plan plan = scenario.plan(scenario.cluster(), temp.resolve("plan"));
         int survived = 0;
         for (int n = 1; n <= 120; n += STRIDE) {
             cluster = scenario.cluster();
-            Plan plan = scenario.plan(cluster, temp.resolve("plan-" + n));
+
             var client = new FakeNodeClient(cluster, n, Fault.FAIL_OVER, n);
             try (var harness = new Harness(temp.resolve("over-" + n), cluster, client)) {
                 var status = harness.runUnchecked(plan);
@@ -407,11 +401,13 @@ class WorkflowFaultTest {
     @EnumSource(names = {"FAIL_BEFORE", "FAIL_AFTER", "FAIL_OVER"})
     void givenNodesThatMigrateAtomically_whenAnyCallFails_thenNoSlotIsOpened(Fault fault)
             throws Exception {
+        Plan plan =
+                Scenario.MIGRATE_WHOLE.plan(Scenario.MIGRATE_WHOLE.cluster(), temp.resolve("plan"));
         boolean reached = true;
         for (int n = 1; reached; n++) {
             cluster = Scenario.MIGRATE_WHOLE.cluster();
             Path directory = temp.resolve("atomic-" + n);
-            Plan plan = Scenario.MIGRATE_WHOLE.plan(cluster, directory.resolve("plan"));
+
             var client = new FakeNodeClient(cluster, n, fault, n);
             try (var harness = new Harness(directory, cluster, client)) {
                 harness.runUnchecked(plan);

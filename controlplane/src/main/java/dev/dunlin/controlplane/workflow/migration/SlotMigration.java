@@ -301,7 +301,7 @@ public final class SlotMigration {
     }
 
     private static boolean isOpen(Topology topology, int slot) {
-        return topology.primaries().stream().anyMatch(node -> hasMark(node, slot));
+        return topology.nodes().stream().anyMatch(node -> node.isPrimary() && hasMark(node, slot));
     }
 
     @FunctionalInterface

@@ -39,7 +39,7 @@ public final class Info {
     /// {@return the whole number in a field, or `otherwise`}
     public static long number(Map<String, String> info, String field, long otherwise) {
         String text = info.getOrDefault(field, "").strip();
-        return NUMBER.matcher(text).matches() ? Long.parseLong(text) : otherwise;
+        return !text.isEmpty() && NUMBER.matcher(text).matches() ? Long.parseLong(text) : otherwise;
     }
 
     /// {@return the keys in all databases}
