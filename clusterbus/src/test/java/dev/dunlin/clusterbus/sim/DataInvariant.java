@@ -3,6 +3,7 @@ package dev.dunlin.clusterbus.sim;
 
 import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.SlotSet;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -181,9 +182,13 @@ final class DataInvariant {
     }
 
     private List<SimNode> copiesOf(ShardId shard) {
-        return cluster.nodes().stream()
-                .filter(node -> node.running() && !node.retired && shard.equals(node.shard()))
-                .toList();
+        var copies = new ArrayList<SimNode>();
+        for (SimNode node : cluster.nodes()) {
+            if (node.running() && !node.retired && shard.equals(node.shard())) {
+                copies.add(node);
+            }
+        }
+        return copies;
     }
 
     private static ShardId shardOf(SimNode node) {

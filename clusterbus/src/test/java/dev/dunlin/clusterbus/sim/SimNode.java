@@ -14,6 +14,7 @@ import dev.dunlin.clusterbus.engine.LinkId;
 import dev.dunlin.clusterbus.engine.machine.ClusterEngine;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.Location;
+import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.PersistedState;
 import dev.dunlin.clusterbus.wire.BusMessage;
 import dev.dunlin.clusterbus.wire.Fail;
@@ -47,6 +48,9 @@ public final class SimNode {
     EngineConfig config;
     private ClusterEngine engine;
     private ClusterView view;
+
+    /// Its own entry in `view`, which the invariants read at every step.
+    private NodeView me;
 
     boolean running = true;
     boolean frozen;
@@ -122,6 +126,7 @@ public final class SimNode {
         this.startedAtMs = cluster.nowMs();
         this.engine = new ClusterEngine(config, state, random.split(), nowMs());
         this.view = engine.view();
+        this.me = view.me();
     }
 
     /// {@return the time as this process counts it}
@@ -161,7 +166,7 @@ public final class SimNode {
     }
 
     @Nullable ShardId shard() {
-        return view.me().shardId();
+        return me.shardId();
     }
 
     /// {@return whether `other` has answered this process within the last node timeout}
@@ -186,7 +191,7 @@ public final class SimNode {
     /// {@return whether it would answer reads and writes of its slots at this instant}
     public boolean serves() {
         return running
-                && view.isPrimary()
+                && me.isPrimary()
                 && view.health().ok()
                 && view.lease().validAt(nowMs())
                 && nowMs() >= view.writesPausedUntilMs()
@@ -195,8 +200,7 @@ public final class SimNode {
 
     /// {@return slots it would serve if it serves, without those it is handing over}
     public SlotSet slots() {
-        return host.inSync.servable(
-                host.held.isEmpty() ? view.me().slots() : view.me().slots().minus(host.held));
+        return host.inSync.servable(host.held.isEmpty() ? me.slots() : me.slots().minus(host.held));
     }
 
     SimCluster cluster() {
@@ -453,6 +457,7 @@ public final class SimNode {
         ShardId before = shard();
         boolean changed = !published.inSync().equals(view.inSync());
         view = published;
+        me = published.me();
         if (changed) {
             host.inSync.apply(published.inSync());
         }

@@ -49,10 +49,12 @@ final class SimulatedSource {
 
         List<Integer> data(int slot, int offset) {
             List<Integer> data = new ArrayList<>();
-            log.stream()
-                    .limit(offset)
-                    .filter(entry -> entry.state() == null && entry.slot() == slot)
-                    .forEach(entry -> apply(data, entry.write()));
+            for (int i = 0; i < Math.min(offset, log.size()); i++) {
+                Entry entry = log.get(i);
+                if (entry.state() == null && entry.slot() == slot) {
+                    apply(data, entry.write());
+                }
+            }
             return data;
         }
 

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntConsumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// An immutable set of slots.
@@ -231,6 +230,9 @@ public final class SlotSet {
     ///
     /// @throws IllegalArgumentException when it is not one
     public static SlotSet parse(String text) {
+        if (text.isEmpty()) {
+            return EMPTY;
+        }
         Builder slots = builder();
         for (String range : text.split(" ", -1)) {
             if (!range.isEmpty()) {
@@ -240,13 +242,17 @@ public final class SlotSet {
                 slots.add(new SlotRange(first, last));
             }
         }
-        return slots.build();
+        return new SlotSet(slots.words);
     }
 
     /// {@return the ranges, separated by spaces, as `CLUSTER NODES` prints them}
     @Override
     public String toString() {
-        return ranges().stream().map(SlotRange::toString).collect(Collectors.joining(" "));
+        var text = new StringBuilder();
+        for (SlotRange range : ranges()) {
+            text.append(text.isEmpty() ? "" : " ").append(range);
+        }
+        return text.toString();
     }
 
     /// A mutable set of slots from which a [SlotSet] is built. Thread: one owner.
