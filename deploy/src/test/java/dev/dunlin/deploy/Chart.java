@@ -73,6 +73,11 @@ final class Chart {
                     "monitoring.coreos.com/v1/PrometheusRule");
 
     private static final ObjectMapper LENIENT = new ObjectMapper();
+    private static final ObjectMapper STRICT =
+            new ObjectMapper(new YAMLFactory())
+                    .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                    .registerModule(
+                            new SimpleModule().setDeserializerModifier(new NoUnknownFields()));
 
     private final List<HasMetadata> objects;
 
@@ -115,13 +120,10 @@ final class Chart {
     ///
     /// @throws JsonProcessingException at the first field or kind that Kubernetes does not know
     static Chart strict(String manifests) throws JsonProcessingException {
-        var yaml = new YAMLFactory();
-        ObjectMapper mapper = new ObjectMapper(yaml);
-        mapper.enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-        mapper.registerModule(new SimpleModule().setDeserializerModifier(new NoUnknownFields()));
+
         List<HasMetadata> objects = new ArrayList<>();
         for (String document : manifests.split("(?m)^---\\s*$", -1)) {
-            JsonNode tree = mapper.readTree(document);
+            JsonNode tree = STRICT.readTree(document);
             if (tree == null || tree.isMissingNode() || tree.isNull()) {
                 continue;
             }
@@ -134,7 +136,7 @@ final class Chart {
             if (type == null) {
                 throw new IllegalArgumentException("no such kind: " + kind);
             }
-            objects.add(mapper.treeToValue(tree, type));
+            objects.add(STRICT.treeToValue(tree, type));
         }
         return new Chart(List.copyOf(objects));
     }
