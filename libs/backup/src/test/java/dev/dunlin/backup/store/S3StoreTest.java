@@ -328,7 +328,7 @@ class S3StoreTest {
     @ParameterizedTest
     @CsvSource({
         "400, ExpiredToken, DENIED, renew",
-        "403, InvalidObjectState, PRECONDITION, archived",
+        "403, InvalidObjectState, PRECONDITION, cold storage",
         "400, KMS.DisabledException, FAILED, KMS key",
         "403, SomethingElse, DENIED, --s3-addressing virtual"
     })
