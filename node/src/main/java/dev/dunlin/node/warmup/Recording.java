@@ -44,17 +44,6 @@ public final class Recording {
     public static void run() throws IOException {
         exerciseCluster();
         exerciseAlone();
-        exerciseTls();
-    }
-
-    private static void exerciseTls() throws IOException {
-        var options = List.of("--io-transport", Transport.withoutIoUring().label());
-        try (var nodes = new ScratchNodes().withTls();
-                var exercise = new Exercise(nodes.startAlone(options))) {
-            while (exercise.rounds() < ROUNDS) {
-                exercise.round();
-            }
-        }
     }
 
     /// Runs as in a container, which usually forbids io_uring.

@@ -21,21 +21,18 @@ final class ScratchClient implements AutoCloseable {
     private static final long PAUSE_NS = 1_000_000;
 
     private final Socket socket;
-    private final @Nullable ScratchTlsSocket tls;
-    private final byte[] received = new byte[ScratchTlsSocket.BUFFER_BYTES];
+    private final byte[] received = new byte[8192];
     private int at;
     private int end;
     private long repliesDue;
     private long lastNumber;
 
-    /// @param certificates null for a plain connection
-    ScratchClient(int port, String password, @Nullable ScratchTls certificates) throws IOException {
+    ScratchClient(int port, String password) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(TIMEOUT_MS);
         // A port in TIME_WAIT could be the one that a node is about to listen on.
         socket.setSoLinger(true, 0);
-        tls = certificates == null ? null : certificates.connect(socket);
         send(new Pipeline(List.of("AUTH " + password)));
     }
 
@@ -81,11 +78,7 @@ final class ScratchClient implements AutoCloseable {
     }
 
     void send(Pipeline pipeline) throws IOException {
-        if (tls == null) {
-            socket.getOutputStream().write(pipeline.next());
-        } else {
-            tls.write(pipeline.next());
-        }
+        socket.getOutputStream().write(pipeline.next());
         repliesDue += pipeline.size();
     }
 
@@ -134,7 +127,7 @@ final class ScratchClient implements AutoCloseable {
     private int read() throws IOException {
         if (at == end) {
             at = 0;
-            end = tls == null ? socket.getInputStream().read(received) : tls.read(received);
+            end = socket.getInputStream().read(received);
             if (end < 0) {
                 throw new EOFException("the node closed the connection");
             }
@@ -144,9 +137,6 @@ final class ScratchClient implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        if (tls != null) {
-            tls.close();
-        }
         socket.close();
     }
 }

@@ -6,7 +6,6 @@ import dev.dunlin.node.config.CommandLine;
 import dev.dunlin.node.config.ConfigException;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
-import io.netty.handler.ssl.OpenSsl;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -30,11 +29,9 @@ final class ScratchNode implements AutoCloseable {
 
     private final int port = reservePort();
     private final int busPort = reservePort();
-    private final int tlsPort = reservePort();
     private final String password;
 
     private @Nullable Node node;
-    private @Nullable ScratchTls tls;
 
     /// Chooses ports and a directory.
     ScratchNode(String password) throws IOException {
@@ -52,11 +49,6 @@ final class ScratchNode implements AutoCloseable {
                 Integer.toString(busPort),
                 "--cluster-bus-secret-file",
                 secret.toString());
-    }
-
-    /// Lets its clients use TLS, if BoringSSL is available. Call this before [#start].
-    void useTls() throws IOException {
-        tls = OpenSsl.isAvailable() ? new ScratchTls(directory) : null;
     }
 
     /// @param options as on the command line
@@ -79,9 +71,6 @@ final class ScratchNode implements AutoCloseable {
                                 "--save",
                                 ""));
         words.addAll(options);
-        if (tls != null) {
-            words.addAll(tls.options(tlsPort));
-        }
         releasePorts();
         try {
             Settings settings =
@@ -113,7 +102,7 @@ final class ScratchNode implements AutoCloseable {
     }
 
     ScratchClient connect() throws IOException {
-        return new ScratchClient(tls == null ? port : tlsPort, password, tls);
+        return new ScratchClient(port, password);
     }
 
     @Override

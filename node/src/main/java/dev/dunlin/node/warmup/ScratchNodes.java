@@ -21,24 +21,10 @@ final class ScratchNodes implements AutoCloseable {
     private final Runnable unmute = ProcessLog.mute();
     private final String password = UUID.randomUUID().toString();
     private final List<ScratchNode> nodes = new ArrayList<>();
-    private boolean tls;
-
-    /// Lets the clients of the owner use TLS. Call this before the start.
-    ScratchNodes withTls() {
-        tls = true;
-        return this;
-    }
-
-    private void add() throws IOException {
-        nodes.add(new ScratchNode(password));
-        if (tls && nodes.size() == 1) {
-            get(OWNER).useTls();
-        }
-    }
 
     /// @param options as on the command line
     ScratchNode startAlone(List<String> options) throws IOException {
-        add();
+        nodes.add(new ScratchNode(password));
         nodes.getFirst().start(options);
         return nodes.getFirst();
     }
@@ -46,7 +32,7 @@ final class ScratchNodes implements AutoCloseable {
     /// Starts the members up to `last`, and returns the owner.
     ScratchNode startCluster(int last, List<String> options) throws IOException {
         while (nodes.size() <= last) {
-            add();
+            nodes.add(new ScratchNode(password));
         }
         for (int i = 0; i <= last; i++) {
             get(i).start(
