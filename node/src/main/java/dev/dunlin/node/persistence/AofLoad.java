@@ -349,7 +349,11 @@ final class AofLoad {
         try {
             for (CommandBlock block = reader.next(); block != null; block = reader.next()) {
                 CommandBlock full = block;
+                boolean oversized = block.isOversized();
                 pass(() -> run(full, file), bytesBefore + block.endOffset());
+                if (oversized) {
+                    awaitApplied();
+                }
             }
         } catch (AofFormatException e) {
             throw new DamagedFileException(

@@ -12,6 +12,7 @@ import java.util.BitSet;
 /// Thread: filled by the thread that reads, and then passed to another, which must release it.
 public final class CommandBlock {
     private static final int WORDS_INITIAL = 4096;
+    private static final int USUAL_BYTES_MAX = 1 << 20;
 
     final ByteBuf bytes;
 
@@ -133,7 +134,14 @@ public final class CommandBlock {
         return copy;
     }
 
+    /// {@return whether it takes far more memory than usual, because of a long command or transaction}
+    public boolean isOversized() {
+        return bytes.capacity() > USUAL_BYTES_MAX;
+    }
+
     public void release() {
+        // The reading thread may still refer to this block while it fills the next one.
+        words = new int[0];
         bytes.release();
     }
 }

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.ServerProcess;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.RespClient;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -208,6 +210,26 @@ class ClientHeapTest {
 
         assertThat(node.ask("SCARD", "set")).isEqualTo(":10");
         assertThat(node.ask("SORT", "set", "ALPHA")).isEqualTo(left);
+    }
+
+    @Test
+    void givenManyLongTransactionsInAFile_whenItIsLoaded_thenTheHeapHoldsOneAtATime(
+            @TempDir Path dir) throws IOException {
+        String transaction =
+                RespClient.request("MULTI")
+                        + RespClient.request("INCRBY", "n", 1).repeat(100_000)
+                        + RespClient.request("EXEC");
+        Files.writeString(dir.resolve("appendonly.aof"), transaction.repeat(8));
+
+        try (var loaded =
+                ServerProcess.standalone(
+                        ServerProcess.memory("32m", "512m"),
+                        dir,
+                        "--appendonly yes",
+                        "--dir",
+                        dir.toString())) {
+            assertThat(loaded.ask("INCRBY", "n", "0")).isEqualTo(":800000");
+        }
     }
 
     @Test
