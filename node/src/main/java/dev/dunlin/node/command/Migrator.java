@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 /// Sends keys to another node, for MIGRATE.
 ///
-/// While keys are being sent, no client may change them: commands that use them wait ([Guards#mustWait]). When the other node has
+/// While keys are being sent, no client may change them: commands that use them wait ([Guards#admit]). When the other node has
 /// confirmed a key, it is deleted here, unless the client asked for a copy.
 ///
 /// Thread: called on the node's loop.
