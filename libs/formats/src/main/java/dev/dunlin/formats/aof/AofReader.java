@@ -52,9 +52,10 @@ public final class AofReader {
     private final Annotations annotations;
     private final int blockBytes;
 
+    /// What was read ahead. After a long transaction, that can be as long as the transaction.
     private ByteBuf buffer = Unpooled.EMPTY_BUFFER;
 
-    /// Offset in the file of the first byte of the buffer.
+    /// Offset in the file of the first byte of the current or next block.
     private long bufferOffset;
 
     private boolean inputEnded;
@@ -120,14 +121,16 @@ public final class AofReader {
         if (ended) {
             return null;
         }
-        ByteBuf mine = Unpooled.directBuffer(Math.max(blockBytes, buffer.readableBytes()));
-        mine.writeBytes(buffer);
-        drop();
+        ByteBuf mine =
+                Unpooled.directBuffer(
+                        inputEnded ? Math.max(blockBytes, buffer.readableBytes()) : blockBytes);
+        takeReadAhead(mine);
         var block = new CommandBlock(mine);
         try {
             fill(block);
         } catch (AofFormatException e) {
             ended = true;
+            drop();
             if (block.commands() == 0) {
                 mine.release();
                 throw e;
@@ -136,6 +139,7 @@ public final class AofReader {
         } catch (IOException | RuntimeException e) {
             mine.release();
             ended = true;
+            drop();
             throw e;
         }
         if (block.commands() == 0 && ended) {
@@ -178,9 +182,25 @@ public final class AofReader {
         // The next call parses the rest once more, unless it would see the same bytes again.
         ended = stopped || (inputEnded && (sealedAt == 0 || sealedAt == mine.writerIndex()));
         cutOff = ended && !stopped && sealedAt < mine.writerIndex();
-        ByteBuf rest = mine.slice(sealedAt, mine.writerIndex() - sealedAt);
-        buffer = Unpooled.directBuffer(Math.max(1, rest.readableBytes())).writeBytes(rest);
+        giveBack(mine.slice(sealedAt, mine.writerIndex() - sealedAt));
         bufferOffset += sealedAt;
+    }
+
+    private void takeReadAhead(ByteBuf mine) {
+        mine.writeBytes(buffer, Math.min(buffer.readableBytes(), mine.writableBytes()));
+        if (!buffer.isReadable()) {
+            drop();
+        }
+    }
+
+    /// Keeps the unused end of a block for the next one.
+    private void giveBack(ByteBuf rest) {
+        if (buffer.isReadable()) {
+            // The whole block came from the buffer.
+            buffer.readerIndex(buffer.readerIndex() - rest.readableBytes());
+        } else {
+            buffer = Unpooled.directBuffer(Math.max(1, rest.readableBytes())).writeBytes(rest);
+        }
     }
 
     private void read(ByteBuf mine) throws IOException {
@@ -191,6 +211,10 @@ public final class AofReader {
         if (mine.writableBytes() < missing) {
             int doubled = (int) Math.min(2L * mine.capacity(), HELD_BYTES_MAX);
             mine.capacity(Math.max(doubled, mine.writerIndex() + missing));
+        }
+        if (buffer.isReadable()) {
+            takeReadAhead(mine);
+            return;
         }
         var target = mine.nioBuffer(mine.writerIndex(), mine.writableBytes());
         int count = input.read(target);

@@ -90,6 +90,39 @@ class AofReaderTest {
         }
     }
 
+    @Test
+    void givenLongTransaction_whenCommandsFollow_thenTheReadAheadIsNotCopiedForEachBlock()
+            throws IOException {
+        String commands = command("SET", "a", "1").repeat(2500);
+        byte[] file = bytes(command("MULTI") + commands + command("EXEC") + commands);
+        var input = Channels.newChannel(new ByteArrayInputStream(file));
+        var reader = new AofReader(input, 0, file.length, (_, _) -> true, 256);
+        long allocated = 0;
+        int count = 0;
+        for (CommandBlock block = reader.next(); block != null; block = reader.next()) {
+            allocated += block.bytes.capacity();
+            count += block.commands();
+            block.release();
+        }
+        reader.drop();
+        assertThat(count).isEqualTo(5000);
+        assertThat(allocated).isLessThan(2L * file.length);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {16, 50, 64})
+    void givenLongReadAhead_whenTheFileIsCutAnywhere_thenItReadsAsInOneBlock(int block)
+            throws IOException {
+        String small = command("SET", "a", "1");
+        String mixed = small + "#TS:1\r\n" + command("SET", "b", "x".repeat(150)) + small;
+        String text = command("MULTI") + small.repeat(38) + command("EXEC");
+        byte[] file = bytes(text + (mixed + command("MULTI") + mixed + command("EXEC")).repeat(3));
+        for (int length = text.length(); length <= file.length; length++) {
+            byte[] cut = Arrays.copyOf(file, length);
+            assertThat(read(cut, block)).as("cut at %s", length).isEqualTo(read(cut, 4096));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
