@@ -120,9 +120,9 @@ final class SetupOptions {
             List<ServerUnderTest> servers) {
         boolean onlyDunlin = servers.stream().allMatch(ServerUnderTest::isDunlin);
         boolean pods = target.equals(KubernetesTarget.NAME);
+        boolean ownProcesses = onlyDunlin && List.of("netns", "process").contains(target);
         boolean tlsPossible =
-                onlyDunlin
-                        && List.of("netns", "process").contains(target)
+                ownProcesses
                         && directives.keySet().stream()
                                 .noneMatch(ACCESS_DIRECTIVE.asMatchPredicate());
         if (Boolean.TRUE.equals(tls) && !tlsPossible) {
@@ -155,8 +155,9 @@ final class SetupOptions {
                         values(
                                 directives.get(Setup.TRANSPORT),
                                 Setup.ANY_TRANSPORT,
-                                "epoll",
-                                onlyDunlin),
+                                "io_uring",
+                                // Containers usually forbid it.
+                                ownProcesses),
                         values(memory, NodeMemory.DEFAULT, NodeMemory.CHART, mayLimitMemory),
                         values(preloadMib, 0, PRELOAD_MIB, mayPreload));
     }

@@ -45,7 +45,7 @@ class SetupsTest {
         assertThat(drawn).extracting(Setup::appendfsync).containsOnly("always", "everysec");
         assertThat(drawn).extracting(Setup::preamble).containsOnly("yes", "no");
         assertThat(drawn).extracting(Setup::tls).containsOnly(true, false);
-        assertThat(drawn).extracting(Setup::transport).containsOnly("auto", "epoll");
+        assertThat(drawn).extracting(Setup::transport).containsOnly("auto", "io_uring");
         assertThat(drawn).extracting(Setup::memory).containsOnly(NodeMemory.values());
         assertThat(drawn).extracting(Setup::preloadMib).containsOnly(0, 64);
     }
@@ -122,7 +122,8 @@ class SetupsTest {
                         new Setup(3, 2, 1, "always", "yes", false),
                         new Setup(3, 2, 1, "always", "no", false));
         assertThat(setups(Durability.ASYNC, Map.of(), "docker", List.of(DUNLIN)).all())
-                .noneMatch(Setup::tls);
+                .noneMatch(Setup::tls)
+                .allMatch(setup -> setup.transport().equals("auto"));
         assertThat(setups(Durability.ASYNC, Map.of(), "kubernetes", List.of(DUNLIN)).all())
                 .allMatch(setup ->
                         setup.shards() == 3

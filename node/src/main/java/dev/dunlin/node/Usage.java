@@ -19,7 +19,7 @@ final class Usage {
             Options that Redis does not have:
               --nodes N                  Run N nodes in this process, on consecutive ports from --port. Each has its own
                                          thread, and its files in <dir>/node-<port>. Use one node per CPU core.
-              --io-transport NAME        io_uring, epoll, nio, or auto (default): the best available.
+              --io-transport NAME        io_uring, epoll, nio, or auto (default): epoll on Linux.
               --http-port N              Serve /metrics for Prometheus, and /live and /ready for health checks, over HTTP.
 
             Common options:

@@ -40,7 +40,7 @@ public final class Directives {
     public static final Setting<Integer> TCP_BACKLOG = NETWORK.fixed("tcp-backlog", integer(0, MAX), 511,
             "connections that may wait to be accepted");
     public static final Setting<String> IO_TRANSPORT = NETWORK.fixed("io-transport", oneOf("auto", "io_uring", "epoll", "nio"), "auto",
-            "the socket I/O mechanism; `auto` takes the fastest that the kernel allows. Not in Redis");
+            "the socket I/O mechanism; `auto` takes `epoll` on Linux, and else `nio`. Not in Redis");
 
     public static final Setting<String> AVAILABILITY_ZONE = NETWORK.mutable("availability-zone", text(), "",
             "the node's zone, which HELLO and INFO report to clients that prefer nearby nodes. As in Valkey");

@@ -29,9 +29,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 
-/// How sockets are driven: with io_uring where it is allowed, else with epoll, else with the JDK's selector.
-///
-/// The default security profiles of containers forbid io_uring, so epoll is common and must be fast too.
+/// How sockets are driven: with epoll, else with the JDK's selector. io_uring is used only on request (ADR 76).
 ///
 /// Thread: immutable.
 public enum Transport {
@@ -86,7 +84,7 @@ public enum Transport {
     /// @throws IllegalArgumentException when the wanted transport does not exist or does not work here
     public static Transport choose(String wanted) {
         return switch (wanted) {
-            case "auto" -> IoUring.isAvailable() ? IO_URING : withoutIoUring();
+            case "auto" -> Epoll.isAvailable() ? EPOLL : NIO;
             case "io_uring" ->
                     require(IO_URING, IoUring.isAvailable(), IoUring.unavailabilityCause());
             case "epoll" -> require(EPOLL, Epoll.isAvailable(), Epoll.unavailabilityCause());
@@ -97,11 +95,6 @@ public enum Transport {
                                     + wanted
                                     + "': use auto, io_uring, epoll or nio");
         };
-    }
-
-    /// {@return the best transport that a container usually allows}
-    public static Transport withoutIoUring() {
-        return Epoll.isAvailable() ? EPOLL : NIO;
     }
 
     private static Transport require(

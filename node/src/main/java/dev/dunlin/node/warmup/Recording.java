@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.warmup;
 
-import dev.dunlin.node.loop.Transport;
 import java.io.IOException;
 import java.util.List;
 
@@ -46,7 +45,6 @@ public final class Recording {
         exerciseAlone();
     }
 
-    /// Runs as in a container, which usually forbids io_uring.
     private static void exerciseCluster() throws IOException {
         try (var nodes = new ScratchNodes()) {
             ScratchNode owner =
@@ -60,9 +58,7 @@ public final class Recording {
                                     "--cluster-manual-failover-timeout",
                                     "30000",
                                     "--maxmemory",
-                                    "1gb",
-                                    "--io-transport",
-                                    Transport.withoutIoUring().label()));
+                                    "1gb"));
             try (var exercise = new Exercise(owner);
                     var moves = new MigrationExercise(owner, nodes.get(ScratchNodes.EMPTY));
                     var client = owner.connect()) {

@@ -52,7 +52,7 @@ class HttpPortTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"auto", "epoll", "nio"})
+    @ValueSource(strings = {"io_uring", "epoll", "nio"})
     void givenANodeAlone_whenAsked_thenItIsAliveAndReady(String transport) throws Exception {
         try (Node _ = start("io-transport", transport)) {
             assertThat(get("/live")).isEqualTo(OK + " | alive\n");

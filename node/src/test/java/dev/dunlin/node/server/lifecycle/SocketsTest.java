@@ -47,7 +47,7 @@ class SocketsTest {
 
     @SystemTest
     @ParameterizedTest
-    @ValueSource(strings = {"auto", "epoll", "nio"})
+    @ValueSource(strings = {"io_uring", "epoll", "nio"})
     void givenConfigSet_whenAddressesAndPortsChange_thenTheNodeMovesOrStaysAsItWas(String transport)
             throws Exception {
         try (var servers = new TlsServers(dir);
@@ -98,7 +98,7 @@ class SocketsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"auto", "epoll", "nio"})
+    @ValueSource(strings = {"io_uring", "epoll", "nio"})
     void givenOnlyAUnixSocket_whenRedisCliUsesIt_thenItIsALocalClient(String transport)
             throws Exception {
         Path file = dir.resolve("s");

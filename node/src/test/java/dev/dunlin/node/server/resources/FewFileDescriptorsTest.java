@@ -29,7 +29,7 @@ class FewFileDescriptorsTest {
 
     /// The limit is lowered while the node runs, so that `maxclients` does not protect it.
     @ParameterizedTest
-    @ValueSource(strings = {"auto", "epoll", "nio"})
+    @ValueSource(strings = {"io_uring", "epoll", "nio"})
     void givenNoHandleIsLeft_whenClientsConnect_thenTheyWaitAndTheLogStaysShort(String transport)
             throws Exception {
         List<RawConnection> clients = new ArrayList<>();

@@ -41,7 +41,7 @@ class ScriptTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"auto", "epoll", "nio"})
+    @ValueSource(strings = {"io_uring", "epoll", "nio"})
     void givenAScriptThatNeverEnds_whenOthersAsk_thenTheyHearBusyAndCanEndIt(String transport)
             throws Exception {
         try (Node node =

@@ -117,7 +117,7 @@ class TlsRecordsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {EPOLL, "--io-transport auto", "--io-transport nio"})
+    @ValueSource(strings = {EPOLL, "--io-transport io_uring", "--io-transport nio"})
     void givenManyHandshakesAtOnce_whenSomeClientsCloseEarly_thenEveryRequestRuns(String transport)
             throws Exception {
         var node = servers.node(transport);

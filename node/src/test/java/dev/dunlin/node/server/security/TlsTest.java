@@ -66,7 +66,7 @@ class TlsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "--io-transport auto",
+                "--io-transport io_uring",
                 "--io-transport epoll",
                 "--io-transport nio",
                 JDK_ENGINE
