@@ -18,7 +18,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.MaxMessagesRecvByteBufAllocator;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -50,11 +50,9 @@ public final class RespServer implements AutoCloseable {
     /// Reads of one connection in one turn, so that it cannot starve the others.
     private static final int READS_MAX = 4;
 
-    /// Connections that a port without TLS accepts in one turn. With Netty's 16, clients that reconnect would wait for hundreds of turns of a
-    /// busy node. That number stays for TLS, where it limits the handshakes of a turn.
+    /// Connections that a port accepts in one turn. With Netty's 16, the backlog stays full when thousands of clients
+    /// reconnect, and the kernel resets some of them. TLS handshakes have their own queue (ADR 85).
     private static final int ACCEPTS_MAX = 256;
-
-    private static final int TLS_ACCEPTS_MAX = 16;
 
     private static final long CLOSE_MS_MAX = 1000;
 
@@ -172,6 +170,9 @@ public final class RespServer implements AutoCloseable {
         return new ServerBootstrap()
                 .group(loop.eventLoop(), loop.eventLoop())
                 .option(ChannelOption.SO_BACKLOG, settings.get(Directives.TCP_BACKLOG))
+                .option(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(ACCEPTS_MAX))
                 // A client may close its sending side right
                 // after its requests; they are still answered.
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
@@ -238,9 +239,6 @@ public final class RespServer implements AutoCloseable {
             channel.close();
             return;
         }
-        MaxMessagesRecvByteBufAllocator accepts =
-                channel.parent().config().getRecvByteBufAllocator();
-        accepts.maxMessagesPerRead(use.encrypted() ? TLS_ACCEPTS_MAX : ACCEPTS_MAX);
         transport.keepAlive(channel, settings.get(NetworkDirectives.TCP_KEEPALIVE));
         if (use.kind() == PortKind.PRIMARY) {
             onPrimaryPort.accept(channel, use.encrypted());

@@ -37,8 +37,8 @@ public final class Directives {
             "port for `/live`, `/ready`, `/active` and `/metrics` over HTTP; 0 for none. Not in Redis");
     public static final Setting<Integer> HTTP_ACTIVE_PORT = NETWORK.fixed("http-active-port", integer(0, 65535), 0,
             "port for only `/active`, for health checks from outside; 0 for none. Not in Redis");
-    public static final Setting<Integer> TCP_BACKLOG = NETWORK.fixed("tcp-backlog", integer(0, MAX), 511,
-            "connections that may wait to be accepted");
+    public static final Setting<Integer> TCP_BACKLOG = NETWORK.fixed("tcp-backlog", integer(0, MAX), 10_000,
+            "connections that may wait to be accepted; the kernel allows at most `net.core.somaxconn`. Redis has 511");
     public static final Setting<String> IO_TRANSPORT = NETWORK.fixed("io-transport", oneOf("auto", "io_uring", "epoll", "nio"), "auto",
             "the socket I/O mechanism; `auto` takes `epoll` on Linux, and else `nio`. Not in Redis");
 
