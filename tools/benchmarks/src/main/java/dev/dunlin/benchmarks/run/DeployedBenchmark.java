@@ -81,7 +81,7 @@ public final class DeployedBenchmark {
         // A replica that lags within a round must not be dropped, or its primary would get faster.
         directives.put("client-output-buffer-limit", "replica 4gb 0 0");
         if (dunlin) {
-            // The default seccomp profiles of containers forbid io_uring.
+            // Earlier releases prefer io_uring, which containers usually forbid.
             directives.put("io-transport", "epoll");
         }
         return directives;
