@@ -14,7 +14,7 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/// Needs Docker and the image: `bin/lib/with-docker bin/dev test testcontainers -o -Dtest=DunlinClusterIT`.
+/// Needs Docker and the image: `sudo .ci/run containers`.
 class DunlinClusterIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
