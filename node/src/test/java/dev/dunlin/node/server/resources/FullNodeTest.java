@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -261,14 +263,20 @@ class FullNodeTest {
         try (var node = start()) {
             assertThat(node.ask("SET", "large", large)).isEqualTo("+OK");
             List<RawConnection> readers = new ArrayList<>();
-            try (var _ = new Pinger(node.port())) {
+            try (var _ = new Pinger(node.port());
+                    var threads = Executors.newVirtualThreadPerTaskExecutor()) {
                 for (int i = 0; i < 40; i++) {
                     readers.add(new RawConnection(node.port()));
                 }
                 readers.forEach(reader -> reader.send("GET large\r\n"));
 
+                // The node may answer in any order, so each client has its own thread.
+                List<Future<Integer>> lengths = new ArrayList<>();
                 for (RawConnection reader : readers) {
-                    assertThat(reader.reply()).hasSize(large.length() + 1);
+                    lengths.add(threads.submit(() -> reader.reply().length()));
+                }
+                for (Future<Integer> length : lengths) {
+                    assertThat(length.get()).isEqualTo(large.length() + 1);
                 }
             } finally {
                 readers.forEach(RawConnection::close);
@@ -280,16 +288,21 @@ class FullNodeTest {
     @Test
     void givenClientsThatDoNotRead_whenTheyTakeAllRoom_thenTheyGoAndAnotherIsServed()
             throws Exception {
-        String large = "y".repeat(5 << 20);
+        // The kernel takes up to 4 MB of a reply. The rest must leave no room for another one.
+        int bytes = 11 << 20;
         try (var node = start()) {
-            assertThat(node.ask("SET", "large", large)).isEqualTo("+OK");
+            assertThat(node.ask("SETRANGE", "large", Integer.toString(bytes - 1), "x"))
+                    .isEqualTo(":" + bytes);
             List<RawConnection> idle = new ArrayList<>();
             try (var _ = new Pinger(node.port())) {
-                for (int i = 0; i < 4; i++) {
+                for (int i = 0; i < 2; i++) {
                     idle.add(new RawConnection(node.port()).send("GET large\r\n"));
                 }
+                Await.until(
+                        "one of them has its reply",
+                        () -> node.ask("CLIENT", "LIST").matches("(?s).* omem=[1-9].*"));
 
-                assertThat(node.ask("GET", "large")).hasSize(large.length() + 1);
+                assertThat(node.ask("GET", "large").length()).isEqualTo(1 + bytes);
             } finally {
                 idle.forEach(RawConnection::close);
             }
