@@ -53,7 +53,8 @@ func runOn(t *testing.T, content string, flags ...string) (code int, stdout, std
 
 func expectIllegal(t *testing.T, workload, script string, want int) {
 	t.Helper()
-	_, out, errs := runOn(t, jsonl(workload, script))
+	// The limits are wall time, and the gate runs this test at the lowest priority.
+	_, out, errs := runOn(t, jsonl(workload, script), "-key-limit=3m")
 	var r report
 	if json.Unmarshal([]byte(out), &r) != nil || r.Keys != 1 || len(r.Undecided) != 0 || len(r.Illegal) != want {
 		t.Errorf("%s: %s\nwant %d illegal keys, got %s%s", workload, script, want, out, errs)
