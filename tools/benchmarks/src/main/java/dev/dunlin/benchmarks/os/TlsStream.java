@@ -71,10 +71,11 @@ final class TlsStream {
         int received = poller.receiveRaw(fd, MemorySegment.ofBuffer(incoming));
         incoming.position(incoming.position() + Math.max(0, received)).flip();
         ByteBuffer plain = into.asByteBuffer();
-        boolean progress = true;
-        while (progress && incoming.hasRemaining()) {
+        // After a task, the engine continues a handshake without new bytes.
+        boolean progress;
+        do {
             progress = engine.unwrap(incoming, plain).bytesConsumed() > 0;
-        }
+        } while (progress && incoming.hasRemaining());
         incoming.compact();
         return plain.position() == 0 ? Poller.WOULD_BLOCK : plain.position();
     }
