@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Test;
 
 @SystemTest
 class MutualTlsTest {
-    /// A Dunlin node sends its encrypted handshake messages in one record, and Redis in several.
     @Test
     void givenADunlinNode_whenTheGeneratorHasACertificate_thenItsWritesArrive() throws Exception {
         var dunlin = new ServerSpec("dunlin", NodeProgram.command(List.of()));
