@@ -464,12 +464,17 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         }
     }
 
+    /// {@return whether a queued reply would be lost if the node became a replica now}
+    boolean needsLease() {
+        return needsLease && !closed;
+    }
+
     /// Sends the queued replies that may leave now.
     ///
     /// @return false when some must wait, and the caller must try again
     boolean sendQueued() {
         ReplyBarrier barrier = processor.barrier();
-        Decision lease = barrier.checkLease(needsLease && !closed);
+        Decision lease = barrier.checkLease(needsLease());
         if (lease == Decision.WAIT) {
             processor.waitsForLease();
             withheld = true;

@@ -102,6 +102,9 @@ public final class CommandProcessor {
     private boolean underLease;
     private boolean ranOnKeys;
 
+    /// Whether the current client's commands began during a planned failover; see [ReplyBarrier#isHandingOver].
+    private boolean inHandover;
+
     // Whether replies that show data wait for the commit, and whether the current client has such a
     // reply.
     private boolean underCommit;
@@ -289,6 +292,7 @@ public final class CommandProcessor {
     }
 
     private void beginReplies(Client client) {
+        inHandover = barrier.isHandingOver();
         underLease = barrier.holdsLease();
         batchMark = barrier.mark();
         ranOnKeys = false;
@@ -300,9 +304,18 @@ public final class CommandProcessor {
     private void queueReplies(ClientConnection connection) {
         // Replies that do not concern keys are sent even without a lease, so the node can be
         // inspected.
-        connection.queue(
-                reply, underLease && ranOnKeys, barrier.dependence(batchMark, showsData), turn);
+        queue(
+                connection,
+                underLease && ranOnKeys,
+                inHandover,
+                barrier.dependence(batchMark, showsData));
         turn.commandsRan();
+    }
+
+    private void queue(
+            ClientConnection connection, boolean leased, boolean handingOver, long dependence) {
+        boolean needsLease = leased && !(handingOver && barrier.survivesHandover(dependence));
+        connection.queue(reply, needsLease, dependence, turn);
     }
 
     /// Looks up the commands of a client's requests, and hashes their first keys.
@@ -500,11 +513,12 @@ public final class CommandProcessor {
                 connection.failed(e);
                 return;
             }
-            connection.queue(
-                    reply,
+            boolean handingOver = barrier.isHandingOver();
+            queue(
+                    connection,
                     leasedBefore || barrier.holdsLease(),
-                    barrier.laterDependence(connection.client().awaitsCommit(), leasedBefore),
-                    turn);
+                    handingOver,
+                    barrier.laterDependence(connection.client().awaitsCommit(), leasedBefore));
         });
     }
 

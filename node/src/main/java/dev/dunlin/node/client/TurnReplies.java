@@ -119,6 +119,11 @@ public final class TurnReplies {
         }
     }
 
+    /// {@return whether a queued reply would be lost if the node became a replica now}
+    public boolean needLease() {
+        return waiting.stream().anyMatch(ClientConnection::needsLease);
+    }
+
     /// Tries again to send replies that could not be sent before.
     public void retry() {
         if (!waiting.isEmpty() && !scheduled) {

@@ -17,6 +17,9 @@ public interface PrimaryLease {
 
     boolean isPrimary();
 
+    /// {@return whether a planned failover has paused writes, so that the data does not change}
+    boolean pausesWrites();
+
     /// {@return whether an expired lease may still be renewed: the node still considers itself a primary, and the cluster is up}
     boolean mayRecover();
 }

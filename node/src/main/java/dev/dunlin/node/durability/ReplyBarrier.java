@@ -25,6 +25,8 @@ import java.util.function.LongSupplier;
 /// | the commit or the disk | A lossless primary has lacked copies or a working disk for two node timeouts. | ABORT |
 /// | any | The connection is closed: by the client, by a limit, or at shutdown. | The caller drops the reply. |
 ///
+/// Reads during a planned failover do not need the lease again, so its change of role aborts nothing; see [#isHandingOver].
+///
 /// In asynchronous mode the barrier has no timeout. With `appendfsync always`, the reply to a write waits for as long as the disk fails or hangs.
 ///
 /// The barrier has no callbacks. The caller asks again when the lease, the disk or the commit has made progress, and at each tick.
@@ -81,7 +83,20 @@ public final class ReplyBarrier {
     }
 
     private boolean isLeaseValid() {
-        return lease.isPrimary() && lease.mayServe();
+        // A replica may always serve, and the node can become one between the two calls.
+        return lease.mayServe() && lease.isPrimary();
+    }
+
+    /// {@return whether a planned failover has paused writes, and the lease is valid at this instant} A request that has arrived
+    /// by now is correctly answered from the paused data, however late. Ask this before [#holdsLease].
+    public boolean isHandingOver() {
+        return lease.pausesWrites() && isLeaseValid();
+    }
+
+    /// {@return whether replies that were begun while [#isHandingOver] may be sent even when the node has become a replica}
+    /// Replies that wait for a write are excluded, because a replica could keep them waiting for ever.
+    public boolean survivesHandover(long dependence) {
+        return lease.pausesWrites() && checkWrites(dependence) == Decision.SEND;
     }
 
     /// {@return the position of the log before a client's commands run, for [#dependence]}

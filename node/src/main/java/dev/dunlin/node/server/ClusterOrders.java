@@ -29,6 +29,7 @@ import dev.dunlin.store.keyspace.KeySlot;
 import dev.dunlin.store.keyspace.Keyspace;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,10 @@ import org.slf4j.LoggerFactory;
 /// Thread: owned by the node's loop; [#submit], [#submitAfter] and [#restore] may be called from others.
 final class ClusterOrders implements ClusterMember.Orders {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterOrders.class);
+
+    /// A planned failover waits for queued replies for this part of its pause. That is a quarter of its timeout, so it still
+    /// succeeds on a node whose disk hangs.
+    private static final int REPLY_WAITS_IN_PAUSE = 8;
 
     private final NodeLoop loop;
     private final Keyspace keyspace;
@@ -50,6 +55,7 @@ final class ClusterOrders implements ClusterMember.Orders {
     private final SlotMigrator slotMigrator;
     private final ChangeFeed feed;
     private final FileRepair repair;
+    private final BooleanSupplier repliesNeedLease;
     private final Runnable flush;
     private final Runnable retryHeld;
     private final Runnable stop;
@@ -73,6 +79,10 @@ final class ClusterOrders implements ClusterMember.Orders {
     /// Whether an operator has accepted a loss here, and the node has neither begun a history nor got another primary since.
     private boolean lossAccepted;
 
+    /// The end of the current pause for a planned failover, or 0.
+    private long pauseEndMs;
+
+    /// @param repliesNeedLease whether a queued reply would be lost if the node became a replica now
     /// @param flush deletes all keys as FLUSHALL does
     /// @param retryHeld runs the commands that waited for another state of the cluster
     /// @param stop ends the node
@@ -88,6 +98,7 @@ final class ClusterOrders implements ClusterMember.Orders {
             SlotMigrator slotMigrator,
             ChangeFeed feed,
             FileRepair repair,
+            BooleanSupplier repliesNeedLease,
             Runnable flush,
             Runnable retryHeld,
             Runnable stop) {
@@ -102,6 +113,7 @@ final class ClusterOrders implements ClusterMember.Orders {
         this.slotMigrator = slotMigrator;
         this.feed = feed;
         this.repair = repair;
+        this.repliesNeedLease = repliesNeedLease;
         this.flush = flush;
         this.retryHeld = retryHeld;
         this.stop = stop;
@@ -365,14 +377,27 @@ final class ClusterOrders implements ClusterMember.Orders {
         }
         guards.pauseWrites(untilMs);
         replication.pauseWrites(true);
-        // In lossless mode the last writes are answered first. Their connections would be closed
-        // otherwise.
-        inSync.afterCommit(() -> joined.bus().writesPaused(replication.log().offset()));
+        pauseEndMs = untilMs;
+        long latestMs = loop.steadyMs() + (untilMs - loop.steadyMs()) / REPLY_WAITS_IN_PAUSE;
+        inSync.afterCommit(() -> reportPause(joined, untilMs, latestMs));
         report();
+    }
+
+    /// Lets the failover go on when the last writes are answered. Their connections would be closed otherwise.
+    private void reportPause(ClusterMember joined, long untilMs, long latestMs) {
+        if (untilMs != pauseEndMs) {
+            return;
+        }
+        if (repliesNeedLease.getAsBoolean() && joined.bus().clock().nowMs() < latestMs) {
+            submitAfter(1, () -> reportPause(joined, untilMs, latestMs));
+        } else {
+            joined.bus().writesPaused(replication.log().offset());
+        }
     }
 
     @Override
     public void resumeWrites() {
+        pauseEndMs = 0;
         guards.pauseWrites(0);
         replication.pauseWrites(false);
         retryHeld.run();

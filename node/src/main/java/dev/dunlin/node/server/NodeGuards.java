@@ -141,6 +141,11 @@ final class NodeGuards implements Guards, PrimaryLease {
     }
 
     @Override
+    public boolean pausesWrites() {
+        return writesPausedUntilMs > loop.steadyMs();
+    }
+
+    @Override
     public boolean mayRecover() {
         ClusterMember joined = member;
         return joined == null || (joined.view().isPrimary() && joined.view().health().ok());

@@ -542,6 +542,7 @@ final class NodeParts {
                 slotMigrator,
                 changeFeed,
                 new FileRepair(loadProgress.files(), refuse),
+                () -> replies.needLease(),
                 dataSet::flush,
                 retries,
                 stop);

@@ -15,6 +15,7 @@ class ReplyBarrierTest {
         boolean leaseValid = true;
         boolean primary = true;
         boolean clusterUp = true;
+        boolean paused;
         boolean appending = true;
         boolean failing;
         long logOffset = 100;
@@ -68,6 +69,11 @@ class ReplyBarrierTest {
         @Override
         public boolean isPrimary() {
             return primary;
+        }
+
+        @Override
+        public boolean pausesWrites() {
+            return paused;
         }
 
         @Override
@@ -140,6 +146,31 @@ class ReplyBarrierTest {
         facts.primary = false;
 
         assertThat(barrier.checkLease(needsLease)).isEqualTo(ABORT);
+    }
+
+    @Test
+    void givenPausedWrites_whenTheLeaseHasExpired_thenItIsNoHandover() {
+        assertThat(barrier.isHandingOver()).isFalse();
+        facts.paused = true;
+        assertThat(barrier.isHandingOver()).isTrue();
+
+        facts.leaseValid = false;
+
+        assertThat(barrier.isHandingOver()).isFalse();
+    }
+
+    @Test
+    void givenAHandover_whenAReadWaitsForAWriteOrThePauseHasEnded_thenItDoesNotSurvive() {
+        write();
+        facts.paused = true;
+        assertThat(barrier.survivesHandover(read())).isFalse();
+
+        facts.durableOffset = facts.logOffset;
+        facts.primary = false;
+        assertThat(barrier.survivesHandover(read())).isTrue();
+
+        facts.paused = false;
+        assertThat(barrier.survivesHandover(read())).isFalse();
     }
 
     @Test
