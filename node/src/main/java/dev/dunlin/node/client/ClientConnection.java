@@ -93,6 +93,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     /// must first confirm its lease, or because too many replies wait for the disk.
     private boolean withheld;
 
+    /// How the command that has waited last was screened; see [ReplyBarrier#screening].
+    private long waitScreening = ReplyBarrier.NOTHING_TO_SCREEN;
+
     /// What [UnauthenticatedBuffers] has counted for this client.
     private long unauthenticatedBytes;
 
@@ -604,7 +607,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void send(Consumer<ReplyWriter> writer) {
-        processor.reply(this, writer, false);
+        processor.reply(this, writer, false, ReplyBarrier.NOTHING_TO_SCREEN);
+    }
+
+    void beganToWait(long screening) {
+        waitScreening = screening;
     }
 
     @Override
@@ -615,7 +622,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         processor.outsideBatches(() -> {
             client.unblock();
             if (!client.wantsNoReply()) {
-                processor.reply(this, writer, underLease);
+                processor.reply(this, writer, underLease, waitScreening);
             }
             client.commandEnded();
             resume();

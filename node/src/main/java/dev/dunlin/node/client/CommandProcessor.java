@@ -419,7 +419,7 @@ public final class CommandProcessor {
                 continueInTask(client);
                 return i == first ? start : requests.end(i - 1);
             }
-            if (reply.takenBytes() > repliesBytesMax || !run(client, rows[i])) {
+            if (reply.takenBytes() > repliesBytesMax || !run(connection, rows[i])) {
                 hold(client, called(rows[i]));
                 return i == first ? start : requests.end(i - 1);
             }
@@ -462,7 +462,8 @@ public final class CommandProcessor {
         });
     }
 
-    private boolean run(Client client, @Nullable Command row) {
+    private boolean run(ClientConnection connection, @Nullable Command row) {
+        Client client = connection.client();
         if (underCommit && client.awaitsCommit()) {
             // A subscriber's replies may carry keyspace events. A script that takes long sends
             // earlier replies before it ends.
@@ -476,6 +477,9 @@ public final class CommandProcessor {
         ranOnKeys |= ran != null && ran.concernsKeys();
         if (client.blocked() == null) {
             client.commandEnded();
+        } else {
+            connection.beganToWait(
+                    barrier.screening(client.awaitsCommit() && ran != null && ran.showsData()));
         }
         return true;
     }
@@ -501,10 +505,16 @@ public final class CommandProcessor {
     ///
     /// @param leasedBefore whether it reports something that happened under a lease, which may have
     ///     lapsed since
-    void reply(ClientConnection connection, Consumer<ReplyWriter> writer, boolean leasedBefore) {
+    /// @param screening that of the wait which this reply ends; see [ReplyBarrier#screening]
+    void reply(
+            ClientConnection connection,
+            Consumer<ReplyWriter> writer,
+            boolean leasedBefore,
+            long screening) {
         // While another client's batch is running, the writer holds that client's replies.
         outsideBatches(() -> {
             reply.begin(connection.client().resp3());
+            long errors = reply.errors();
             try {
                 writer.accept(reply);
             } catch (Throwable e) {
@@ -513,12 +523,14 @@ public final class CommandProcessor {
                 connection.failed(e);
                 return;
             }
+            // An error, such as a redirection, shows no data.
+            long dependence =
+                    reply.errors() == errors && barrier.mayShowUncommitted(screening)
+                            ? barrier.commitDependence()
+                            : barrier.laterDependence(
+                                    connection.client().awaitsCommit(), leasedBefore);
             boolean handingOver = barrier.isHandingOver();
-            queue(
-                    connection,
-                    leasedBefore || barrier.holdsLease(),
-                    handingOver,
-                    barrier.laterDependence(connection.client().awaitsCommit(), leasedBefore));
+            queue(connection, leasedBefore || barrier.holdsLease(), handingOver, dependence);
         });
     }
 

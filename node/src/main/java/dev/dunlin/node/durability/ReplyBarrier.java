@@ -42,6 +42,12 @@ public final class ReplyBarrier {
         ABORT
     }
 
+    /// The screening of a wait whose reply can show no uncommitted write.
+    public static final long NOTHING_TO_SCREEN = -1;
+
+    /// The screening of a wait that began while the node did not screen reads. Any other screening is an offset of the log.
+    private static final long NOT_SCREENED = -2;
+
     private static final long NO_OFFSET = 0;
 
     /// The lowest bit of a dependence says whether the reply waits for the commit.
@@ -131,8 +137,29 @@ public final class ReplyBarrier {
     /// @param ranAsPrimary whether the command ran under a lease. The node may have lost its term since
     public long laterDependence(boolean showsData, boolean ranAsPrimary) {
         return showsData && ranAsPrimary && commits.isLossless() && !commits.isCommitting()
-                ? -((logOffset.getAsLong() << 1) | AWAITS_COMMIT)
+                ? commitDependence()
                 : dependence(mark(), showsData);
+    }
+
+    /// {@return the dependence of a reply that may show any write so far}
+    public long commitDependence() {
+        return -((logOffset.getAsLong() << 1) | AWAITS_COMMIT);
+    }
+
+    /// {@return how a command that begins to wait now was screened, for [#mayShowUncommitted]}
+    public long screening(boolean showsData) {
+        if (!showsData || !commits.isCommitting()) {
+            return NOTHING_TO_SCREEN;
+        }
+        return commits.screensReads() ? logOffset.getAsLong() : NOT_SCREENED;
+    }
+
+    /// {@return whether the result of a wait needs [#commitDependence], even if the node has stalled or lost its term since} A timeout
+    /// is a result too: the list may have been empty only because of an uncommitted pop.
+    public boolean mayShowUncommitted(long screening) {
+        return screening != NOTHING_TO_SCREEN
+                && commits.isLossless()
+                && !(commits.screensReads() && screening == logOffset.getAsLong());
     }
 
     /// {@return whether replies that show data wait for the commit}

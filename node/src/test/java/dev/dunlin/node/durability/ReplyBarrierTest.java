@@ -283,6 +283,32 @@ class ReplyBarrierTest {
     }
 
     @Test
+    void givenAWait_whenTheNodeStallsOrLosesItsTerm_thenOnlyAScreenedOneIsAnswered() {
+        long async = barrier.screening(true);
+        facts.committing = true;
+        facts.lossless = true;
+        write();
+        long earlier = barrier.screening(true);
+        long withoutData = barrier.screening(false);
+        facts.screensReads = true;
+        long screened = barrier.screening(true);
+
+        assertThat(barrier.mayShowUncommitted(async)).isFalse();
+        assertThat(barrier.mayShowUncommitted(withoutData)).isFalse();
+        assertThat(barrier.mayShowUncommitted(screened)).isFalse();
+        assertThat(barrier.mayShowUncommitted(earlier)).isTrue();
+        assertThat(barrier.checkWrites(barrier.commitDependence())).isEqualTo(WAIT);
+
+        write();
+        assertThat(barrier.mayShowUncommitted(screened)).as("in a later stall").isTrue();
+
+        facts.screensReads = false;
+        facts.committing = false;
+        assertThat(barrier.mayShowUncommitted(earlier)).isTrue();
+        assertThat(barrier.checkWrites(barrier.commitDependence())).isEqualTo(ABORT);
+    }
+
+    @Test
     void givenALosslessNodeWhoseDiskHangs_whenItIsInspectedOrIsAReplica_thenNothingWaits() {
         facts.committing = true;
         write();

@@ -3,10 +3,12 @@ package dev.dunlin.node.server.lossless;
 
 import static dev.dunlin.node.server.LosslessCluster.TAG;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.node.server.LosslessCluster;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
+import java.io.EOFException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -82,6 +84,36 @@ class LosslessStallTest {
         assertThat(cluster.run(List.of(3), "GET", OLD)).isEqualTo("$committed");
         assertThat(cluster.ask(3, "GET", NEW)).isEqualTo("$-1");
         assertThat(cluster.status(3, "losses_accepted")).isEqualTo("0");
+    }
+
+    @Test
+    void givenAnUncommittedPop_whenAnotherWorkerTimesOutDuringAStall_thenItIsNotToldNull() {
+        cluster.requireTwoCopies();
+        cluster.keepSlowReplicas();
+        cluster.run(List.of(0), "RPUSH", TAG + "jobs", "job");
+        cluster.disk(3).syncMayEnd = new CountDownLatch(1);
+        try (var first = cluster.connect(0);
+                var second = cluster.connect(0)) {
+            String id = second.call("CLIENT", "ID").substring(1);
+            first.send("LPOP " + TAG + "jobs\r\n");
+            Await.until("it has run", () -> !cluster.status(0, "uncommitted_bytes").equals("0"));
+            second.send("BLPOP " + TAG + "jobs 0\r\n");
+            Await.until(
+                    "BLPOP waits",
+                    () -> cluster.ask(0, "INFO", "clients").contains("blocked_clients:1"));
+            cluster.ask(0, "CONFIG", "SET", "cluster-node-timeout", "2000");
+            cluster.awaitStatus(0, "state", "waiting-for-copies");
+            assertThat(cluster.run(List.of(0), "GET", OLD)).isEqualTo("$committed");
+
+            assertThat(cluster.ask(0, "CLIENT", "UNBLOCK", id, "TIMEOUT")).isEqualTo(":1");
+
+            assertThat(cluster.ask(0, "XREAD", "BLOCK", "1", "STREAMS", TAG + "other", "$"))
+                    .as("a wait that began during the stall")
+                    .isEqualTo("*-1");
+            assertThatThrownBy(second::reply).hasCauseInstanceOf(EOFException.class);
+        } finally {
+            cluster.disk(3).syncMayEnd.countDown();
+        }
     }
 
     @Test
