@@ -90,6 +90,7 @@ public final class ClusterBus implements AutoCloseable {
     private final BusNetwork network;
     private final BusLoop bus;
     private final BusServer server;
+    private final boolean startedAsPrimary;
     private final AtomicBoolean reportPending = new AtomicBoolean();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicLong publishBytesInFlight = new AtomicLong();
@@ -152,6 +153,7 @@ public final class ClusterBus implements AutoCloseable {
             state = ClusterEngine.freshState(config.engine(), random);
             file.save(state, true);
         }
+        startedAsPrimary = state.myself().flags().isPrimary();
         group =
                 new MultiThreadIoEventLoopGroup(
                         1,
@@ -210,6 +212,11 @@ public final class ClusterBus implements AutoCloseable {
     /// {@return the cluster as this node sees it now; never null, costs one volatile read}
     public ClusterView view() {
         return Objects.requireNonNull(bus.view(), "published before start returned");
+    }
+
+    /// {@return whether nodes.conf has named this node a primary} Peers may have demoted it before the start returned.
+    public boolean startedAsPrimary() {
+        return startedAsPrimary;
     }
 
     /// {@return the clock that all times in a view refer to, above all those of the lease}

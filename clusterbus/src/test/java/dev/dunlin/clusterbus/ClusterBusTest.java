@@ -75,6 +75,15 @@ class ClusterBusTest {
                             nodeView(node, replica).slots().equals(slots)
                                     && node.view().health().ok());
         }
+
+        primary.resume();
+
+        Await.until("it is demoted", () -> !primary.view().isPrimary());
+        assertThat(primary.bus().startedAsPrimary()).isTrue();
+        Path file = primary.config().nodesConf();
+        Await.until("it is saved", () -> Files.readString(file).contains("myself,slave"));
+        primary.restart();
+        assertThat(primary.bus().startedAsPrimary()).isFalse();
     }
 
     @Test

@@ -95,7 +95,6 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     private final LongSupplier millisSinceLastTurn;
     private final Supplier<ConfigurationStamp> configuration;
     private final ClusterBus bus;
-    private final boolean startedAsPrimary;
     private final MessagesWaiting messages = new MessagesWaiting(HeapBudget.queueBytesMax());
     private volatile HostStatus status;
     private volatile InSyncStatus inSyncStatus;
@@ -136,7 +135,6 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
         this.configuration = configuration;
         this.bus = ClusterBus.start(config, this, transport, clock);
         this.view = bus.view();
-        this.startedAsPrimary = view.isPrimary();
         this.routing = RoutingTable.of(view, null);
     }
 
@@ -205,11 +203,6 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     public boolean isPrimary() {
         view();
         return routing.isPrimary();
-    }
-
-    /// {@return whether nodes.conf has named this node a primary}
-    public boolean startedAsPrimary() {
-        return startedAsPrimary;
     }
 
     /// {@return whether the cluster was recovered without this node}

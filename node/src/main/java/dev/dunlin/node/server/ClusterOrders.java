@@ -135,7 +135,7 @@ final class ClusterOrders implements ClusterMember.Orders {
 
     void join(ClusterMember joined) {
         member = joined;
-        hasOwnWrites |= joined.startedAsPrimary();
+        hasOwnWrites |= joined.bus().startedAsPrimary();
     }
 
     boolean hasOwnWrites() {
