@@ -52,6 +52,9 @@ class RepliesAtFailoverTest {
             Await.until(
                     "the primary serves, and both replicas have its write",
                     () -> isReplicated(primary));
+            if (mode.equals("lossless")) {
+                Await.until("the replica may be promoted", () -> isInSync(replica, primary));
+            }
             try (var reader = new RawConnection(primary.port());
                     var operator = new RawConnection(replica.port())) {
                 String reply = reader.call("EVAL_RO", SLOW_READ, "1", "b");
@@ -73,6 +76,15 @@ class RepliesAtFailoverTest {
             return writer.call("SET", "b", "1").equals("+OK")
                     && writer.call("WAIT", "2", "100").equals(":2");
         }
+    }
+
+    /// A replica acknowledges writes before it joins the in-sync set, and learns of that later than its primary.
+    private static boolean isInSync(Node replica, Node primary) {
+        return TestNodes.info(primary, "durability_members").split(",", -1).length == 3
+                && TestNodes.info(replica, "durability_version")
+                        .equals(TestNodes.info(primary, "durability_version"))
+                && TestNodes.info(replica, "durability_primary").equals(TestNodes.id(primary))
+                && TestNodes.info(replica, "durability_in_sync").equals("1");
     }
 
     @Test
