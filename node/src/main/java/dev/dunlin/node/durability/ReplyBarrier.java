@@ -25,7 +25,7 @@ import java.util.function.LongSupplier;
 /// | the commit or the disk | A lossless primary has lacked copies or a working disk for two node timeouts. | ABORT |
 /// | any | The connection is closed: by the client, by a limit, or at shutdown. | The caller drops the reply. |
 ///
-/// Reads during a planned failover do not need the lease again, so its change of role aborts nothing; see [#isHandingOver].
+/// Reads during a planned failover do not need the lease again, so its change of role aborts no read; see [#isHandingOver].
 ///
 /// In asynchronous mode the barrier has no timeout. With `appendfsync always`, the reply to a write waits for as long as the disk fails or hangs.
 ///
