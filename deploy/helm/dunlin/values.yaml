@@ -22,8 +22,8 @@ image:
   pullSecrets: []
 
 cluster:
-  # -- How many shards share the 16,384 slots: at least 3, so that a majority of primaries can elect. Or 1, with `replicas: 2`:
-  # -- then all pods vote, and clients need no cluster support.
+  # -- How many shards share the 16,384 slots: at least 3, so that a majority is left if a primary fails.
+  # -- Or 1, with `replicas: 2`: then all pods vote, and clients need no cluster support.
   shards: 3
   # -- Replicas of each shard besides its primary.
   replicas: 1
@@ -186,7 +186,7 @@ backup:
     storageClass: ""
 
 archive:
-  # -- Keep every write in the place under `backup`, so that any second can be restored.
+  # -- Archive every write in the location that `backup` names, for point-in-time recovery.
   enabled: false
   # -- Its directory in that place. A release that has lost its volumes is another cluster, and needs a new one.
   directory: archive
@@ -210,7 +210,7 @@ archive:
     # -- Its storage class; empty means the cluster's default.
     storageClass: ""
   rehearsal:
-    # -- When to restore the newest time into a temporary node, as a cron schedule; empty means never.
+    # -- When to load the newest restore point into a temporary node, as a cron schedule; empty means never.
     schedule: ""
     # -- Further options of `clusterctl rehearse`, such as [--replay-memory=128].
     args: []

@@ -127,7 +127,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has a replica that is more than 10 seconds of writes behind"
-          description: "A failover would lose them. Check the replica's processor, disk and network."
+          description: "A failover would lose them. Check the replica's CPU, disk and network."
       - alert: DunlinFullSyncsRepeat
         expr: |-
           increase(dunlin_syncs_total{job=~".*dunlin.*",kind="full"}[30m]) > 5
@@ -416,7 +416,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot use a renewed password, token or certificate file"
-          description: "It goes on with the old content. Its log names the file."
+          description: "It keeps using the old content. Its log names the file."
       - alert: DunlinControlPlaneCertificateExpiring
         expr: |-
           dunlin_controlplane_certificate_expiry_timestamp_seconds{job=~".*dunlin.*"} - time() < 7 * 86400

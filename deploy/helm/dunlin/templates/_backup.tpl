@@ -7,7 +7,7 @@
 {{- $backup := .Values.backup | default dict -}}
 {{- $s3 := $backup.s3 | default dict -}}
 {{- if eq (empty $s3.url) (empty $backup.existingClaim) -}}
-{{- fail "Backups need one place: set either backup.s3.url or backup.existingClaim." -}}
+{{- fail "Backups need one location: set either backup.s3.url or backup.existingClaim." -}}
 {{- end -}}
 {{- $s3.url | default "/backups" | trimSuffix "/" -}}
 {{- end -}}
