@@ -19,6 +19,7 @@ import dev.dunlin.testkit.Io;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Our bus as a member of clusters of real redis-server processes, which judge it.
 ///
 /// `-Dinterop.stableMs=60000` is the long form of the test for flapping.
+@SystemTest
 class RedisInteropTest {
     private static final long NODE_TIMEOUT_MS = 1500;
     private static final long STABLE_MS = Repetition.of("interop.stableMs", 5_000, 15_000);

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/// Marks a test or a class that starts nodes, or other programs of Dunlin, as processes. `bin/dev test --system` runs these tests, and
-/// `bin/dev test` the others.
+/// Marks a test or a class that starts programs of Dunlin as processes, or that mostly waits for real failovers.
+/// `bin/dev test --system` runs these tests, and `bin/dev test` the others.
 @Tag(SystemTest.TAG)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "system tests need Linux")
 @Inherited

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.dunlin.node.server.LosslessCluster;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
+import dev.dunlin.testkit.SystemTest;
 import java.io.EOFException;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A lossless primary that cannot commit, for lack of copies or because of its disk.
 @ExpectedErrors({"append-only file cannot be written", "append-only file is not complete"})
+@SystemTest
 class LosslessStallTest {
     private static final List<Integer> SHARD = List.of(0, 3);
     private static final String OLD = TAG + "old";

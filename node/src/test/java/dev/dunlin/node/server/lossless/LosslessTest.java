@@ -10,6 +10,7 @@ import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Opened;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.SystemTest;
 import dev.dunlin.testkit.Words;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Lossless mode on real sockets and files. The simulation in `clusterbus` has the overlapping faults.
+@SystemTest
 class LosslessTest {
     private static final List<Integer> SHARD = List.of(0, 3);
     private static final String KEY = TAG + "key";

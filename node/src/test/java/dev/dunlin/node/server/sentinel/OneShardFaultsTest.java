@@ -10,6 +10,7 @@ import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.node.server.TestShard;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.SystemTest;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What clients of one shard see of stuck nodes and of failovers.
+@SystemTest
 class OneShardFaultsTest {
     private static final int NODE_TIMEOUT_MS = 3000;
 

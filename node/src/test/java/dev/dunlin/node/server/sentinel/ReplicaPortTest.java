@@ -10,6 +10,7 @@ import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.node.server.TestShard;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.SystemTest;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Replicas as Sentinel clients see them: their port, their listing and their priority.
+@SystemTest
 class ReplicaPortTest {
     @AutoClose private final TestShard shard = new TestShard();
     @TempDir private Path dir;
