@@ -13,7 +13,7 @@
 
   <properties>
     <!-- Clusters mostly wait for their timeouts. -->
-    <test.forks>4</test.forks>
+    <test.forks>5</test.forks>
   </properties>
 
   <dependencies>
