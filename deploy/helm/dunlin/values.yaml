@@ -188,7 +188,7 @@ backup:
 archive:
   # -- Archive every write in the location that `backup` names, for point-in-time recovery.
   enabled: false
-  # -- Its directory in that place. A release that has lost its volumes is another cluster, and needs a new one.
+  # -- Its directory in the backup location. A release that has lost its volumes is another cluster, and needs a new one.
   directory: archive
   # -- How many days back times stay restorable.
   keepDays: 7
