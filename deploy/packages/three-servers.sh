@@ -17,6 +17,7 @@ seeds=10.0.0.1:6379,10.0.0.2:6379,10.0.0.3:6379
 cat >/etc/systemd/system/standby-node.service <<END
 [Service]
 StateDirectory=standby
+Environment=DUNLIN_NO_CACHE=1
 ExecStart=/usr/bin/dunlin-node --port 7001 --cluster-enabled yes --cluster-databases 16 --appendonly yes --dir /var/lib/standby
 [Install]
 WantedBy=multi-user.target
