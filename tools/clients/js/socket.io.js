@@ -36,14 +36,16 @@ const heard = new Set();
 let onHeard = () => {};
 other.on('said', (text) => {
   heard.add(text);
-  onHeard();
+  onHeard(text);
 });
 await Promise.all([one, other].map((socket) => new Promise((resolve) => socket.on('connect', resolve))));
 
 // Says something and waits until it was heard, for at most so long.
 async function say(text, ms) {
   one.emit('say', text);
-  if (!heard.has(text)) await Promise.race([new Promise((resolve) => (onHeard = resolve)), pause(ms)]);
+  // An earlier text that was said twice may still arrive.
+  const arrival = new Promise((resolve) => (onHeard = (said) => said === text && resolve()));
+  if (!heard.has(text)) await Promise.race([arrival, pause(ms)]);
   return heard.has(text);
 }
 
