@@ -259,7 +259,9 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/toolchain
       - run: sudo bin/dev setup && sudo apt-get install -y php-cli php-redis ruby-sidekiq
-      - run: sudo env "PATH=$PATH" bin/dev clients --sentinel
+      - run: sudo env "PATH=$PATH" bin/dev clients
+      - if: success() || failure()
+        run: sudo env "PATH=$PATH" bin/dev clients --sentinel
       - if: success() || failure()
         run: sudo env "PATH=$PATH" bin/dev clients --one-shard
       - if: success() || failure()

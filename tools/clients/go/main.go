@@ -66,20 +66,27 @@ func working(key string) bool {
 
 func connect() redis.UniversalClient {
 	if clustered {
-		return redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{address}, MaxRedirects: patience})
+		return redis.NewClusterClient(&redis.ClusterOptions{
+			Addrs:        []string{address},
+			MaxRedirects: patience,
+			// As in docs/connecting.md. By default, go-redis keeps asking a killed primary for up to a minute.
+			ClusterStateReloadInterval: 2 * time.Second,
+		})
 	}
 	return redis.NewClient(&redis.Options{Addr: address})
 }
+
+// Gives Asynq the clients of connect. Its own options lack the reload interval.
+type connector struct{}
+
+func (connector) MakeRedisClient() any { return connect() }
 
 // A job queue with delays and retries.
 //
 // Asynq promises that a task runs at least once, and that one with an id of its own is there once. So none may be lost during a
 // failover or when a primary is killed; that a task runs again is allowed, and counted.
 func jobs() {
-	var options asynq.RedisConnOpt = asynq.RedisClientOpt{Addr: address}
-	if clustered {
-		options = asynq.RedisClusterClientOpt{Addrs: []string{address}, MaxRedirects: patience}
-	}
+	options := connector{}
 	var completed sync.Map
 	var distinct, runs atomic.Int64
 	server := asynq.NewServer(options, asynq.Config{

@@ -34,7 +34,8 @@ def python(name, package, file, purpose, **cluster):
 
 
 def go(name, package, purpose):
-    return Program(name, "go", package, ("./clients", name), purpose)
+    reason = "Its client, go-redis, needs [a short reload interval](connecting.md#go). By default it waits up to a minute for a killed primary."
+    return Program(name, "go", package, ("./clients", name), purpose, reason=reason)
 
 
 # node-redis looks for the new owner of a slot only when a node redirects it, which a dead one does not. The same happens with redis-server.
