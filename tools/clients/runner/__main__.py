@@ -125,7 +125,7 @@ def main():
             for failure in failures:
                 print(failure, flush=True)
             failed = failed or bool(failures)
-            page.update(program, words, program.reason or (result.text.splitlines()[-1] if failures else ""))
+            page.update(program, words, failures[0].splitlines()[-1] if failures else program.reason)
     sys.exit(1 if failed else 0)
 
 
