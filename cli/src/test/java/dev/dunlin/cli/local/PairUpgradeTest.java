@@ -50,10 +50,6 @@ class PairUpgradeTest {
             throws Exception {
         Path node = Releases.build(temp, RELEASE);
         Path old = node.resolveSibling("clusterctl");
-        // Its first start may build it, which must not happen under running nodes.
-        ProcessBuilder version = Programs.builder(old, "--version");
-        Releases.allowBuild(version, RELEASE);
-        Programs.succeed(version, "");
         Path archive = temp.resolve("archive");
         try (var east = cluster("east", node);
                 var west = cluster("west", node);
@@ -212,7 +208,6 @@ class PairUpgradeTest {
     private Process start(Resources open, String log, Object program, Object[] arguments)
             throws IOException {
         ProcessBuilder builder = Programs.builder(List.of(Programs.words(program, arguments)));
-        builder.environment().remove("DUNLIN_NO_BUILD");
         builder.environment().put("XDG_STATE_HOME", temp.toString());
         Process process =
                 builder.redirectErrorStream(true)

@@ -9,36 +9,36 @@ import java.nio.file.Path;
 
 /// Builds earlier releases from the git history. `-Dtest.releases=DIRECTORY` keeps them between runs.
 final class Releases {
+    /// `up` builds both programs. Each then records its class cache.
+    private static final String BUILD =
+            """
+            git -C .. archive "$1" | tar -x -C "$2" &&
+            "$2/clusterctl" up --help >/dev/null && "$2/dunlin-node" --version
+            """;
+
     private Releases() {}
 
-    /// Lets a launcher of the release build what it lacks. The copy has no git history that would name its commit.
-    static void allowBuild(ProcessBuilder launcher, String release) {
-        launcher.environment().remove("DUNLIN_NO_BUILD");
-        launcher.environment().put("DUNLIN_COMMIT", release);
-    }
-
-    /// {@return the launcher of the release's node}
+    /// Builds `clusterctl` too, so that no later command builds within its time limit or under running nodes.
+    ///
+    /// @return the launcher of the release's node
     static Path build(Path temp, String release) throws Exception {
         Path releases = Path.of(System.getProperty("test.releases", temp.toString()));
         Path home = releases.resolve(release);
-        if (Files.exists(home)) {
-            return home.resolve("dunlin-node");
+        Path built = home.resolve("built");
+        if (!Files.exists(built)) {
+            Files.createDirectories(home);
+            Path log = home.resolve("build.log");
+            var build =
+                    Programs.builder("sh", "-c", BUILD, "sh", release, home)
+                            .redirectErrorStream(true)
+                            .redirectOutput(log.toFile());
+            build.environment().remove("DUNLIN_NO_BUILD");
+            // The copy has no git history that would name its commit.
+            build.environment().put("DUNLIN_COMMIT", release);
+            int status = build.start().waitFor();
+            assertThat(status).as(Files.readString(log)).isZero();
+            Files.createFile(built);
         }
-        Files.createDirectories(home);
-        Path log = releases.resolve("build.log");
-        var build =
-                Programs.builder(
-                                "sh",
-                                "-c",
-                                "git -C .. archive \"$1\" | tar -x -C \"$2\" && \"$2/dunlin-node\" --version",
-                                "sh",
-                                release,
-                                home.toString())
-                        .redirectErrorStream(true)
-                        .redirectOutput(log.toFile());
-        allowBuild(build, release);
-        int status = build.start().waitFor();
-        assertThat(status).as(Files.readString(log)).isZero();
         return home.resolve("dunlin-node");
     }
 }

@@ -172,7 +172,6 @@ class UpgradeTest {
             String release, TestCluster cluster, Path node, String... arguments) throws Exception {
         Path clusterctl = Releases.build(releases, release).resolveSibling("clusterctl");
         var program = Programs.builder(clusterctl, List.of(arguments));
-        Releases.allowBuild(program, release);
         program.environment().put("DUNLIN_NODE", node.toString());
         program.environment().put("DUNLIN_DIR", cluster.directory().toString());
         return Programs.succeed(program, "");
