@@ -13,7 +13,11 @@ permissions:
 jobs:
   long-tests:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 150
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [test, system]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -21,12 +25,12 @@ jobs:
           # UpgradeTest builds the releases from the history.
           fetch-depth: 0
       - uses: ./.github/actions/toolchain
-      - run: sudo .ci/run --long
-        timeout-minutes: 110
+      - run: sudo .ci/run ${{ matrix.stage }} --long
+        timeout-minutes: 140
       - if: failure()
         uses: ./.github/actions/upload-reports
         with:
-          name: long-tests
+          name: long-${{ matrix.stage }}
 
   faults:
     runs-on: ubuntu-24.04
