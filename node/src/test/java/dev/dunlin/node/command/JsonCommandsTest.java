@@ -261,4 +261,13 @@ class JsonCommandsTest {
             }
         }
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"19.99", "\"owner-1\"", "2", "true"})
+    void givenAScalarRoot_whenDeletedWithAFilter_thenNothingChanges(String scalar) {
+        call("JSON.SET j $ " + scalar);
+        assertThat(call("JSON.DEL j $[?(@==" + scalar + ")]")).isEqualTo("0");
+        assertThat(call("JSON.DEL j $..[?($.b!=@..a)]")).isEqualTo("0");
+        assertThat(call("JSON.GET j")).isEqualTo(scalar);
+    }
 }

@@ -24,6 +24,11 @@ final class JsonDeleteCommands {
             reply.integer(0);
             return;
         }
+        // Only the path of the root removes the root. A filter that has tested it does not.
+        if (!path.isRoot() && call.matches().parent(0) == NONE) {
+            reply.integer(0);
+            return;
+        }
         int removed = path.isRoot() ? 1 : removeMatches(call);
         if (path.isRoot() || call.document().size(call.document().root()) == 0) {
             // Not through the context, which would add the event `del`.

@@ -3,6 +3,7 @@ package dev.dunlin.store.value.json;
 
 import static dev.dunlin.store.value.json.JsonDocument.NONE;
 
+import dev.dunlin.base.Invariant;
 import dev.dunlin.formats.memory.Memory;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -22,6 +23,9 @@ public final class JsonDeletion {
     /// @param matches without the root. Those that lie inside others must be skipped
     public static int remove(JsonValue value, JsonMatches matches) {
         JsonDocument document = value.document();
+        for (int i = 0; i < matches.count(); i++) {
+            Invariant.check(matches.parent(i) != NONE, "the root cannot be removed from a parent");
+        }
         if (matches.count() == 1) {
             removeChildren(document, value.edit(), matches.parent(0), new int[] {matches.node(0)});
             return 1;
