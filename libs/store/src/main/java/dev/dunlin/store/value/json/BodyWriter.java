@@ -143,8 +143,41 @@ final class BodyWriter {
         return names[first];
     }
 
-    /// {@return a container whose children and [MemberIndex] the caller fills in}
-    int blankContainer(int tag, int size, int capacity) {
+    /// {@return an array whose elements the caller fills in}
+    int blankArray(int size) {
+        return blankContainer(ARRAY, size, size);
+    }
+
+    int emptyContainer(int tag, int capacity) {
+        return indexed(blankContainer(tag, 0, capacity));
+    }
+
+    /// {@return a container with the children whose words are at this address}
+    int container(int tag, long children, int size) {
+        return filled(blankContainer(tag, size, JsonLayout.leastCapacity(tag, size)), children);
+    }
+
+    /// {@return a container with the children of another of this document, and with this capacity}
+    int enlarged(int word, int capacity) {
+        int larger = blankContainer(tag(word), JsonLayout.size(body(word)), capacity);
+        return filled(larger, body(word) + WORD_BYTES);
+    }
+
+    private int filled(int word, long children) {
+        long bytes = (long) JsonLayout.size(body(word)) * JsonLayout.childBytes(tag(word));
+        Memory.copy(children, body(word) + WORD_BYTES, bytes);
+        return indexed(word);
+    }
+
+    private int indexed(int word) {
+        if (tag(word) == OBJECT) {
+            MemberIndex.build(document.base(), body(word));
+        }
+        return word;
+    }
+
+    /// Private, so that no object leaves this class without its [MemberIndex].
+    private int blankContainer(int tag, int size, int capacity) {
         int word = allocate(tag, JsonLayout.containerBodyBytes(tag, capacity));
         JsonLayout.shape(body(word), size, capacity);
         return word;
@@ -186,9 +219,6 @@ final class BodyWriter {
             }
             put(child, copy(from, from.child(node, i)));
         }
-        if (tag == OBJECT) {
-            MemberIndex.build(document.base(), body(word));
-        }
-        return word;
+        return indexed(word);
     }
 }

@@ -48,7 +48,7 @@ public final class JsonEditor {
 
     /// Removes all children.
     public void clear(int container) {
-        replace(container, writer.blankContainer(tag(document.word(container)), 0, 0));
+        replace(container, writer.emptyContainer(tag(document.word(container)), 0));
     }
 
     public void append(int string, JsonDocument draft, int suffix) {
@@ -167,7 +167,7 @@ public final class JsonEditor {
         if (document.kind(node) != JsonKind.OBJECT) {
             replace(
                     node,
-                    writer.blankContainer(OBJECT, 0, JsonLayout.grownCapacity(draft.size(patch))));
+                    writer.emptyContainer(OBJECT, JsonLayout.grownCapacity(draft.size(patch))));
         }
         for (int i = 0; i < draft.size(patch); i++) {
             int name = draft.name(patch, i);
@@ -196,16 +196,7 @@ public final class JsonEditor {
     /// Raises the size of a container. The caller fills in the new children.
     private void enlarge(int container, int size) {
         if (size > JsonLayout.capacity(document.body(container))) {
-            int tag = tag(document.word(container));
-            int before = document.size(container);
-            int larger = writer.blankContainer(tag, before, JsonLayout.grownCapacity(size));
-            Memory.copy(
-                    document.body(container) + WORD_BYTES,
-                    writer.body(larger) + WORD_BYTES,
-                    (long) before * JsonLayout.childBytes(tag));
-            if (tag == OBJECT) {
-                MemberIndex.build(document.base(), writer.body(larger));
-            }
+            int larger = writer.enlarged(document.word(container), JsonLayout.grownCapacity(size));
             discard(document.bodyBytes(container));
             writer.put(container, larger);
         }

@@ -66,7 +66,7 @@ public final class JsonParser implements AutoCloseable {
     /// {@return a draft that is an array} The caller gives each of its elements to [#parseElement].
     public JsonDocument beginArray(int size, JsonLimits within) {
         begin(within);
-        writer.put(draft.root(), writer.blankContainer(ARRAY, size, size));
+        writer.put(draft.root(), writer.blankArray(size));
         return draft;
     }
 
@@ -229,10 +229,8 @@ public final class JsonParser implements AutoCloseable {
 
     /// {@return a container with the children that are pending from this offset on}
     private int complete(int tag, int first) {
-        int bytes = pendingBytes - first;
-        int size = bytes / JsonLayout.childBytes(tag);
-        int word = writer.blankContainer(tag, size, size);
-        Memory.copy(pendingAddress + first, writer.body(word) + WORD_BYTES, bytes);
+        int size = (pendingBytes - first) / JsonLayout.childBytes(tag);
+        int word = writer.container(tag, pendingAddress + first, size);
         pendingBytes = first;
         return word;
     }
@@ -240,9 +238,8 @@ public final class JsonParser implements AutoCloseable {
     /// Same as [#complete], for an object that needs an index or has a name twice.
     private int completeByName(int first) {
         int capacity = JsonLayout.leastCapacity(OBJECT, (pendingBytes - first) / MEMBER_BYTES);
-        int word = writer.blankContainer(OBJECT, 0, capacity);
+        int word = writer.emptyContainer(OBJECT, capacity);
         long object = writer.body(word);
-        MemberIndex.build(draft.base(), object);
         for (int at = first; at < pendingBytes; at += MEMBER_BYTES) {
             long member = Memory.getLong(pendingAddress + at);
             long name = writer.body((int) member);

@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -166,5 +168,22 @@ class JsonValueTest {
         value.edit().removeRange(document.root(), 1, 900);
         value.tidy();
         assertThat(entryBytes()).isLessThan(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {64, 65, 129})
+    void givenAWidePatch_whenMergedWhereNoObjectIs_thenEachMemberIsFound(int members) {
+        String patch =
+                IntStream.range(0, members)
+                        .mapToObj(i -> "\"m" + i + "\":" + i)
+                        .collect(Collectors.joining(",", "{", "}"));
+        // The new object gets memory that has been used.
+        value.replace(draft("\"" + "\\u0001\\u0000\\u0000\\u0000".repeat(2000) + "\""));
+        draft("1").copyTo(document.base());
+
+        value.edit().merge(document.root(), draft(patch), document.root());
+
+        assertThat(JsonPrinter.text(document, document.root())).isEqualTo(patch);
+        assertThat(draft(patch).same(document.root(), document, document.root())).isTrue();
     }
 }
