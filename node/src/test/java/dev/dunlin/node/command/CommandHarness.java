@@ -108,11 +108,20 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
         this(false, allocator, true);
     }
 
+    /// For files that have more databases than [#DATABASES].
+    public static CommandHarness withDatabases(int databases) {
+        return new CommandHarness(
+                false, new DebugAllocator(SlabAllocator.create()), true, databases);
+    }
+
     private CommandHarness(boolean cluster, Allocator allocator, boolean logs) {
+        this(cluster, allocator, logs, cluster ? 1 : DATABASES);
+    }
+
+    private CommandHarness(boolean cluster, Allocator allocator, boolean logs, int databases) {
         this.cluster = cluster;
         settings.set(Directives.ENABLE_DEBUG_COMMAND, "yes");
-        keyspace =
-                new Keyspace(allocator, cluster ? 1 : DATABASES, cluster ? KeySlot.COUNT : 1, 42);
+        keyspace = new Keyspace(allocator, databases, cluster ? KeySlot.COUNT : 1, 42);
         context = CommandContext.create(keyspace, this);
         WriteLog target = logs ? new Recorder() : WriteLog.NONE;
         runner = new CommandRunner(table, context, new OpenGuards(), target);

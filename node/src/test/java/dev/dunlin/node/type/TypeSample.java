@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 ///
 /// @param encoding what OBJECT ENCODING must report
 /// @param create runs first, unless it is empty
-record TypeSample(ValueType type, String encoding, String create, String add, int count) {
+public record TypeSample(ValueType type, String encoding, String create, String add, int count) {
     private static final int FEW = 3;
     private static final int MANY = 1500;
 
@@ -26,7 +26,7 @@ record TypeSample(ValueType type, String encoding, String create, String add, in
     /// With this, they also migrate in slices, and a snapshot writes inline values in pieces.
     static final int LONG_PAD_BYTES = 3000;
 
-    static final List<TypeSample> ALL =
+    public static final List<TypeSample> ALL =
             Stream.of(ValueType.values()).flatMap(TypeSample::of).toList();
 
     private static final String SCRIPT =
@@ -124,12 +124,12 @@ record TypeSample(ValueType type, String encoding, String create, String add, in
     }
 
     /// {@return its key, which is in slot 15891}
-    String key() {
+    public String key() {
         return "{t}" + type + ":" + ALL.indexOf(this);
     }
 
     /// {@return the commands that build it}
-    List<String[]> build(int padBytes) {
+    public List<String[]> build(int padBytes) {
         String[] adds = script(add, padBytes, 1, count);
         return create.isEmpty()
                 ? List.<String[]>of(adds)
