@@ -99,6 +99,9 @@ public final class SketchRecord {
         if (!isValid(type, bytes.view())) {
             throw decoder.corrupt("a " + type.typeName() + " whose fields do not fit together");
         }
+        if (type == SketchType.T_DIGEST) {
+            TDigestLayout.repair(bytes.view());
+        }
         return bytes;
     }
 

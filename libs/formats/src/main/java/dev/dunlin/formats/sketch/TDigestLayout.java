@@ -27,6 +27,9 @@ public final class TDigestLayout {
     public static final int NEW_WEIGHT = 8;
     public static final int NODES = FIRST + 9 * 8;
 
+    /// The share by which the stated weight may differ from the sum of the nodes. Sums above 2^53 are rounded.
+    private static final double ROUNDING_MAX = 1e-4;
+
     private TDigestLayout() {}
 
     /// {@return how many nodes a digest has room for}
@@ -52,7 +55,7 @@ public final class TDigestLayout {
         }
     }
 
-    /// {@return whether the fields of a value from elsewhere fit together}
+    /// {@return whether the fields of a value from elsewhere fit together, apart from what [#repair] corrects}
     public static boolean isValid(ByteBuffer in) {
         double compression = in.getDouble(FIRST + 8 * COMPRESSION);
         long room = in.getLong(FIRST + 8 * ROOM);
@@ -64,18 +67,57 @@ public final class TDigestLayout {
                 || in.getLong(FIRST + 8 * NEW) != 0
                 || in.getLong(FIRST + 8 * NEW_WEIGHT) != 0
                 || merged < 0
-                || merged >= room - 1) {
+                || merged > room) {
             return false;
         }
-        double sum = 0;
         for (int i = 0; i < merged; i++) {
-            double mean = in.getDouble(NODES + 8 * i);
-            double own = in.getDouble(NODES + 8 * (int) room + 8 * i);
-            if (!Double.isFinite(mean) || !(own >= 1)) {
+            if (!(weight(in, i) >= 1)) {
                 return false;
             }
-            sum += own;
         }
-        return sum == weight && weight <= Long.MAX_VALUE;
+        double sum = weightSum(in);
+        return sum == weight || Math.abs(sum - weight) < ROUNDING_MAX * sum;
+    }
+
+    /// Corrects what rounding and overflow have done to a valid value in RedisBloom, or in releases up to 1.1.0.
+    ///
+    /// @return whether anything has changed
+    public static boolean repair(ByteBuffer in) {
+        boolean changed = replace(in, FIRST + 8 * MERGED_WEIGHT, weightSum(in));
+        int merged = (int) in.getLong(FIRST + 8 * MERGED);
+        double min = in.getDouble(FIRST + 8 * MIN);
+        double max = in.getDouble(FIRST + 8 * MAX);
+        double lowest = Double.MAX_VALUE;
+        double highest = -Double.MAX_VALUE;
+        double previous = Double.isFinite(min) ? min : 0;
+        for (int i = 0; i < merged; i++) {
+            // The true mean is lost. That of the previous node keeps the order.
+            double mean = in.getDouble(NODES + 8 * i);
+            previous = Double.isFinite(mean) ? mean : previous;
+            changed |= replace(in, NODES + 8 * i, previous);
+            lowest = Math.min(lowest, previous);
+            highest = Math.max(highest, previous);
+        }
+        changed |= replace(in, FIRST + 8 * MIN, Double.isFinite(min) ? min : lowest);
+        changed |= replace(in, FIRST + 8 * MAX, Double.isFinite(max) ? max : highest);
+        return changed;
+    }
+
+    private static boolean replace(ByteBuffer in, int offset, double number) {
+        boolean differs = in.getDouble(offset) != number;
+        in.putDouble(offset, number);
+        return differs;
+    }
+
+    private static double weight(ByteBuffer in, int node) {
+        return in.getDouble(NODES + 8 * ((int) in.getLong(FIRST + 8 * ROOM) + node));
+    }
+
+    private static double weightSum(ByteBuffer in) {
+        double sum = 0;
+        for (int i = 0; i < in.getLong(FIRST + 8 * MERGED); i++) {
+            sum += weight(in, i);
+        }
+        return sum;
     }
 }

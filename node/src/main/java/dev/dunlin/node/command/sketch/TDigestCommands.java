@@ -76,6 +76,11 @@ public final class TDigestCommands {
         return 4L * Double.BYTES * (digest.mergedNodes() + digest.newNodes());
     }
 
+    /// Refuses more observations than a long can count. Logs of earlier releases may have such commands.
+    static void requireWeight(CommandContext ctx, double weight) {
+        CommandException.check(weight < 0x1p63 || ctx.client().fromPrimary(), OVERFLOW);
+    }
+
     /// Creates a digest under the key in argument 1.
     static TDigest create(CommandContext ctx, Args args, long compression) {
         TDigest digest = ctx.values().tDigests();
@@ -122,6 +127,7 @@ public final class TDigestCommands {
                 throw new CommandException(NOT_FINITE);
             }
         }
+        requireWeight(ctx, (double) digest.size() + numbers.length);
         if (digest.beginAdding() && ctx.effects().listening()) {
             // The result depends on when nodes are merged, so replicas and files must merge here
             // too.

@@ -44,24 +44,31 @@ final class TDigestMerge {
             throw new CommandException(TDigestCommands.WRONG_KEYWORD);
         }
         long highest = 0;
+        boolean keepsTarget = exists && !override;
+        long targetCompression = keepsTarget ? ctx.values().tDigests().compression() : 0;
+        double weight = keepsTarget ? ctx.values().tDigests().size() : 0;
         long heapBytes = exists ? TDigestCommands.heapBytes(ctx.values().tDigests()) : 0;
         for (int i = 3; i < options; i++) {
             TDigest source = TDigestCommands.open(ctx, args, i, ctx.read(args, i));
             highest = Math.max(highest, source.compression());
             heapBytes += TDigestCommands.heapBytes(source);
+            weight += source.size();
         }
         HeapRoom.require(2 * heapBytes);
+        if (!given) {
+            compression = keepsTarget ? targetCompression : highest;
+        }
+        Sketches.requireRoom(ctx, TDigestLayout.bytesFor(compression), TDigestCommands.TOO_LARGE);
+        TDigestCommands.requireWeight(ctx, weight);
         // Only now, because this merges their nodes, and a refused command changes nothing.
         List<TDigest.Nodes> sources = new ArrayList<>();
         for (int i = 3; i < options; i++) {
             sources.add(TDigestCommands.open(ctx, args, i, ctx.read(args, i)).allNodes());
         }
-        if (exists && !override) {
-            TDigest old = TDigestCommands.open(ctx, args, 1, target);
-            highest = old.compression();
-            sources.addFirst(old.allNodes());
+        if (keepsTarget) {
+            sources.addFirst(TDigestCommands.open(ctx, args, 1, target).allNodes());
         }
-        replace(ctx, args, target, given ? compression : highest, sources);
+        replace(ctx, args, target, compression, sources);
         ctx.changed(args, 1);
         reply.ok();
     }
@@ -72,7 +79,6 @@ final class TDigestMerge {
             int target,
             long compression,
             List<TDigest.Nodes> sources) {
-        Sketches.requireRoom(ctx, TDigestLayout.bytesFor(compression), TDigestCommands.TOO_LARGE);
         if (target != CommandContext.MISSING) {
             ctx.database().delete(args.slot(1), target, args.hash(1));
         }

@@ -108,7 +108,8 @@ public final class TDigest extends SketchValue {
 
     /// {@return how many numbers were added}
     public long size() {
-        return mergedWeight() + newWeight();
+        // A digest of an earlier release can be heavier than a long.
+        return mergedWeight() + Math.min(newWeight(), Long.MAX_VALUE - mergedWeight());
     }
 
     /// {@return the size in bytes that RedisBloom reports for such a digest}
@@ -271,7 +272,7 @@ public final class TDigest extends SketchValue {
             double to = (before + together) / size;
             if (limit <= from * (1 - from) && limit <= to * (1 - to)) {
                 weights[last] += weights[i];
-                means[last] += (means[i] - means[last]) * weights[i] / weights[last];
+                means[last] = mean(means[last], means[i], weights[i], weights[last]);
             } else {
                 before += weights[last];
                 last++;
@@ -282,9 +283,20 @@ public final class TDigest extends SketchValue {
         return new Nodes(
                 Arrays.copyOf(means, last + 1),
                 Arrays.copyOf(weights, last + 1),
-                size,
+                // Above 2^53, `size` is rounded differently.
+                before + weights[last],
                 real(value, MIN),
                 real(value, MAX));
+    }
+
+    /// {@return the mean of two nodes, rounded as in RedisBloom unless that overflows}
+    private static double mean(double low, double high, double highWeight, double bothWeights) {
+        double mean = low + (high - low) * highWeight / bothWeights;
+        if (Double.isFinite(mean)) {
+            return mean;
+        }
+        double share = highWeight / bothWeights;
+        return Math.max(low, Math.min(high, low * (1 - share) + high * share));
     }
 
     /// Sorts nodes by their means. Nodes with the same mean must come in the order that RedisBloom gives them, because it decides
