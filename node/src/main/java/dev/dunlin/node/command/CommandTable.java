@@ -4,6 +4,7 @@ package dev.dunlin.node.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.formats.aof.LoggedName;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.acl.Catalog;
 import dev.dunlin.node.command.args.Args;
@@ -95,9 +96,11 @@ public final class CommandTable {
     /// logged as DEL, whatever clients call that.
     public @Nullable Command findLogged(Args args) {
         Command command = find(args.address(0), args.bytes(0));
-        return command != null
-                ? command
-                : original(args.bytesAsText(0, ORIGINAL_BYTES_MAX).toLowerCase(Locale.ROOT));
+        if (command != null) {
+            return command;
+        }
+        String name = args.bytesAsText(0, ORIGINAL_BYTES_MAX).toLowerCase(Locale.ROOT);
+        return original(LoggedName.meansXgroup(name) ? "xgroup" : name);
     }
 
     /// {@return the command or subcommand that these arguments call; null when there is none}

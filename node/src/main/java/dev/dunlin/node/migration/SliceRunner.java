@@ -172,6 +172,8 @@ final class SliceRunner {
                                         <= HeapBudget.maxBytes() / ID_HEAP_PART);
                 callAsPrimary();
             }
+            // A field from Valkey or from a payload can expire later than clients may ask for.
+            case HPEXPIREAT -> callAsPrimary();
             case LENGTH -> checkLength();
             case CONSUMER_TIMES -> setConsumerTimes();
             case IDEMPOTENCY_COUNTS -> {

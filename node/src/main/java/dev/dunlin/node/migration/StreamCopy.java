@@ -63,6 +63,8 @@ final class StreamCopy extends ValueCopy {
         StreamGroups all = stream.groups();
         return all.count() <= GROUPS_MAX
                 && stream.length() <= stream.entriesAdded()
+                && Arrays.stream(all.sorted())
+                        .allMatch(group -> all.entriesRead(group) <= stream.entriesAdded())
                 && last.comparedTo(stream.maxDeletedId(new StreamId())) >= 0
                 && last.comparedTo(stream.lastEntryId(new StreamId())) >= 0
                 && Arrays.stream(all.sorted())

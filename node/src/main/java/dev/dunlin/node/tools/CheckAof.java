@@ -326,6 +326,7 @@ public final class CheckAof {
                                 Channels.newInputStream(channel),
                                 channel.size() - channel.position()),
                         new RdbLimits(RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, true, true));
+        reader.onRepair(repair -> out.println(CheckRdb.REPAIRED + repair.message()));
         long keys = 0;
         try {
             for (RdbRecord record = reader.next();

@@ -47,6 +47,8 @@ public final class CheckRdb {
               dunlin-node check-rdb dump.rdb && cp dump.rdb backup/
             """;
 
+    static final String REPAIRED = "A value is repaired when it is loaded: ";
+
     /// The tool does not know the `databases` setting, so it accepts any number.
     private static final int DATABASES_MAX = Integer.MAX_VALUE;
 
@@ -103,6 +105,7 @@ public final class CheckRdb {
     }
 
     private int check(RdbReader reader) throws IOException {
+        reader.onRepair(repair -> say(reader.offset(), REPAIRED + repair.message()));
         try {
             RdbRecord record;
             do {

@@ -63,7 +63,7 @@ final class Footprint {
         snapshotBytes +=
                 switch (name) {
                     case "SET", "SETNX" -> bytes(command, 2, 1);
-                    case "SETRANGE", "RESTORE" -> bytes(command, 3, 1);
+                    case "SETRANGE", "RESTORE", "RESTORE-ASKING" -> bytes(command, 3, 1);
                     case "RPUSH" -> bytes(command, 2, 1) + (long) words * PACKED_ELEMENT_BYTES;
                     case "SADD" -> bytes(command, 2, 1) + overhead(words);
                     case "HMSET" -> bytes(command, 2, 1) + overhead(words / 2);

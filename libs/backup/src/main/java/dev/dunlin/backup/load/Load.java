@@ -234,7 +234,12 @@ public final class Load {
                                 && target.isWhole(),
                         log.isEmpty() ? Pass.Log.NONE : Pass.Log.HIDDEN,
                         null,
-                        new LoadCounts(_ -> {}));
+                        new LoadCounts(
+                                _ -> {},
+                                repair ->
+                                        progress.note(
+                                                "warning: a value is repaired: "
+                                                        + repair.message())));
         var phase = begin("checking", all);
         List<DryRunOutput> dryRuns =
                 Parallel.map(

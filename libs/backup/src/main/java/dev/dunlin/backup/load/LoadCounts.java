@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import dev.dunlin.formats.rdb.Repair;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
@@ -13,6 +14,7 @@ import java.util.function.Consumer;
 /// @param skipped keys and commands that the options leave out
 /// @param kept keys that were left out because the target has them
 /// @param inexactStreams streams that were rebuilt by commands, and may lack pending entries
+/// @param onRepair gets the values of snapshots that are repaired
 /// @param crossSlot commands and transactions with keys in several slots
 public record LoadCounts(
         LongAdder keys,
@@ -22,10 +24,15 @@ public record LoadCounts(
         LongAdder skipped,
         LongAdder kept,
         LongAdder inexactStreams,
+        Consumer<Repair> onRepair,
         LongAdder crossSlot,
         Omissions omissions) {
     /// @param onOmission gets each kind of omission when it first occurs
     LoadCounts(Consumer<String> onOmission) {
+        this(onOmission, _ -> {});
+    }
+
+    LoadCounts(Consumer<String> onOmission, Consumer<Repair> onRepair) {
         this(
                 new LongAdder(),
                 new LongAdder(),
@@ -34,6 +41,7 @@ public record LoadCounts(
                 new LongAdder(),
                 new LongAdder(),
                 new LongAdder(),
+                onRepair,
                 new LongAdder(),
                 new Omissions(onOmission));
     }

@@ -177,6 +177,9 @@ public final class LogReplay {
                     inDatabase(
                             "RESTORE",
                             ValueCommands.words("RESTORE", command.subList(1, command.size())));
+            // The name may have been corrected.
+            case "XGROUP" ->
+                    onKeys(name, ValueCommands.words(name, command.subList(1, command.size())));
             case "DEL", "UNLINK" -> {
                 for (byte[] key : command.subList(1, command.size())) {
                     send(key, List.of(command.getFirst(), key));
@@ -188,19 +191,21 @@ public final class LogReplay {
                 }
             }
             case "JSON.MSET" -> setDocuments(command);
-            default -> {
-                List<byte[]> keys = pass.target().keys(name, command);
-                if (keys.isEmpty()) {
-                    throw refused(command, "names no key");
-                }
-                SlotSet used = UsedSlots.of(command, keys);
-                if (!used.isEmpty()) {
-                    requireCrossSlot(command, used);
-                }
-
-                send(keys.getFirst(), command);
-            }
+            default -> onKeys(name, command);
         }
+    }
+
+    private void onKeys(String name, List<byte[]> command) throws IOException {
+        List<byte[]> keys = pass.target().keys(name, command);
+        if (keys.isEmpty()) {
+            throw refused(command, "names no key");
+        }
+        SlotSet used = UsedSlots.of(command, keys);
+        if (!used.isEmpty()) {
+            requireCrossSlot(command, used);
+        }
+
+        send(keys.getFirst(), command);
     }
 
     /// The paths of one key stay in one command, because separate commands could select other nodes.

@@ -31,6 +31,9 @@ public final class Replay {
     private static final Set<String> SINCE_REDIS_8_8 =
             Set.of("ARMSET", "XCFGSET", "XIDMPRECORD", "XNACK");
 
+    /// The latest expiry time that a client may give a field, in the year 4199. Files can have later ones.
+    private static final long FIELD_TIME_MAX_MS = (1L << 46) - 1;
+
     private final Pass pass;
     private final Input input;
     private final Output out;
@@ -75,6 +78,7 @@ public final class Replay {
                         RdbSource.of(whole, bytes),
                         new RdbLimits(
                                 RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, verify, newer));
+        reader.onRepair(pass.tally().onRepair());
         reader.keepPayloads(ValueRebuild.PAYLOAD_BYTES_MAX);
         while (true) {
             switch (reader.next()) {
@@ -177,6 +181,11 @@ public final class Replay {
                             + ", which the target does not have",
                     "upgrade the target, or delete the key on the source");
         }
-        keys.send(pass.timed(ValueCommands.arrays(command)));
+        List<byte[]> words = ValueCommands.arrays(command);
+        if (name.equals("HPEXPIREAT")
+                && Long.parseLong(CommandText.word(words, 2)) > FIELD_TIME_MAX_MS) {
+            words.set(2, Long.toString(FIELD_TIME_MAX_MS).getBytes(US_ASCII));
+        }
+        keys.send(pass.timed(words));
     }
 }

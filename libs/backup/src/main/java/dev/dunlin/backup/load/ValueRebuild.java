@@ -107,6 +107,11 @@ public final class ValueRebuild {
                         || target.hasCommand(
                                 parts.type() == RdbType.STREAM_3 ? "WAITAOF" : "XNACK");
         while (readable && bytes <= wholeStreamBytesMax) {
+            if (reader.hasRepaired()) {
+                // XADD cannot add entries that are out of order.
+                restore(key, reader);
+                return;
+            }
             StreamPart part = parts.next();
             if (part == null) {
                 restore(key, reader);
@@ -137,6 +142,7 @@ public final class ValueRebuild {
                             + " must be sent in one piece, and is longer than 512 MB",
                     "start a node with that file as its dump.rdb");
         }
-        commands.command("RESTORE", key, 0, payload);
+        // RESTORE refuses an inconsistent value, and RESTORE-ASKING repairs it.
+        commands.command(reader.hasRepaired() ? "RESTORE-ASKING" : "RESTORE", key, 0, payload);
     }
 }

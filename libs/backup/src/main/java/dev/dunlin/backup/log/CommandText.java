@@ -3,6 +3,7 @@ package dev.dunlin.backup.log;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.formats.aof.LoggedName;
 import dev.dunlin.formats.rdb.ValueCommands;
 import java.util.HexFormat;
 import java.util.List;
@@ -15,7 +16,8 @@ public final class CommandText {
     private CommandText() {}
 
     public static String name(List<byte[]> command) {
-        return word(command, 0);
+        String name = word(command, 0);
+        return LoggedName.meansXgroup(name) ? "XGROUP" : name;
     }
 
     /// {@return a name, option or number in upper case; empty when the command is shorter}

@@ -26,6 +26,9 @@ public final class FieldTtlTrailer {
     /// @param timeMs Unix time in milliseconds, positive
     public record FieldTtl(long field, int fieldBytes, long timeMs) {}
 
+    /// The latest expiry time of a field. In the store, the next number means that no field expires.
+    static final long TIME_MAX_MS = Long.MAX_VALUE - 1;
+
     private static final long MARK =
             ByteBuffer.wrap("dunlinHX".getBytes(US_ASCII)).order(ByteOrder.LITTLE_ENDIAN).getLong();
     private static final int END_BYTES = Integer.BYTES + 8;
@@ -71,6 +74,6 @@ public final class FieldTtlTrailer {
         long field = payload + at + Integer.BYTES;
         at += FIELD_BYTES_MIN + bytes;
         long timeMs = Memory.getLong(payload + at - Long.BYTES);
-        return timeMs > 0 ? new FieldTtl(field, bytes, timeMs) : null;
+        return timeMs > 0 ? new FieldTtl(field, bytes, Math.min(timeMs, TIME_MAX_MS)) : null;
     }
 }

@@ -55,6 +55,7 @@ public final class LoadBatches {
         // A long element must end its batch, because the reader keeps only the last one.
         this.bytesMax = Math.min(bytesMax, Blob.LONG_BYTES);
         this.stepsMax = stepsMax;
+        reader.onRepair(repair -> add(new LoadStep.Repaired(repair), 0));
     }
 
     /// Reads the next batch.

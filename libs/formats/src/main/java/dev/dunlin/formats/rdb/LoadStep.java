@@ -23,13 +23,16 @@ public sealed interface LoadStep {
     /// Data of a module outside the keyspace was skipped, so this node does not have it.
     record ModuleDataSkipped(String module) implements LoadStep {}
 
+    /// A value is loaded in a corrected form.
+    record Repaired(Repair repair) implements LoadStep {}
+
     /// How many keys a database is about to get.
     record SizeHint(int db, long keys, long keysWithExpiry) implements LoadStep {}
 
     /// Keys with short strings.
     record PutStrings(StringRun run) implements LoadStep {}
 
-    /// A slice of a key's value; the slices come in consecutive steps.
+    /// A slice of a key's value; only a [Repaired] can come between its slices.
     ///
     /// @param first whether this step creates the key
     record Put(Key key, ValueSlice slice, boolean first) implements LoadStep {}

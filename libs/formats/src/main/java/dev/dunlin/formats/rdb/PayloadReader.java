@@ -4,6 +4,7 @@ package dev.dunlin.formats.rdb;
 import dev.dunlin.formats.codec.Crc64;
 import dev.dunlin.formats.memory.Memory;
 import java.io.IOException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a [DumpPayload] where it has arrived, in native memory, and no more of it at a time than it is asked for.
@@ -15,6 +16,8 @@ public final class PayloadReader implements RdbSource {
 
     private final int bytes;
     private final boolean newerVersions;
+    private boolean stored;
+    private Consumer<String> onRepair = _ -> {};
     private long address;
     private int summed;
     private long crc = Crc64.START;
@@ -26,6 +29,14 @@ public final class PayloadReader implements RdbSource {
         this.newerVersions = newerVersions;
         this.address = address;
         this.bytes = bytes;
+    }
+
+    /// Sets who gets the [Repair#what] of each repair.
+    ///
+    /// @param isStored whether a server has already stored the value; otherwise an inconsistent one is refused
+    public void onRepair(boolean isStored, Consumer<String> listener) {
+        stored = isStored;
+        onRepair = listener;
     }
 
     /// Says where the payload is now.
@@ -85,6 +96,7 @@ public final class PayloadReader implements RdbSource {
             input = new RdbInput(this, false);
         }
         decoder = new RdbDecoder(input, limits);
+        decoder.onRepair(stored, onRepair);
         return DumpPayload.readValue(decoder, version(), true);
     }
 

@@ -8,7 +8,10 @@ import dev.dunlin.formats.codec.Lzf;
 import dev.dunlin.formats.memory.Blob;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reads lengths, strings and floating-point numbers as RDB files encode them.
@@ -50,6 +53,12 @@ final class RdbDecoder {
 
     private final byte[] digits = new byte[IntegerText.TEXT_BYTES_MAX];
 
+    /// What was repaired in the current value.
+    private final List<String> repairs = new ArrayList<>();
+
+    private Consumer<String> onRepair = _ -> {};
+    private boolean stored;
+
     RdbDecoder(RdbInput input, RdbLimits limits) {
         this.input = input;
         this.limits = limits;
@@ -69,6 +78,36 @@ final class RdbDecoder {
 
     void key(byte @Nullable [] current) {
         key = current;
+        repairs.clear();
+    }
+
+    /// @param isStored whether a server has already stored the values; see [#inconsistent]
+    /// @param listener gets each kind of repair once for a value
+    void onRepair(boolean isStored, Consumer<String> listener) {
+        stored = isStored;
+        onRepair = listener;
+    }
+
+    boolean hasRepaired() {
+        return !repairs.isEmpty();
+    }
+
+    /// Reports the repair of a state that ordinary commands create in Redis or in an earlier release.
+    void repaired(String what) {
+        if (!repairs.contains(what)) {
+            repairs.add(what);
+            onRepair.accept(what);
+        }
+    }
+
+    /// Reports the repair of a state that only damaged input creates.
+    ///
+    /// @throws RdbFormatException if the value is new input of a client
+    void inconsistent(String what) throws RdbFormatException {
+        if (!stored) {
+            throw corrupt(what);
+        }
+        repaired(what);
     }
 
     RdbFormatException unsupported(Unsupported data) {

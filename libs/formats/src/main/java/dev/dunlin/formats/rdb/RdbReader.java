@@ -2,6 +2,7 @@
 package dev.dunlin.formats.rdb;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.base.Invariant;
 import io.netty.buffer.ByteBuf;
@@ -9,6 +10,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reads an RDB file of version 1 to 15, or of Valkey's versions 80 and 81, record by record,
@@ -87,6 +89,18 @@ public final class RdbReader implements AutoCloseable {
         this.values = new ValueParser(decoder);
         this.templates = new HashTemplates(decoder, RdbDecoder.FILE_TEMPLATE_BYTES_MAX);
         this.limits = limits;
+        onRepair(_ -> {});
+    }
+
+    /// Sets who is notified of repaired values, which happens while they are read.
+    public void onRepair(Consumer<Repair> listener) {
+        decoder.onRepair(
+                true, what -> listener.accept(new Repair(requireNonNull(decoder.key()), what)));
+    }
+
+    /// {@return whether the current value needs a repair, as far as it was read} Its [#payload] is not repaired.
+    public boolean hasRepaired() {
+        return decoder.hasRepaired();
     }
 
     /// {@return whether a file that begins like this is an RDB file, of whatever version}

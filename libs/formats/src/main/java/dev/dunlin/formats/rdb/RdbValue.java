@@ -241,10 +241,13 @@ public sealed interface RdbValue
         }
 
         private void setTime(long after) throws RdbFormatException {
-            if (after < 0 || after > Long.MAX_VALUE - firstMs) {
+            if (after < 0 || after - 1 > Long.MAX_VALUE - firstMs) {
                 throw decoder.corrupt("a field with an invalid expiry time");
             }
-            timeMs = after == 0 ? 0 : Math.max(1, firstMs + after - 1);
+            timeMs =
+                    after == 0
+                            ? 0
+                            : Math.clamp(firstMs + after - 1, 1, FieldTtlTrailer.TIME_MAX_MS);
         }
 
         /// {@return the field of the current pair}

@@ -99,8 +99,11 @@ public final class SketchRecord {
         if (!isValid(type, bytes.view())) {
             throw decoder.corrupt("a " + type.typeName() + " whose fields do not fit together");
         }
-        if (type == SketchType.T_DIGEST) {
-            TDigestLayout.repair(bytes.view());
+        if (type == SketchType.T_DIGEST && TDigestLayout.repair(bytes.view())) {
+            decoder.repaired("a t-digest with a rounded weight or an overflowed mean");
+        }
+        if (type == SketchType.CUCKOO_FILTER && CuckooFilterLayout.repair(bytes.view())) {
+            decoder.inconsistent(CuckooFilterLayout.ODD_EXPANSION);
         }
         return bytes;
     }
@@ -149,7 +152,9 @@ public final class SketchRecord {
 
     private static ByteBuf withRoom(RdbDecoder decoder, ByteBuf value, long more)
             throws RdbFormatException {
-        if (decoder.checkedBytes(value.writerIndex() + more) > SketchType.BYTES_MAX) {
+        // In releases up to 1.1.0, the names in a top-k list could exceed the limit.
+        if (decoder.checkedBytes(value.writerIndex() + more) > SketchType.BYTES_MAX
+                && value.getByte(0) != SketchType.TOP_K.code()) {
             throw decoder.unsupported(Unsupported.LONG_SKETCH);
         }
         return decoder.memory().growString(value, more);

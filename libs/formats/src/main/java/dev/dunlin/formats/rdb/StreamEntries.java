@@ -57,7 +57,8 @@ public final class StreamEntries {
                 left -= 2 * fields + 5;
             }
             number(elements);
-            if ((flags & DELETED_FLAG) == 0) {
+            if ((flags & DELETED_FLAG) == 0
+                    && StreamOrderCheck.isPossible(ms, seq, words.size() / 2)) {
                 visitor.entry(ms, seq, words);
             }
         }

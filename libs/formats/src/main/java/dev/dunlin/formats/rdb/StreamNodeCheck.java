@@ -16,7 +16,7 @@ final class StreamNodeCheck {
     }
 
     /// {@return how many entries of the node are not deleted}
-    long liveEntries(Blob listpack) throws RdbFormatException {
+    long liveEntries(Blob listpack, StreamOrderCheck order) throws RdbFormatException {
         ListpackElements elements = ListpackElements.of(listpack, decoder);
         long left = elements.count();
         if (left == 0) {
@@ -38,14 +38,15 @@ final class StreamNodeCheck {
         long deletedFound = 0;
         while (left > 0) {
             long flags = number(elements);
-            number(elements);
-            number(elements);
+            long msDelta = number(elements);
+            long seqDelta = number(elements);
+            long fields = masterFields;
             long size;
             if ((flags & SAME_FIELDS_FLAG) != 0) {
                 size = masterFields + 3;
                 skip(elements, masterFields);
             } else {
-                long fields = number(elements);
+                fields = number(elements);
                 if (fields < 0 || fields > left / 2) {
                     throw decoder.corrupt("stream: an entry with " + fields + " fields");
                 }
@@ -56,6 +57,7 @@ final class StreamNodeCheck {
                 throw decoder.corrupt("stream: an entry with a wrong size");
             }
             left -= size + 1;
+            order.entry(msDelta, seqDelta, fields, (flags & DELETED_FLAG) != 0);
             if ((flags & DELETED_FLAG) != 0) {
                 deletedFound++;
             } else {

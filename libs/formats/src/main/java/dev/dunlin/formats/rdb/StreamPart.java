@@ -18,7 +18,7 @@ public sealed interface StreamPart {
 
     /// The entries of one node, which have been checked.
     ///
-    /// @param ms of the node's id, which is higher than the ids of the nodes before
+    /// @param ms of the node's id; nodes and entries can be out of order in a stream that needs a [Repair]
     record Node(long ms, long seq, Blob listpack) implements StreamPart {
         @Override
         public long bytes() {

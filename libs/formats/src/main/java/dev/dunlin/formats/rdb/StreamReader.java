@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: one reader.
 final class StreamReader {
+    static final String OVERFLOW = "a stream with a counter that has overflowed";
+
     private static final int ID_BYTES = 16;
 
     /// Value of a counter that is not known.
@@ -44,8 +46,7 @@ final class StreamReader {
     private long idempotentIdsLeft;
 
     private boolean hasNode;
-    private long lastNodeMs;
-    private long lastNodeSeq;
+
     private long entries;
 
     private byte[] group = {};
@@ -54,11 +55,13 @@ final class StreamReader {
     private boolean hasGroup;
     private boolean hasConsumer;
     private final PendingIds pendingIds;
+    private final StreamOrderCheck order;
 
     StreamReader(RdbDecoder decoder, RdbType type) {
         this.decoder = decoder;
         this.type = type;
         this.pendingIds = new PendingIds(decoder);
+        this.order = new StreamOrderCheck(decoder);
     }
 
     RdbType type() {
@@ -89,7 +92,7 @@ final class StreamReader {
                 phase = Phase.FACTS;
             }
             case FACTS -> {
-                StreamPart facts = facts();
+                StreamPart facts = order.checked(facts());
                 groupsLeft = decoder.readCount("consumer groups", 1);
                 phase = Phase.GROUPS;
                 return facts;
@@ -148,8 +151,7 @@ final class StreamReader {
             case PRODUCERS -> {
                 if (producersLeft == 0) {
                     phase = Phase.END;
-                    return new StreamPart.IdempotencyCounts(
-                            decoder.readNumber(), decoder.readNumber());
+                    return new StreamPart.IdempotencyCounts(counter(0), counter(0));
                 }
                 producersLeft--;
                 producer = decoder.readString();
@@ -159,11 +161,7 @@ final class StreamReader {
             case IDEMPOTENT_IDS -> {
                 if (idempotentIdsLeft > 0) {
                     idempotentIdsLeft--;
-                    return new StreamPart.IdempotentId(
-                            producer,
-                            decoder.readString(),
-                            decoder.readNumber(),
-                            decoder.readNumber());
+                    return idempotentId();
                 }
                 phase = Phase.PRODUCERS;
             }
@@ -179,26 +177,35 @@ final class StreamReader {
         }
         long ms = ms(id);
         long seq = seq(id);
-        if (hasNode && lastNodeMs == ms && lastNodeSeq == seq) {
-            throw decoder.corrupt("stream: a node twice");
-        }
-        if (hasNode && !isBefore(lastNodeMs, lastNodeSeq, ms, seq)) {
-            throw decoder.corrupt("stream: nodes out of order");
-        }
         hasNode = true;
-        lastNodeMs = ms;
-        lastNodeSeq = seq;
+        order.node(ms, seq);
         Blob listpack = decoder.readBlob();
-        entries += new StreamNodeCheck(decoder).liveEntries(listpack);
+        entries += new StreamNodeCheck(decoder).liveEntries(listpack, order);
         return new StreamPart.Node(ms, seq, listpack);
     }
 
-    private static boolean isBefore(long leftMs, long leftSeq, long ms, long seq) {
-        int order = Long.compareUnsigned(leftMs, ms);
-        return order < 0 || (order == 0 && Long.compareUnsigned(leftSeq, seq) < 0);
+    /// {@return the next number, or the highest long if it is below `min` because it has overflowed}
+    private long counter(long min) throws IOException {
+        long number = decoder.readNumber();
+        if (number >= min) {
+            return number;
+        }
+        decoder.repaired(OVERFLOW);
+        return Long.MAX_VALUE;
     }
 
-    private StreamPart facts() throws IOException {
+    private @Nullable StreamPart idempotentId() throws IOException {
+        var part =
+                new StreamPart.IdempotentId(
+                        producer, decoder.readString(), decoder.readNumber(), decoder.readNumber());
+        if (producer.length > 0 && part.id().length > 0) {
+            return part;
+        }
+        decoder.inconsistent("an empty producer or idempotent id, which is left out");
+        return null;
+    }
+
+    private StreamPart.Facts facts() throws IOException {
         long length = decoder.readNumber();
         if (length != 0 && !hasNode) {
             throw decoder.corrupt("stream: entries without nodes");
@@ -230,7 +237,7 @@ final class StreamReader {
         long lastMs = decoder.readNumber();
         long lastSeq = decoder.readNumber();
         boolean complete = type != RdbType.STREAM;
-        long entriesRead = complete ? decoder.readNumber() : UNKNOWN;
+        long entriesRead = complete ? counter(UNKNOWN) : UNKNOWN;
         pendingLeft = decoder.readCount("pending entries", ID_BYTES);
         pendingIds.clear();
         return new StreamPart.Group(group, lastMs, lastSeq, complete, entriesRead);
@@ -248,7 +255,7 @@ final class StreamReader {
             ids[2 * i] = ms(id);
             ids[2 * i + 1] = seq(id);
             deliveredMs[i] = decoder.input().readLong();
-            deliveries[i] = decoder.readNumber();
+            deliveries[i] = counter(0);
         }
         return new StreamPart.Pending(group, ids, deliveredMs, deliveries);
     }

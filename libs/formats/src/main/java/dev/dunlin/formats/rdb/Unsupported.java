@@ -42,7 +42,7 @@ public record Unsupported(String what, String nextStep) {
         return problem(key) + "; " + nextStep;
     }
 
-    private static String quoted(byte[] key) {
+    static String quoted(byte[] key) {
         var text = new StringBuilder("'");
         for (int i = 0; i < Math.min(key.length, KEY_BYTES_SHOWN); i++) {
             int c = key[i] & 0xff;

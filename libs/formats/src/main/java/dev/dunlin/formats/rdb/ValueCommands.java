@@ -147,22 +147,7 @@ public final class ValueCommands {
                                 command("XADD", key, id(ms, seq), words);
                             });
             case StreamPart.Facts facts -> facts(key, facts);
-            case StreamPart.Group group -> {
-                deliveries.clear();
-                String id = id(group.lastMs(), group.lastSeq());
-                if (group.complete()) {
-                    command(
-                            "XGROUP",
-                            "CREATE",
-                            key,
-                            group.name(),
-                            id,
-                            "ENTRIESREAD",
-                            group.entriesRead());
-                } else {
-                    command("XGROUP", "CREATE", key, group.name(), id);
-                }
-            }
+            case StreamPart.Group group -> group(key, group);
             case StreamPart.Pending pending -> {
                 inexact |= mayBeDeleted(pending.ids()[0], pending.ids()[1]);
                 deliveries.add(pending);
@@ -202,6 +187,14 @@ public final class ValueCommands {
         }
         String last = id(facts.lastMs(), facts.lastSeq());
         if (facts.complete()) {
+            // XSETID of Redis 7.0 can set the last id below the highest deleted one.
+            boolean above =
+                    compare(
+                                    facts.maxDeletedMs(),
+                                    facts.maxDeletedSeq(),
+                                    facts.lastMs(),
+                                    facts.lastSeq())
+                            > 0;
             command(
                     "XSETID",
                     key,
@@ -209,9 +202,29 @@ public final class ValueCommands {
                     "ENTRIESADDED",
                     facts.entriesAdded(),
                     "MAXDELETEDID",
-                    id(facts.maxDeletedMs(), facts.maxDeletedSeq()));
+                    above ? last : id(facts.maxDeletedMs(), facts.maxDeletedSeq()));
         } else {
             command("XSETID", key, last);
+        }
+    }
+
+    private void group(byte[] key, StreamPart.Group group) throws IOException {
+        deliveries.clear();
+        String id = id(group.lastMs(), group.lastSeq());
+        if (!group.complete()) {
+            command("XGROUP", "CREATE", key, group.name(), id);
+            return;
+        }
+        StreamPart.Facts facts = Objects.requireNonNull(streamFacts);
+        String last = id(facts.lastMs(), facts.lastSeq());
+        // XGROUP limits the count to that of the stream, although a read can exceed that.
+        boolean ahead = group.entriesRead() > facts.entriesAdded();
+        if (ahead) {
+            command("XSETID", key, last, "ENTRIESADDED", group.entriesRead());
+        }
+        command("XGROUP", "CREATE", key, group.name(), id, "ENTRIESREAD", group.entriesRead());
+        if (ahead) {
+            command("XSETID", key, last, "ENTRIESADDED", facts.entriesAdded());
         }
     }
 

@@ -45,7 +45,6 @@ public final class BloomFilterLayout {
 
     public static final int NOT_SCALING = 8;
     private static final int OPTIONS_ALL = 15;
-    private static final int FILTERS_MAX = 1000;
 
     /// The smallest error rate that a double can represent needs fewer.
     private static final int HASHES_MAX = 1100;
@@ -65,7 +64,6 @@ public final class BloomFilterLayout {
         long filters = in.getLong(FIRST + 8 * FILTERS);
         long options = in.getLong(FIRST + 8 * OPTIONS);
         if (filters < 1
-                || filters > FILTERS_MAX
                 || in.limit() > BYTES_MAX
                 || (options & LONG_HASHES) == 0
                 || (options & ~OPTIONS_ALL) != 0) {

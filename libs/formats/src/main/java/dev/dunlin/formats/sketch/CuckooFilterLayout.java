@@ -19,6 +19,11 @@ import java.nio.ByteBuffer;
 public final class CuckooFilterLayout {
     public static final int BUCKET_SIZE_MAX = 255;
     public static final int U16_MAX = 65535;
+    public static final int EXPANSION_MAX = 32768;
+
+    /// What [#repair] corrects.
+    public static final String ODD_EXPANSION = "a cuckoo filter whose expansion is no power of two";
+
     public static final int FILTERS = 0;
     public static final int BUCKETS = 1;
     public static final int ITEMS = 2;
@@ -55,11 +60,25 @@ public final class CuckooFilterLayout {
         for (long i = 0; i < filters; i++) {
             long buckets = in.getLong(filter);
             long bytes = in.getLong(filter + 8);
-            if (!isPowerOfTwo(buckets) || buckets > bytes || buckets * bucketSize != bytes) {
+            // With an odd expansion, releases up to 1.1.0 added filters of any size.
+            if (buckets < 1 || buckets > bytes || buckets * bucketSize != bytes) {
                 return false;
             }
             filter += DATA + (int) bytes;
         }
+        return true;
+    }
+
+    /// Rounds the expansion of a valid value up to a power of two, as CF.RESERVE does.
+    ///
+    /// @return whether it has changed
+    public static boolean repair(ByteBuffer in) {
+        long expansion = in.getLong(FIRST + 8 * EXPANSION);
+        if (expansion == 0 || isPowerOfTwo(expansion)) {
+            return false;
+        }
+        in.putLong(
+                FIRST + 8 * EXPANSION, Math.min(EXPANSION_MAX, 2 * Long.highestOneBit(expansion)));
         return true;
     }
 

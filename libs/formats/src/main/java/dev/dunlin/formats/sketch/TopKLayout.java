@@ -48,8 +48,7 @@ public final class TopKLayout {
         long width = in.getLong(FIRST + 8 * WIDTH);
         long depth = in.getLong(FIRST + 8 * DEPTH);
         double decay = in.getDouble(FIRST + 8 * DECAY);
-        if (in.limit() > BYTES_MAX
-                || k < 1
+        if (k < 1
                 || width < 1
                 || depth < 1
                 || !(decay > 0 && decay <= 1)

@@ -203,7 +203,7 @@ class DumpPayloadTest {
             delimiter = '|',
             value = {
                 "13 01 10ID 07 070000000000ff                                           | an empty node",
-                "13 02 10ID NODE 10ID NODE                                              | a node twice",
+                "13 02 10ID NODE 10ID NODE                                              | entries out of order",
                 "13 01 10ID NODE 02                                                     | 2 entries stated, 1 in its nodes",
                 "13 01 10ID 0a 0a0000000100816102ff                                     | without a number",
                 "13 01 10ID 1d 1d0000000a00 0201 0001 0101 816102 0001 0201 0001 0001 817602 0401 ff | wrong entry count",

@@ -71,6 +71,7 @@ class LoadBatchesTest {
                     case LoadStep.Fact _,
                             LoadStep.Function _,
                             LoadStep.SizeHint _,
+                            LoadStep.Repaired _,
                             LoadStep.ModuleDataSkipped _ -> {}
                 }
             }

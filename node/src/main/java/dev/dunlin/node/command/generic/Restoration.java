@@ -8,6 +8,7 @@ import dev.dunlin.formats.rdb.FieldTtlTrailer;
 import dev.dunlin.formats.rdb.PayloadReader;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.formats.rdb.Repair;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.EntryDump;
 import dev.dunlin.node.command.args.Args;
@@ -17,13 +18,16 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.node.type.RepairLog;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.TimedHash;
 import dev.dunlin.store.offheap.Entry;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// One RESTORE, from its payload to a value that is ready to take its place. A long one takes many turns of the loop, while the command
@@ -50,6 +54,7 @@ final class Restoration implements UnfinishedWork {
     private final CommandContext ctx;
     private final PayloadReader reader;
     private final long expireAtMs;
+    private final Set<String> repairs = new LinkedHashSet<>();
     private Phase phase = Phase.CHECKSUM;
     private int restarts;
     private @Nullable RestoredValue value;
@@ -68,6 +73,8 @@ final class Restoration implements UnfinishedWork {
                         ctx.client().fromPrimary()
                                 || ctx.services().settings().get(Directives.RDB_NEWER_VERSIONS));
         this.expireAtMs = expireAtMs;
+        // Migrations and restores of backups send RESTORE-ASKING.
+        reader.onRepair(ctx.client().fromPrimary() || args.is(0, "restore-asking"), repairs::add);
     }
 
     long expireAtMs() {
@@ -89,6 +96,9 @@ final class Restoration implements UnfinishedWork {
             boolean ready = slice(args);
             while (!ready && (!ctx.mayBlock() || restarts == RESTARTS_MAX)) {
                 ready = slice(args);
+            }
+            if (ready) {
+                repairs.forEach(what -> RepairLog.report(new Repair(args.copy(1), what)));
             }
             return ready;
         } catch (IOException e) {

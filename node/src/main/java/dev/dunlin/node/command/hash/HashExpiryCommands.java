@@ -162,7 +162,7 @@ public final class HashExpiryCommands {
     }
 
     private static void hexpiretime(CommandContext ctx, Args args, ReplyWriter reply) {
-        times(ctx, args, ms -> (ms + 999) / 1000, reply);
+        times(ctx, args, ms -> Math.ceilDiv(ms, 1000), reply);
     }
 
     private static void hpexpiretime(CommandContext ctx, Args args, ReplyWriter reply) {

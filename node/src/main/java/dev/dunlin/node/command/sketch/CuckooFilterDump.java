@@ -2,11 +2,14 @@
 package dev.dunlin.node.command.sketch;
 
 import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.rdb.Repair;
+import dev.dunlin.formats.sketch.CuckooFilterLayout;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.node.type.RepairLog;
 import dev.dunlin.store.value.sketch.CuckooFilter;
 import io.netty.buffer.ByteBuf;
 
@@ -86,6 +89,10 @@ final class CuckooFilterDump {
             throw new CommandException(CANNOT_CREATE);
         }
         try {
+            if (CuckooFilterLayout.repair(Blob.of(value).view())) {
+                CommandException.check(ctx.client().fromPrimary(), CANNOT_CREATE);
+                RepairLog.report(new Repair(args.copy(1), CuckooFilterLayout.ODD_EXPANSION));
+            }
             Sketches.create(ctx, args, filter, value.readableBytes(), CANNOT_CREATE);
             filter.replace(Blob.of(value));
         } finally {

@@ -25,8 +25,6 @@ record CuckooFilterOptions(
         boolean create,
         int firstItem) {
 
-    private static final int EXPANSION_MAX = 32768;
-
     private static final RespError BAD_CAPACITY = RespError.of("Bad capacity");
     private static final RespError CAPACITY_RANGE =
             RespError.of("Capacity must be at least (BucketSize * 2)");
@@ -71,7 +69,8 @@ record CuckooFilterOptions(
                         defaults.bucketSize,
                         1,
                         CuckooFilterLayout.BUCKET_SIZE_MAX);
-        int expansion = option(args, "EXPANSION", defaults.expansion, 0, EXPANSION_MAX);
+        int expansion =
+                option(args, "EXPANSION", defaults.expansion, 0, CuckooFilterLayout.EXPANSION_MAX);
         if (capacity < bucketSize * 2L) {
             throw new CommandException(CAPACITY_RANGE);
         }

@@ -40,6 +40,9 @@ public final class TopKCommands {
             RespError.of("TopK: invalid decay value. must be '<= 1' & '> 0'");
     private static final RespError TOO_LARGE =
             RespError.of("TopK: Insufficient memory to create topk data structure");
+    private static final RespError NAMES_TOO_LONG =
+            RespError.of(
+                    "TopK: the value would exceed 512 MB; use shorter items or a smaller width");
     private static final RespError BAD_INCREMENT =
             RespError.of(
                     "TopK: increment must be an integer greater or equal to 0    "
@@ -105,6 +108,8 @@ public final class TopKCommands {
         for (int i = 2; i < args.count(); i++) {
             itemBytes += args.bytes(i);
         }
+        CommandException.check(
+                value.hasRoomForNames(itemBytes) || ctx.client().fromPrimary(), NAMES_TOO_LONG);
         HeapRoom.require(value.heapBytesToAdd(itemBytes));
         // Each item is compared with all leaders, and may make all their names change places.
         double nameBytes =

@@ -10,6 +10,7 @@ import static dev.dunlin.node.command.args.Flag.MOVABLEKEYS;
 import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
+import dev.dunlin.formats.rdb.Repair;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.Handler;
@@ -18,6 +19,7 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.node.type.RepairLog;
 import dev.dunlin.store.value.stream.StreamCursor;
 import dev.dunlin.store.value.stream.StreamId;
 import dev.dunlin.store.value.stream.StreamValue;
@@ -94,9 +96,15 @@ public final class StreamCommands {
         if (options != null) {
             options.requireRoom(there);
         }
-        nextId(ctx, there, options, id);
-        StreamValue stream = there != null ? there : Streams.create(ctx, args, 1);
-        stream.append(id, args, idPosition + 1, fields / 2);
+        StreamValue stream;
+        if (there != null && options != null && isBelowRaisedId(ctx, there, options)) {
+            stream = there;
+            stream.insert(id.set(options.id()), args, idPosition + 1, fields / 2);
+        } else {
+            nextId(ctx, there, options, id);
+            stream = there != null ? there : Streams.create(ctx, args, 1);
+            stream.append(id, args, idPosition + 1, fields / 2);
+        }
         ctx.changed(args, 1);
         Streams.replyId(stream, id, reply);
         if (options == null) {
@@ -117,6 +125,22 @@ public final class StreamCommands {
             idempotent.added(ctx, args, stream, id);
         }
         options.logTrimmed(ctx, args, stream, trimmed);
+    }
+
+    /// {@return whether the append-only file adds an entry below a last id that a repair has raised}
+    private static boolean isBelowRaisedId(
+            CommandContext ctx, StreamValue stream, StreamTrim options) {
+        StreamId id = options.id();
+        return isReplayed(ctx)
+                && options.idGiven()
+                && options.sequenceGiven()
+                && id.comparedTo(stream.lastId(stream.end())) <= 0
+                && !stream.contains(id.ms(), id.seq());
+    }
+
+    /// A replica is not as tolerant, because an error makes it copy its primary again.
+    private static boolean isReplayed(CommandContext ctx) {
+        return ctx.client().fromPrimary() && ctx.services().isLoading();
     }
 
     /// Logs XADD as one command, with the id that it has chosen and with exactly what it has trimmed.
@@ -245,12 +269,14 @@ public final class StreamCommands {
             if (args.is(i, "entriesadded") && more) {
                 added = args.longAt(i + 1);
                 if (added < 0) {
-                    throw new CommandException(RespError.NEGATIVE_ENTRIES_ADDED);
+                    repairOrRefuse(ctx, args, RespError.NEGATIVE_ENTRIES_ADDED);
+                    added = Long.MAX_VALUE;
                 }
             } else if (args.is(i, "maxdeletedid") && more) {
                 StreamIds.parse(args, i + 1, maxDeleted);
                 if (id.comparedTo(maxDeleted) < 0) {
-                    throw new CommandException(RespError.SETID_BELOW_GIVEN_MAX_DELETED);
+                    repairOrRefuse(ctx, args, RespError.SETID_BELOW_GIVEN_MAX_DELETED);
+                    maxDeleted.set(id);
                 }
             } else {
                 throw new CommandException(RespError.SYNTAX);
@@ -267,10 +293,12 @@ public final class StreamCommands {
         }
         if (stream.length() > 0) {
             if (id.comparedTo(stream.lastEntryId(known)) < 0) {
-                throw new CommandException(RespError.SETID_BELOW_TOP);
+                repairOrRefuse(ctx, args, RespError.SETID_BELOW_TOP);
+                id.set(known);
             }
             if (added != -1 && stream.length() > added) {
-                throw new CommandException(RespError.ENTRIES_ADDED_BELOW_LENGTH);
+                repairOrRefuse(ctx, args, RespError.ENTRIES_ADDED_BELOW_LENGTH);
+                added = stream.length();
             }
         }
         stream.setLastId(id);
@@ -283,5 +311,12 @@ public final class StreamCommands {
         ctx.changed();
         ctx.listeners().emit("xsetid", args, 1);
         reply.ok();
+    }
+
+    /// Releases up to 1.1.0 rewrote an inconsistent stream as commands with the same contradictions.
+    private static void repairOrRefuse(CommandContext ctx, Args args, RespError error) {
+        CommandException.check(isReplayed(ctx), error);
+        RepairLog.report(
+                new Repair(args.copy(1), "a stream whose ids or counters contradict its entries"));
     }
 }

@@ -63,7 +63,7 @@ public final class StreamGroupCommands {
 
     /// The options of CREATE and SETID.
     private record Options(boolean makesStream, long entriesRead, int entriesReadArgument) {
-        static Options parse(Args args, boolean create) {
+        static Options parse(CommandContext ctx, Args args, boolean create) {
             boolean makesStream = false;
             long entriesRead = StreamGroups.UNKNOWN;
             int argument = 0;
@@ -74,7 +74,10 @@ public final class StreamGroupCommands {
                     argument = ++i;
                     entriesRead = args.longAt(argument);
                     if (entriesRead < 0 && entriesRead != StreamGroups.UNKNOWN) {
-                        throw new CommandException(RespError.ENTRIES_READ_NEGATIVE);
+                        // Redis and releases up to 1.1.0 log a counter that has overflowed.
+                        CommandException.check(
+                                ctx.client().fromPrimary(), RespError.ENTRIES_READ_NEGATIVE);
+                        entriesRead = Long.MAX_VALUE;
                     }
                 } else {
                     throw syntax(args);
@@ -136,7 +139,7 @@ public final class StreamGroupCommands {
 
     private static void create(CommandContext ctx, Args args, ReplyWriter reply) {
         Streams.requireLoadableName(ctx, args, 3);
-        Options options = Options.parse(args, true);
+        Options options = Options.parse(ctx, args, true);
         StreamValue there = Streams.write(ctx, args, 2);
         if (!options.makesStream) {
             required(there);
@@ -172,7 +175,7 @@ public final class StreamGroupCommands {
     }
 
     private static void setId(CommandContext ctx, Args args, ReplyWriter reply) {
-        Options options = Options.parse(args, false);
+        Options options = Options.parse(ctx, args, false);
         StreamValue stream = required(Streams.write(ctx, args, 2));
         int group = required(stream, args);
         if (args.count() != 5 && args.count() != 7) {

@@ -13,6 +13,7 @@ import dev.dunlin.formats.rdb.ValueSlice;
 import dev.dunlin.node.replication.ReplicationId;
 import dev.dunlin.node.replication.SnapshotCut;
 import dev.dunlin.node.type.LoadTarget;
+import dev.dunlin.node.type.RepairLog;
 import dev.dunlin.node.type.TypeMethods;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.KeySlot;
@@ -179,6 +180,7 @@ public final class KeyspaceLoader {
                             "module data is not loaded module={} data=\"{}\"",
                             module,
                             new RdbRecord.ModuleAux(module).description());
+            case LoadStep.Repaired(var repair) -> RepairLog.report(repair);
             case LoadStep.PutStrings(StringRun run) -> strings.load(run);
             case LoadStep.Put put -> {
                 return put(put);

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandHarness;
 import dev.dunlin.node.command.Reply;
+import dev.dunlin.testkit.Repetition;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Filters and sketches that commands have driven to their limits can be loaded again.
@@ -65,6 +67,39 @@ class SketchLimitsTest {
                 "TDIGEST.ADD k"
                         + (" " + Double.MAX_VALUE + " " + -Double.MAX_VALUE).repeat(300)
                         + " 1".repeat(3000));
+        assertLoadsUnchanged();
+    }
+
+    @Test
+    void givenABloomFilterOfOverAThousandParts_whenDumped_thenItLoads() {
+        call("BF.RESERVE k 0.01 1 EXPANSION 1");
+        call("BF.MADD k" + numbers(4000));
+        assertThat(call("BF.INFO k FILTERS").elements().getFirst().integer()).isGreaterThan(1000);
+        assertLoadsUnchanged();
+    }
+
+    @Test
+    void givenACuckooHeaderWithAnOddExpansion_whenAClientLoadsIt_thenItIsRefused() {
+        call("CF.ADD k x");
+        String header = call("CF.SCANDUMP k 0").strings().getLast();
+        assertThat(
+                        harness.call(
+                                        client,
+                                        "CF.LOADCHUNK",
+                                        "odd",
+                                        "1",
+                                        header.substring(0, header.length() - 2) + "\3\0")
+                                .string())
+                .isEqualTo("Couldn't create filter!");
+    }
+
+    @Test
+    @Tag(Repetition.TAG)
+    void givenATopKListAtTheSizeLimit_whenANameWouldExceedIt_thenOnlyALogAddsItAndItLoads() {
+        assertThat(call("TOPK.RESERVE k 1 67108850 1 0.9").string()).isEqualTo("OK");
+        assertThat(call("TOPK.ADD k " + "x".repeat(100)).isError()).isTrue();
+        client.fromPrimary(true);
+        assertThat(call("TOPK.ADD k " + "x".repeat(100)).isError()).isFalse();
         assertLoadsUnchanged();
     }
 }

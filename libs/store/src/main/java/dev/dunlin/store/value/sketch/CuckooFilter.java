@@ -322,7 +322,7 @@ public final class CuckooFilter extends SketchValue {
         for (long at = 0; at < data; at++) {
             byte fingerprint = Memory.getByte(filter + DATA + at);
             if (fingerprint != 0) {
-                long free = findOlder(index, at / bucketSize(), fingerprint);
+                long free = findOlder(filter, at / bucketSize(), fingerprint);
                 if (free == 0) {
                     empty = false;
                 } else {
@@ -334,11 +334,13 @@ public final class CuckooFilter extends SketchValue {
         return empty;
     }
 
-    /// Older filters have at most as many buckets, so the number of the bucket is enough to find the place there.
-    private long findOlder(int index, long place, byte fingerprint) {
-        for (int i = 0; i < index; i++) {
-            long free = find(filter(i), place, fingerprint, (byte) 0);
-            if (free != 0) {
+    /// The number of a bucket gives the place in an older filter only if it has all bits that count there.
+    /// That always holds if the sizes are powers of two.
+    private long findOlder(long newer, long place, byte fingerprint) {
+        long unknownBits = ~(Memory.getLong(newer) - 1);
+        for (long filter = filter(0); filter < newer; filter += DATA + Memory.getLong(filter + 8)) {
+            long free = find(filter, place, fingerprint, (byte) 0);
+            if (free != 0 && ((Memory.getLong(filter) - 1) & unknownBits) == 0) {
                 return free;
             }
         }

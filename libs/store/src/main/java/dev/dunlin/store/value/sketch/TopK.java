@@ -92,6 +92,11 @@ public final class TopK extends SketchValue {
         return bytes() - names();
     }
 
+    /// {@return whether the value stays within [SketchType#BYTES_MAX] with further names of so many bytes}
+    public boolean hasRoomForNames(long itemBytes) {
+        return bytes() + itemBytes <= SketchType.BYTES_MAX;
+    }
+
     /// {@return offset of the first name}
     private int names() {
         return (int) (leader(k()) - value());

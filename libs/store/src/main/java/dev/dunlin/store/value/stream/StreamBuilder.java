@@ -135,7 +135,7 @@ public final class StreamBuilder {
     }
 
     private void setFacts(StreamValue stream, StreamPart.Facts facts) {
-        stream.length(facts.length());
+
         stream.setLastId(id.set(facts.lastMs(), facts.lastSeq()));
         if (facts.complete()) {
             stream.setFirstId(id.set(facts.firstMs(), facts.firstSeq()));

@@ -109,6 +109,11 @@ final class StreamEntry {
         return (flags & DELETED_FLAG) != 0;
     }
 
+    /// {@return whether XADD can add such an entry}
+    boolean isPossible() {
+        return fields > 0 && (ms() | seq()) != 0;
+    }
+
     boolean hasMasterFields() {
         return (flags & SAME_FIELDS_FLAG) != 0;
     }

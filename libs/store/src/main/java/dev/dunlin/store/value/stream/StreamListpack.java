@@ -29,6 +29,11 @@ public final class StreamListpack {
     /// How many elements have been written to a listpack.
     private int elements;
 
+    /// The lowest id that the next entry which is read may have.
+    private final StreamId nextId = new StreamId();
+
+    private boolean regular;
+
     /// {@return the size of a node's listpack}
     public static int bytes(long content) {
         return Listpack.EMPTY_BYTES
@@ -103,6 +108,8 @@ public final class StreamListpack {
 
     /// Writes the node for a listpack that has been checked, and returns its size.
     int read(long ms, long seq, long listpack, long content) {
+        nextId.set(ms, seq);
+        regular = true;
         long entries = readEntryCount(listpack);
         int fields = (int) readNumber();
         to = StreamNode.begin(content, ms, seq, fields);
@@ -114,6 +121,11 @@ public final class StreamListpack {
             end = readEntry(content, end);
         }
         return end;
+    }
+
+    /// {@return whether XADD could have built the node of the last [#read]}
+    boolean wasRegular() {
+        return regular;
     }
 
     private long readEntryCount(long listpack) {
@@ -128,6 +140,10 @@ public final class StreamListpack {
         long seq = StreamNode.seq(content) + readNumber();
         boolean same = (flags & StreamEntry.SAME_FIELDS_FLAG) != 0;
         entry.set(content, ms, seq, same, same ? StreamNode.fields(content) : (int) readNumber());
+        regular &=
+                entry.isPossible()
+                        && nextId.comparedTo(ms, seq) <= 0
+                        && nextId.set(ms, seq).increment();
         to = entry.beginWriting(content, at);
         StreamNode.countAdded(content, frameBytes(content, entry) + readTexts(entry.texts()));
         readNumber();

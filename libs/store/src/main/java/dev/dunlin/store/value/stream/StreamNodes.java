@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.store.value.stream;
 
-import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.store.keyspace.IdTree;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.StreamLayout;
 import dev.dunlin.store.offheap.Allocator;
-import dev.dunlin.store.offheap.NativeCopy;
 import dev.dunlin.store.offheap.NodeChain;
 import dev.dunlin.store.value.encoding.ListpackElement;
 import dev.dunlin.store.value.encoding.Pack;
@@ -22,7 +20,7 @@ final class StreamNodes {
     /// The largest listpack that a node may have, as in Redis.
     private static final long LISTPACK_BYTES_MAX = 1L << 30;
 
-    private static final int NO_FLAGS = 0;
+    static final int NO_FLAGS = 0;
 
     /// What a node with one entry needs at most besides its header and texts.
     private static final int FIRST_FRAME_BYTES = 13;
@@ -32,7 +30,6 @@ final class StreamNodes {
     private final IdTree trees;
     private final ListpackElement element = new ListpackElement();
     private final StreamEntry entry = new StreamEntry();
-    private final StreamListpack listpacks = new StreamListpack();
 
     private long bytesMax = 4096;
     private long entriesMax = 100;
@@ -64,21 +61,21 @@ final class StreamNodes {
 
     // Adding
 
-    /// Adds an entry at the end of a stream.
-    void append(long stream, long ms, long seq, Texts texts, int first, int pairs) {
+    /// Adds an entry after all entries of a node.
+    ///
+    /// @param previous the node, or [Allocator#NULL] for the start of the stream
+    void append(long stream, int previous, long ms, long seq, Texts texts, int first, int pairs) {
         long textBytes = 0;
         for (int i = 0; i < 2 * pairs; i++) {
             textBytes += texts.bytes(first + i);
         }
-        int last = NodeChain.last(stream);
-        if (last != Allocator.NULL && !isFull(last, textBytes)) {
-            appendEntry(stream, last, ms, seq, texts, first, pairs);
+        if (previous != Allocator.NULL && !isFull(previous, textBytes)) {
+            appendEntry(stream, previous, ms, seq, texts, first, pairs);
             return;
         }
-        if (last != Allocator.NULL) {
-            shrink(stream, last);
-        }
-        int node = appendEmpty(stream, ms, seq, texts, first, pairs);
+        int full = previous == Allocator.NULL ? previous : shrink(stream, previous);
+        int node = createEmpty(ms, seq, texts, first, pairs);
+        link(stream, full, node);
         appendEntry(stream, node, ms, seq, texts, first, pairs);
     }
 
@@ -90,7 +87,7 @@ final class StreamNodes {
     }
 
     /// Creates a node with these fields as the master's, and with room for the first entry.
-    private int appendEmpty(long stream, long ms, long seq, Texts texts, int first, int pairs) {
+    private int createEmpty(long ms, long seq, Texts texts, int first, int pairs) {
         int node =
                 chains.allocate(
                         NO_FLAGS,
@@ -106,13 +103,12 @@ final class StreamNodes {
         }
         StreamNode.endFields(content, to, fileBytes);
         chains.bytes(node, StreamNode.firstEntry(content));
-        link(stream, node);
         return node;
     }
 
-    private void link(long stream, int node) {
+    private void link(long stream, int previous, int node) {
         long content = chains.content(node);
-        chains.insertAfter(stream, NodeChain.last(stream), node);
+        chains.insertAfter(stream, previous, node);
         trees.insert(
                 StreamLayout.index(stream), StreamNode.ms(content), StreamNode.seq(content), node);
     }
@@ -166,20 +162,13 @@ final class StreamNodes {
         return true;
     }
 
-    /// Adds a node that already contains entries.
-    void append(long stream, long ms, long seq, Blob listpack) {
-        int filled =
-                NativeCopy.withAddress(
-                        allocator,
-                        listpack,
-                        address -> {
-                            int node = chains.allocate(NO_FLAGS, listpacks.nodeBytesMax(address));
-                            chains.bytes(
-                                    node, listpacks.read(ms, seq, address, chains.content(node)));
-                            return node;
-                        });
-        link(stream, filled);
-        shrink(stream, NodeChain.last(stream));
+    /// Adds a node that already contains entries, and frees its spare room.
+    ///
+    /// @param previous the node before it, or [Allocator#NULL]
+    /// @return its reference, which may have changed
+    int insert(long stream, int previous, int node) {
+        link(stream, previous, node);
+        return shrink(stream, node);
     }
 
     /// Adds a copy of a node of another stream.
@@ -187,7 +176,7 @@ final class StreamNodes {
         int node = chains.allocate(NO_FLAGS, chains.bytes(source));
         Memory.copy(chains.content(source), chains.content(node), chains.bytes(source));
         chains.bytes(node, chains.bytes(source));
-        link(stream, node);
+        link(stream, NodeChain.last(stream), node);
     }
 
     // Deleting
@@ -255,11 +244,10 @@ final class StreamNodes {
         return move(stream, node, Math.max(needed, ample));
     }
 
-    private void shrink(long stream, int node) {
+    /// {@return the node's reference, which may have changed}
+    private int shrink(long stream, int node) {
         long bytes = chains.bytes(node);
-        if (chains.capacityFor(bytes) < chains.capacity(node)) {
-            move(stream, node, bytes);
-        }
+        return chains.capacityFor(bytes) < chains.capacity(node) ? move(stream, node, bytes) : node;
     }
 
     /// Replaces a node with a new one that has the same content.

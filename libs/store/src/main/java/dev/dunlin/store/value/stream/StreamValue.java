@@ -23,6 +23,7 @@ public final class StreamValue extends OpenValue<StreamValue> {
     private final NodeChain chains;
     private final IdTree trees;
     private final StreamNodes nodes;
+    private final StreamOrder order;
     private final StreamGroups groups;
     private final StreamIdempotency idempotency;
     private final StreamCursor cursor;
@@ -43,6 +44,7 @@ public final class StreamValue extends OpenValue<StreamValue> {
         this.chains = keyspace.chains();
         this.trees = keyspace.idTrees();
         this.nodes = new StreamNodes(keyspace);
+        this.order = new StreamOrder(keyspace, nodes);
         this.groups = new StreamGroups(keyspace, this);
         this.idempotency = new StreamIdempotency(keyspace.idempotentIds(), this);
         this.cursor = new StreamCursor(keyspace);
@@ -180,6 +182,10 @@ public final class StreamValue extends OpenValue<StreamValue> {
         observer().replaced();
         beforeChange();
         id(StreamLayout.LAST_ID, id.ms(), id.seq());
+        if (wanted.set(id).increment()) {
+            // Deleted entries must not stay ahead of the next new one.
+            order.splitAt(address(), wanted.ms(), wanted.seq());
+        }
     }
 
     public void setFirstId(StreamId id) {
@@ -195,11 +201,6 @@ public final class StreamValue extends OpenValue<StreamValue> {
     public void entriesAdded(long entries) {
         beforeChange();
         Memory.putLong(address() + StreamLayout.ENTRIES_ADDED, entries);
-    }
-
-    public void length(long entries) {
-        beforeChange();
-        Memory.putLong(address() + StreamLayout.LENGTH, entries);
     }
 
     /// Looks for an entry and shows it with the cursor.
@@ -286,7 +287,7 @@ public final class StreamValue extends OpenValue<StreamValue> {
     /// @param first number of the first field's text; its value follows, then the next field
     public void append(StreamId id, Texts texts, int first, int pairs) {
         beforeChange();
-        nodes.append(address(), id.ms(), id.seq(), texts, first, pairs);
+        nodes.append(address(), NodeChain.last(address()), id.ms(), id.seq(), texts, first, pairs);
         if (isObserved()) {
             long bytes = 0;
             for (int i = 0; i < 2 * pairs; i++) {
@@ -294,13 +295,26 @@ public final class StreamValue extends OpenValue<StreamValue> {
             }
             observer().streamEntryAdded(bytes);
         }
-        long stream = address();
-        add(stream + StreamLayout.LENGTH, 1);
-        add(stream + StreamLayout.ENTRIES_ADDED, 1);
+        countEntry();
         id(StreamLayout.LAST_ID, id.ms(), id.seq());
         if (length() == 1) {
             id(StreamLayout.FIRST_ID, id.ms(), id.seq());
         }
+    }
+
+    /// Same as [#append] for an id below the last one, which no entry has.
+    public void insert(StreamId id, Texts texts, int first, int pairs) {
+        observer().replaced();
+        beforeChange();
+        int previous = order.splitAt(address(), id.ms(), id.seq());
+        nodes.append(address(), previous, id.ms(), id.seq(), texts, first, pairs);
+        countEntry();
+        findFirstId();
+    }
+
+    private void countEntry() {
+        add(address() + StreamLayout.LENGTH, 1);
+        add(address() + StreamLayout.ENTRIES_ADDED, entriesAdded() == Long.MAX_VALUE ? 0 : 1);
     }
 
     /// Deletes an entry.
@@ -391,11 +405,10 @@ public final class StreamValue extends OpenValue<StreamValue> {
         return deleted;
     }
 
-    /// Adds a node at the end that already contains entries, as it comes from a file. What the stream stores about itself is not
-    /// changed.
+    /// Adds the entries of a node from a file. Of what the stream stores about itself, only its length changes.
     public void appendNode(long ms, long seq, Blob listpack) {
         beforeChange();
-        nodes.append(address(), ms, seq, listpack);
+        add(address() + StreamLayout.LENGTH, order.load(address(), ms, seq, listpack));
     }
 
     /// Copies this stream into the value of another entry, which has room for it.

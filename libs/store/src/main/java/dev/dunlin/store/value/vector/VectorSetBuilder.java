@@ -78,9 +78,9 @@ public final class VectorSetBuilder {
             allocator.free(element);
             return false;
         }
-        while (!ids.add(id, element)) {
+        for (long spare = Math.max(set.lastId(), id) + 1; !ids.add(id, element); spare++) {
             // Only a damaged file has an id twice.
-            id = Math.max(set.lastId(), id) + 1;
+            id = spare;
             Memory.putLong(Entry.value(allocator.address(element)) + VectorLayout.ID, id);
         }
         attribute.copyTo(set.attributeAddress(element));
