@@ -67,6 +67,9 @@
     <!-- JVM options of tests. Most would not win back the CPU time of the optimising compiler. -->
     <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.options>
 
+    <!-- Whether the tests check each access to native memory (ADR 92). -->
+    <test.checkedMemory>false</test.checkedMemory>
+
     <!-- How many test classes of a module may run at a time, each in its own JVM. -->
     <test.forks>1</test.forks>
     <test.timeout>15m</test.timeout>
@@ -420,6 +423,9 @@
             <!-- The rules name packages and classes, so ArchUnit need not read the libraries. -->
             <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
             <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+            <dunlin.checkedMemory>${test.checkedMemory}</dunlin.checkedMemory>
+            <!-- A whole node is checked only in a class with @CheckedNodes. Others measure the real allocator, or fill it. -->
+            <dunlin.debugAllocator>false</dunlin.debugAllocator>
           </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
           <excludedGroups>${test.excludedGroups}</excludedGroups>

@@ -14,6 +14,7 @@
   <properties>
     <!-- Clusters mostly wait for their timeouts. -->
     <test.forks>5</test.forks>
+    <test.checkedMemory>true</test.checkedMemory>
   </properties>
 
   <dependencies>

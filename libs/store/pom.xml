@@ -14,6 +14,7 @@
 
   <properties>
     <test.forks>2</test.forks>
+    <test.checkedMemory>true</test.checkedMemory>
   </properties>
 
   <dependencies>

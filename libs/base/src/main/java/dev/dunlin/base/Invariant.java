@@ -33,6 +33,11 @@ public final class Invariant {
         return broken;
     }
 
+    /// {@return whether a failure is a broken invariant} A fault of checked memory, or another failed assertion, is one too.
+    public static boolean isBroken(Throwable failure) {
+        return failure instanceof Broken || failure instanceof AssertionError;
+    }
+
     /// Thrown when an invariant does not hold. Do not catch it in order to carry on.
     public static final class Broken extends IllegalStateException {
         Broken(String message) {

@@ -95,7 +95,7 @@ public final class NodeLoop {
     ///
     /// @return whether the node ends; if not, only the work that failed is lost
     public boolean endsNode(Throwable cause) {
-        if (!(cause instanceof Invariant.Broken)) {
+        if (!Invariant.isBroken(cause)) {
             return false;
         }
         if (!broken) {

@@ -134,11 +134,15 @@ public final class ReplyWriter {
         this(allocator, (_, _) -> {});
     }
 
+    /// @param allocator if it has no pool, no buffer is reused here either
     /// @param room asked before replies outgrow their first buffer, if [#mayWait]
     public ReplyWriter(ByteBufAllocator allocator, Room room) {
         this.allocator = allocator;
         this.room = room;
-        this.firstBuffers = new ReusedBuffers(FIRST_BUFFER_BYTES, REUSED_BUFFERS_MAX);
+        this.firstBuffers =
+                new ReusedBuffers(
+                        FIRST_BUFFER_BYTES,
+                        allocator.isDirectBufferPooled() ? REUSED_BUFFERS_MAX : 0);
     }
 
     /// Sets what is offered a long value that is the first reply since `begin`.

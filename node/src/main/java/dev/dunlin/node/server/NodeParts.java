@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.formats.memory.Shadow;
 import dev.dunlin.node.audit.AuditLog;
 import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.backup.HeldSlots;
@@ -358,12 +359,14 @@ final class NodeParts {
                 random.nextLong());
     }
 
-    /// The debug allocator costs several times as much, so only tests and fuzzing turn it on.
+    /// Checked memory costs several times as much. In a process that has it, tests can still start nodes without it.
     private static Allocator allocator() {
         SlabAllocator slabs =
                 SlabAllocator.create(
                         Long.getLong("dunlin.regionBytes", SlabAllocator.REGION_BYTES_MAX));
-        return Boolean.getBoolean("dunlin.debugAllocator") ? new DebugAllocator(slabs) : slabs;
+        return Shadow.ON && !"false".equals(System.getProperty("dunlin.debugAllocator"))
+                ? new DebugAllocator(slabs)
+                : slabs;
     }
 
     private PubSub newPubSub() {

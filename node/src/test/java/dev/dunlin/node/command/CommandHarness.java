@@ -34,13 +34,13 @@ import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.sentinel.Sentinel;
 import dev.dunlin.node.server.Families;
 import dev.dunlin.node.stored.ConfigurationStore;
+import dev.dunlin.node.testkit.CheckedBuffers;
 import dev.dunlin.node.tracking.Tracking;
 import dev.dunlin.store.keyspace.KeySlot;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.DebugAllocator;
 import dev.dunlin.store.offheap.SlabAllocator;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.ByteArrayInputStream;
@@ -77,7 +77,8 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     Consumer<List<String>> onRecord = _ -> {};
 
     public boolean mayExpire = true;
-    ByteBufAllocator replyMemory = PooledByteBufAllocator.DEFAULT;
+    private final CheckedBuffers buffers = new CheckedBuffers();
+    ByteBufAllocator replyMemory = buffers;
     public long nowMs = START_MS;
 
     private final HeapAccount heap = HeapAccount.ofNode();
@@ -278,23 +279,14 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     ///
     /// @return the reply, which may be empty
     public byte[] run(Client client, List<String> words) {
-        int bytes = words.stream().mapToInt(String::length).sum();
-        ByteBuf memory = PooledByteBufAllocator.DEFAULT.directBuffer(bytes + 1);
-        long[] addresses = new long[words.size()];
-        int[] lengths = new int[words.size()];
-        for (int i = 0; i < words.size(); i++) {
-            addresses[i] = memory.memoryAddress() + memory.writerIndex();
-            lengths[i] = words.get(i).length();
-            memory.writeBytes(words.get(i).getBytes(ISO_8859_1));
-        }
         var args = new Args(keyspace.index(), cluster);
-        args.bind(addresses, lengths, 0, words.size());
+        int request = buffers.request(words, args);
         var reply = new ReplyWriter(replyMemory);
         reply.begin(client.resp3());
         try {
             runner.run(client, null, args, nowMs, reply);
         } catch (Throwable failure) {
-            memory.release();
+            buffers.free(request);
             throw failure;
         }
         while (!afterBatch.isEmpty()) {
@@ -307,8 +299,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
             client.unblock();
             Objects.requireNonNull(wait.timedOut()).accept(reply);
         }
-        memory.setZero(0, memory.capacity());
-        memory.release();
+        buffers.free(request);
         while (!keyspace.reclaim(100)) {
             // Free deleted entries, as the loop does between commands.
         }
@@ -591,6 +582,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     public void close() {
         clients.forEach(context::clientGone);
         keyspace.close();
+        buffers.close();
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.node.testkit.CheckedNodes;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.RedisServer;
 import dev.dunlin.testkit.Repetition;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long-run")
 @ParameterizedClass
 @MethodSource("judges")
+@CheckedNodes
 class DifferentialTest {
     private static final int COMMANDS = Repetition.of("differential.commands", 6_000, 25_000);
     private static final int ROUND = 25_000;
@@ -96,22 +98,16 @@ class DifferentialTest {
 
     @BeforeAll
     static void start() throws Exception {
-        String before = System.setProperty("dunlin.debugAllocator", "true");
-        try {
-            // Without save points, like the other server.
-            node =
-                    TestNodes.start(
-                            folder,
-                            "save",
-                            "",
-                            "databases " + DATABASES,
-                            "io-transport nio",
-                            "enable-debug-command yes");
-        } finally {
-            if (before == null) {
-                System.clearProperty("dunlin.debugAllocator");
-            }
-        }
+
+        // Without save points, like the other server.
+        node =
+                TestNodes.start(
+                        folder,
+                        "save",
+                        "",
+                        "databases " + DATABASES,
+                        "io-transport nio",
+                        "enable-debug-command yes");
     }
 
     /// {@return all families that the server beside us knows, or the one that is wanted}

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.node.testkit.CheckedNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// list commands, each followed by its reply on a line that begins with a tab. That of HELLO is left out,
 /// because it names the server. To record them again, start that server and run this test with
 /// `-Dreplies.record=PORT`.
+@CheckedNodes
 class RecordedRepliesTest {
     private static final int RECORD = Integer.getInteger("replies.record", 0);
     private static final Path FOLDER = Path.of("src/test/resources/replies");

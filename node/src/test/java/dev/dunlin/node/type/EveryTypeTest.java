@@ -10,6 +10,7 @@ import dev.dunlin.node.command.Reply;
 import dev.dunlin.node.command.RespConnection;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.node.testkit.CheckedNodes;
 import dev.dunlin.store.keyspace.ValueType;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.RespClient;
@@ -28,9 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// Takes every [TypeSample] through everything that handles keys of any type. `EveryTypeCopiedTest`
 /// in `cli` takes them through a backup and a standby.
 ///
-/// The node's allocator overwrites freed blocks, and each test ends with a check for leaks.
+/// Each test ends with a check for leaks.
+@CheckedNodes
 class EveryTypeTest {
-    private static final String DEBUG_ALLOCATOR = "dunlin.debugAllocator";
     private static final String[] DIRECTIVES = {
         "enable-debug-command yes",
         "repl-diskless-sync-delay 0",
@@ -47,12 +48,9 @@ class EveryTypeTest {
 
     @BeforeEach
     void start() throws Exception {
-        String before = System.setProperty(DEBUG_ALLOCATOR, "true");
-        try {
-            node = TestNodes.ready(folder, (Object[]) DIRECTIVES);
-        } finally {
-            System.setProperty(DEBUG_ALLOCATOR, before == null ? "false" : before);
-        }
+
+        node = TestNodes.ready(folder, (Object[]) DIRECTIVES);
+
         client = new RespConnection(node.port());
         // The first RESTORE creates a table and a heap of field TTLs, which stay.
         call(client, "HSETEX", "k", "EX", "100000", "FIELDS", "1", "f", "v");

@@ -1,96 +1,83 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.formats.memory;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
-import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
-import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
-
 import io.netty.util.internal.PlatformDependent;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.Objects;
 
-/// Native memory by raw address. This is the only class that reads and writes bytes outside the Java heap.
+/// Native memory by raw address. All reads and writes of the store go through this class.
 ///
-/// Addresses come from an allocator or a buffer. Nothing is checked here, so that the JIT turns each call into one instruction: the caller
-/// must make sure that an address is within bounds. Integers are little-endian and may be unaligned.
+/// Addresses come from an allocator or a buffer. Production checks nothing here, so that the JIT turns each call into
+/// one instruction: the caller must keep the bounds. Tests check each access ([Shadow]). Integers are little-endian and
+/// may be unaligned.
 ///
 /// Thread: stateless; called by the thread that owns the memory.
 public final class Memory {
-    /// The whole address space as one segment, so that an address is an offset into it and no segment is created per access.
-    private static final MemorySegment ALL = everything();
-
-    private static final ValueLayout.OfShort I16 =
-            JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-    private static final ValueLayout.OfInt I32 =
-            JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-    private static final ValueLayout.OfLong I64 =
-            JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-
     private static final int SHORT_COPY_BYTES_MAX = 4 * Long.BYTES;
 
     /// Whether Netty's raw access can be used. The same access through a segment is some twenty calls deep, which is slow until it is compiled,
     /// and slow to compile (ADR 30).
-    private static final boolean RAW =
+    static final boolean HAS_UNSAFE =
             PlatformDependent.hasUnsafe()
                     && PlatformDependent.isUnaligned()
                     && !PlatformDependent.BIG_ENDIAN_NATIVE_ORDER;
 
+    private static final boolean RAW = HAS_UNSAFE && !Shadow.ON;
+
     private Memory() {}
 
-    @SuppressWarnings("restricted") // The whole point: see the class comment.
-    private static MemorySegment everything() {
-        return MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
+    public static byte getByte(long address) {
+        return RAW ? PlatformDependent.getByte(address) : IndirectMemory.getByte(address);
     }
 
-    public static byte getByte(long address) {
-        return RAW ? PlatformDependent.getByte(address) : ALL.get(JAVA_BYTE, address);
+    /// Loads the cache line of a byte, which need not have been written.
+    ///
+    /// @return a number without meaning, which the caller must use
+    public static byte prefetch(long address) {
+        return RAW ? PlatformDependent.getByte(address) : IndirectMemory.prefetch(address);
     }
 
     public static void putByte(long address, byte value) {
         if (RAW) {
             PlatformDependent.putByte(address, value);
         } else {
-            ALL.set(JAVA_BYTE, address, value);
+            IndirectMemory.putByte(address, value);
         }
     }
 
     public static short getShort(long address) {
-        return RAW ? PlatformDependent.getShort(address) : ALL.get(I16, address);
+        return RAW ? PlatformDependent.getShort(address) : IndirectMemory.getShort(address);
     }
 
     public static void putShort(long address, short value) {
         if (RAW) {
             PlatformDependent.putShort(address, value);
         } else {
-            ALL.set(I16, address, value);
+            IndirectMemory.putShort(address, value);
         }
     }
 
     public static int getInt(long address) {
-        return RAW ? PlatformDependent.getInt(address) : ALL.get(I32, address);
+        return RAW ? PlatformDependent.getInt(address) : IndirectMemory.getInt(address);
     }
 
     public static void putInt(long address, int value) {
         if (RAW) {
             PlatformDependent.putInt(address, value);
         } else {
-            ALL.set(I32, address, value);
+            IndirectMemory.putInt(address, value);
         }
     }
 
     public static long getLong(long address) {
-        return RAW ? PlatformDependent.getLong(address) : ALL.get(I64, address);
+        return RAW ? PlatformDependent.getLong(address) : IndirectMemory.getLong(address);
     }
 
     public static void putLong(long address, long value) {
         if (RAW) {
             PlatformDependent.putLong(address, value);
         } else {
-            ALL.set(I64, address, value);
+            IndirectMemory.putLong(address, value);
         }
     }
 
@@ -114,17 +101,17 @@ public final class Memory {
     /// {@return a buffer of the `bytes` bytes from `address` on, for code that accepts only buffers; it does not keep the memory
     /// allocated}
     public static ByteBuffer buffer(long address, int bytes) {
-        return ALL.asSlice(address, bytes).asByteBuffer();
+        return IndirectMemory.buffer(address, bytes);
     }
 
     /// Copies `bytes` bytes from one address to another; the ranges may overlap.
     public static void copy(long source, long target, long bytes) {
-        if (bytes <= SHORT_COPY_BYTES_MAX) {
+        if (bytes <= SHORT_COPY_BYTES_MAX && (RAW || IndirectMemory.mayCopyWords(source, bytes))) {
             copyShort(source, target, bytes);
         } else if (RAW) {
             PlatformDependent.copyMemory(source, target, bytes);
         } else {
-            MemorySegment.copy(ALL, source, ALL, target, bytes);
+            IndirectMemory.copy(source, target, bytes);
         }
     }
 
@@ -166,21 +153,21 @@ public final class Memory {
 
     /// Copies `bytes` bytes of native memory into `target`, from `targetIndex` on.
     public static void copyOut(long source, byte[] target, int targetIndex, int bytes) {
+        Objects.checkFromIndexSize(targetIndex, bytes, target.length);
         if (RAW) {
-            Objects.checkFromIndexSize(targetIndex, bytes, target.length);
             PlatformDependent.copyMemory(source, target, targetIndex, bytes);
         } else {
-            MemorySegment.copy(ALL, JAVA_BYTE, source, target, targetIndex, bytes);
+            IndirectMemory.copyOut(source, target, targetIndex, bytes);
         }
     }
 
     /// Copies `bytes` bytes of `source`, from `sourceIndex` on, into native memory.
     public static void copyIn(byte[] source, int sourceIndex, long target, int bytes) {
+        Objects.checkFromIndexSize(sourceIndex, bytes, source.length);
         if (RAW) {
-            Objects.checkFromIndexSize(sourceIndex, bytes, source.length);
             PlatformDependent.copyMemory(source, sourceIndex, target, bytes);
         } else {
-            MemorySegment.copy(source, sourceIndex, ALL, JAVA_BYTE, target, bytes);
+            IndirectMemory.copyIn(source, sourceIndex, target, bytes);
         }
     }
 
@@ -189,7 +176,7 @@ public final class Memory {
         if (RAW) {
             PlatformDependent.setMemory(address, bytes, value);
         } else {
-            ALL.asSlice(address, bytes).fill(value);
+            IndirectMemory.fill(address, bytes, value);
         }
     }
 

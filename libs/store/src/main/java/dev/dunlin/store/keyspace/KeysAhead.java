@@ -153,7 +153,7 @@ public final class KeysAhead {
     private void load(long[] addresses, int length) {
         int sum = 0;
         for (int i = 0; i < length; i++) {
-            sum += Memory.getByte(addresses[i]);
+            sum += Memory.prefetch(addresses[i]);
         }
         loaded += sum;
     }

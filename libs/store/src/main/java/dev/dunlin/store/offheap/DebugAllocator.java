@@ -1,30 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.store.offheap;
 
-import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.memory.Shadow;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// An [Allocator] that detects writes outside a block, use after free, double frees and leaks. It is several times slower.
+/// An [Allocator] for checked memory. It keeps a [Shadow], so an access outside a live block and a read of unwritten bytes
+/// fail where they happen. It also detects double frees and leaks. It is several times slower.
 ///
 /// ```
-/// | red zone 16 B | block, filled with 0xA5 when handed out | red zone 16 B or more |
+/// | red zone 64 B | block | red zone 64 B or more |
 /// ```
 ///
-/// A freed block is filled with 0xDE and kept in quarantine for a while, so that a late write to it is still detected. Every
-/// fault throws an [AssertionError], which says where the block was allocated if that is known.
+/// A freed block is kept in quarantine for a while, so that a late access is still detected. Every fault throws an
+/// [AssertionError].
 ///
 /// Thread: same as the allocator it wraps.
 public class DebugAllocator extends Allocator {
-    private static final int RED_ZONE_BYTES = 16;
-    private static final byte RED = (byte) 0xFD;
-    private static final byte FRESH = (byte) 0xA5;
-    private static final byte DEAD = (byte) 0xDE;
+    private static final int RED_ZONE_BYTES = 64;
 
     /// How many freed blocks are held back from reuse. When there are more, the oldest are really freed.
-    private static final int QUARANTINE_BLOCKS_MAX = 256;
+    private static final int QUARANTINE_BLOCKS_MAX = 2048;
+
+    private static final long QUARANTINE_BYTES_MAX = 32 << 20;
 
     /// A stack trace costs far more than all checks of a block, so only the first allocations record one.
     private static final String TRACES_PROPERTY = "dunlin.debugAllocator.traces";
@@ -47,11 +48,13 @@ public class DebugAllocator extends Allocator {
     }
 
     private final SlabAllocator inner;
+    private final Shadow shadow;
     private final Map<Integer, Block> live = new HashMap<>();
-    private final java.util.ArrayDeque<Block> quarantine = new java.util.ArrayDeque<>();
+    private final ArrayDeque<Block> quarantine = new ArrayDeque<>();
 
     private long allocations;
     private long usedBytes;
+    private long quarantinedBytes;
 
     /// Blocks with an allocation number up to this one are to be moved; 0 when no slabs are being emptied.
     private long leaveUpTo;
@@ -60,16 +63,20 @@ public class DebugAllocator extends Allocator {
     public DebugAllocator(SlabAllocator inner) {
         super(inner.address(NULL));
         this.inner = inner;
+        this.shadow = new Shadow(inner.address(NULL), inner.regionBytes());
     }
 
     @Override
     public int allocate(long bytes) {
+        if (bytes < 0) {
+            throw new AssertionError("allocation of " + bytes + " bytes");
+        }
         long capacity = inner.capacityFor(bytes);
         int innerRef = inner.allocate(capacity + 2 * RED_ZONE_BYTES);
         long start = inner.address(innerRef);
-        Memory.fill(start, RED_ZONE_BYTES, RED);
-        Memory.fill(start + RED_ZONE_BYTES, capacity, FRESH);
-        Memory.fill(start + RED_ZONE_BYTES + capacity, RED_ZONE_BYTES, RED);
+        shadow.forbid(start, RED_ZONE_BYTES);
+        shadow.allocated(start + RED_ZONE_BYTES, capacity);
+        shadow.forbid(start + RED_ZONE_BYTES + capacity, RED_ZONE_BYTES);
         int ref = innerRef + RED_ZONE_BYTES / GRANULE_BYTES;
         Throwable trace = ++allocations <= TRACES_MAX ? new Throwable("allocated here") : null;
         live.put(ref, new Block(innerRef, bytes, capacity, allocations, trace));
@@ -85,10 +92,11 @@ public class DebugAllocator extends Allocator {
                     "free of a block that is not live: " + Integer.toHexString(ref));
         }
         usedBytes -= block.capacity;
-        checkRedZones(block);
-        Memory.fill(address(ref), block.capacity, DEAD);
+        shadow.freed(address(ref), block.capacity);
         quarantine.add(block);
-        if (quarantine.size() > QUARANTINE_BLOCKS_MAX) {
+        quarantinedBytes += block.capacity;
+        while (quarantine.size() > QUARANTINE_BLOCKS_MAX
+                || quarantinedBytes > QUARANTINE_BYTES_MAX) {
             releaseOldest();
         }
     }
@@ -141,19 +149,10 @@ public class DebugAllocator extends Allocator {
         return inner.residentBytes();
     }
 
-    /// Checks every block, live and freed.
-    ///
-    /// @throws AssertionError at the first damage
-    public void checkAll() {
-        live.values().forEach(this::checkRedZones);
-        quarantine.forEach(this::checkDead);
-    }
-
     /// Checks that no block is still allocated.
     ///
     /// @throws AssertionError naming where the first leaked block was allocated
     public void checkNoLeaks() {
-        checkAll();
         if (!live.isEmpty()) {
             Block leaked = live.values().iterator().next();
             throw new AssertionError(
@@ -169,12 +168,12 @@ public class DebugAllocator extends Allocator {
 
     @Override
     public long countBlocks() {
-        return inner.countBlocks();
+        return live.size();
     }
 
     @Override
     public void close() {
-        checkAll();
+        shadow.close();
         inner.close();
     }
 
@@ -188,41 +187,9 @@ public class DebugAllocator extends Allocator {
 
     private void releaseOldest() {
         Block block = quarantine.remove();
-        checkDead(block);
+        quarantinedBytes -= block.capacity;
+        // The slab allocator links free blocks through their first bytes.
+        shadow.allocated(inner.address(block.inner), Integer.BYTES);
         inner.free(block.inner);
-    }
-
-    private void checkRedZones(Block block) {
-        long start = inner.address(block.inner);
-        checkFilled(block, start, RED_ZONE_BYTES, RED, "written before its start");
-        checkFilled(
-                block,
-                start + RED_ZONE_BYTES + block.capacity,
-                RED_ZONE_BYTES,
-                RED,
-                "written past its end");
-    }
-
-    private void checkDead(Block block) {
-        checkFilled(
-                block,
-                inner.address(block.inner) + RED_ZONE_BYTES,
-                block.capacity,
-                DEAD,
-                "written after it was freed");
-    }
-
-    private static void checkFilled(Block block, long from, long bytes, byte with, String damage) {
-        long word = (with & 0xFFL) * 0x0101_0101_0101_0101L;
-        long at = 0;
-        while (at + Long.BYTES <= bytes && Memory.getLong(from + at) == word) {
-            at += Long.BYTES;
-        }
-        for (; at < bytes; at++) {
-            if (Memory.getByte(from + at) != with) {
-                throw new AssertionError(
-                        "block of " + block.bytes + " bytes " + damage, block.allocatedAt());
-            }
-        }
     }
 }

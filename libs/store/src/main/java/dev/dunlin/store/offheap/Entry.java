@@ -57,8 +57,8 @@ public final class Entry {
     /// @return a number without meaning, which the caller must use
     public static int loadRest(long entry) {
         long last = bytes(entry) - 1;
-        return Memory.getByte(entry + Math.min(last, CACHE_LINE_BYTES))
-                + Memory.getByte(entry + Math.min(last, 2 * CACHE_LINE_BYTES));
+        return Memory.prefetch(entry + Math.min(last, CACHE_LINE_BYTES))
+                + Memory.prefetch(entry + Math.min(last, 2 * CACHE_LINE_BYTES));
     }
 
     /// Writes the header of a new entry. The caller fills in key, value and expiry.

@@ -249,7 +249,7 @@ public final class HashIndex {
         int bits = coveredBits(bucketCount, cursor);
         long chain = bucketAddress(root, (int) cursor & bits);
         long next = cursorBehind(cursor, bits);
-        loaded += Memory.getByte(bucketAddress(root, (int) next & coveredBits(bucketCount, next)));
+        loaded += Memory.prefetch(bucketAddress(root, (int) next & coveredBits(bucketCount, next)));
         loadEntries(collect(chain));
         forEachInChain(chain, visitor);
         return next;
@@ -260,7 +260,7 @@ public final class HashIndex {
     private void loadEntries(int count) {
         int sum = 0;
         for (int i = 0; i < count; i++) {
-            sum += Memory.getByte(allocator.address(scratch[i]));
+            sum += Memory.prefetch(allocator.address(scratch[i]));
         }
         for (int i = 0; i < count; i++) {
             sum += Entry.loadRest(allocator.address(scratch[i]));
@@ -376,7 +376,7 @@ public final class HashIndex {
             drawn[i] = bucketAddress(root, random.nextInt(bucketCount(root)));
         }
         for (long bucket : drawn) {
-            loaded += Memory.getByte(bucket);
+            loaded += Memory.prefetch(bucket);
         }
     }
 

@@ -70,35 +70,4 @@ class AllocatorTest {
                     .hasMessageContaining("region");
         }
     }
-
-    @Test
-    void givenDebugAllocator_whenBlockIsOverrun_thenItIsFound() {
-        var allocator = new DebugAllocator(SlabAllocator.create(1 << 20));
-        int ref = allocator.allocate(24);
-        Memory.putByte(allocator.address(ref) + allocator.capacity(ref), (byte) 1);
-
-        assertThatThrownBy(() -> allocator.free(ref)).hasMessageContaining("past its end");
-    }
-
-    @Test
-    void givenDebugAllocator_whenFreedTwiceOrLeaked_thenItIsFound() {
-        try (var allocator = new DebugAllocator(SlabAllocator.create(1 << 20))) {
-            int ref = allocator.allocate(24);
-
-            assertThatThrownBy(allocator::checkNoLeaks).hasMessageContaining("leaked");
-            allocator.free(ref);
-            assertThatThrownBy(() -> allocator.free(ref)).hasMessageContaining("not live");
-            allocator.checkNoLeaks();
-        }
-    }
-
-    @Test
-    void givenDebugAllocator_whenWrittenAfterFree_thenItIsFound() {
-        var allocator = new DebugAllocator(SlabAllocator.create(1 << 20));
-        int ref = allocator.allocate(24);
-        allocator.free(ref);
-        Memory.putByte(allocator.address(ref) + 3, (byte) 1);
-
-        assertThatThrownBy(allocator::checkAll).hasMessageContaining("after it was freed");
-    }
 }

@@ -5,6 +5,7 @@ import static dev.dunlin.store.value.json.JsonDocument.NONE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.ValueKind;
@@ -44,6 +45,7 @@ class JsonValueTest {
     @BeforeEach
     void addKey() {
         long key = keyspace.allocateScratch(1);
+        Memory.putByte(key, (byte) 'k');
         long hash = keyspace.hash(key, 1);
         Database database = keyspace.database(0);
         value.open(
