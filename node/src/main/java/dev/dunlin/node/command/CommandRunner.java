@@ -20,7 +20,6 @@ import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.tracking.Tracker;
 import dev.dunlin.store.offheap.HashIndex;
-import dev.dunlin.store.offheap.RegionFull;
 import io.netty.buffer.ByteBuf;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -59,6 +58,7 @@ public final class CommandRunner {
     private final WriteLog log;
     private final LogUnit unit;
     private final Removals removals;
+    private final InternalErrors internalErrors;
     private final long replyBytesMax = BufferShares.ofProcess().clientBytes();
 
     /// The queued command that EXEC runs.
@@ -121,6 +121,7 @@ public final class CommandRunner {
                         new Args(index, slotted),
                         new Args(index, slotted));
         this.removals = new Removals(ctx, log);
+        this.internalErrors = new InternalErrors(ctx);
         ctx.runner(this);
     }
 
@@ -420,6 +421,7 @@ public final class CommandRunner {
         boolean listening = log.isActive();
         effects.listening(listening);
         long dirtyBefore = ctx.dirty();
+        long changesBefore = ctx.keyspace().changes();
         long mark = reply.mark();
         boolean alone = inTransaction;
         long startNs = timing.starting(command, alone, ctx.unixMs());
@@ -453,20 +455,7 @@ public final class CommandRunner {
                     && ctx.dirty() != dirtyBefore) {
                 throw Invariant.broken("a write has stopped halfway", e);
             }
-            if (command.name().equals("watch") && !client.transaction().isOpen()) {
-                // A pipelined EXEC must not run as if the keys were watched.
-                client.transaction().markWatchedKeyChanged();
-            }
-            failure = e.error();
-            command.countFailed();
-            if (!e.isCounted()) {
-                ctx.services().stats().countError(e.error());
-            }
-            // An error is short, and nothing here could make it wait for room.
-            reply.mayWait(false);
-            reply.mayStop(false);
-            reply.rewind(mark);
-            reply.error(e.error());
+            fail(client, command, e, reply, mark);
         } catch (ReplyWriter.NoRoom e) {
             // The deletion of expired keys that the command has found is still logged below.
             reply.rewind(mark);
@@ -474,16 +463,25 @@ public final class CommandRunner {
         } catch (ReplyWriter.Dropped e) {
             // A read has stopped early. The caller of the whole transaction reports the lost reply.
             failure = RespError.REPLY_DROPPED;
-        } catch (RuntimeException | OutOfMemoryError e) {
-            // Keys that have expired during the command are among the effects.
-            boolean changed = ctx.dirty() != dirtyBefore || !effects.isEmpty();
-            effects.clear();
-            if (changed || e instanceof RegionFull) {
-                throw Invariant.broken("data has changed and the log was not told", e);
+        } catch (RuntimeException | Error e) {
+            internalErrors.requireUnchanged(client, command, e, dirtyBefore, changesBefore);
+            if (inTransaction || !InternalErrors.canAnswer(client, e)) {
+                throw e;
             }
+            waitsForRoom = false;
+            fail(
+                    client,
+                    command,
+                    new CommandException(internalErrors.report(client, command, e)),
+                    reply,
+                    mark);
+        }
+        try {
+            ctx.listeners().ended(command, args);
+        } catch (RuntimeException | Error e) {
+            internalErrors.requireUnchanged(client, command, e, dirtyBefore, changesBefore);
             throw e;
         }
-        ctx.listeners().ended(command, args);
         try {
             if (auditedUser != null) {
                 ctx.audit().ran(client, auditedUser, command, args, reply.errors() != errorsBefore);
@@ -515,6 +513,25 @@ public final class CommandRunner {
             }
             effects.clear();
         }
+    }
+
+    /// Replaces what a command has written since `mark` with its error.
+    private void fail(
+            Client client, Command command, CommandException e, ReplyWriter reply, long mark) {
+        if (command.name().equals("watch") && !client.transaction().isOpen()) {
+            // A pipelined EXEC must not run as if the keys were watched.
+            client.transaction().markWatchedKeyChanged();
+        }
+        failure = e.error();
+        command.countFailed();
+        if (!e.isCounted()) {
+            ctx.services().stats().countError(e.error());
+        }
+        // An error is short, and nothing here could make it wait for room.
+        reply.mayWait(false);
+        reply.mayStop(false);
+        reply.rewind(mark);
+        reply.error(e.error());
     }
 
     /// Refuses a command before it changes anything, unless the primary has sent it.
@@ -712,17 +729,21 @@ public final class CommandRunner {
         Invariant.check(data || !effects.isRewritten(), "not a data command", command.name());
         boolean itself = changed && data && !effects.isReplaced();
         int database = client.database();
-        if (!effects.isEmpty()) {
-            // SCAN and similar reads only delete expired keys, which may be in different slots.
-            boolean unrelated = !data && !command.hasKeys() && !inTransaction;
-            effects.writeTo(unit, log, unrelated, database, loggedArgs);
-        }
-        if (itself) {
-            unit.add(database, effects.takeForm(args, loggedArgs));
-        }
-        if (!inTransaction) {
-            unit.end();
-            releaseArguments();
+        try {
+            if (!effects.isEmpty()) {
+                // SCAN and similar reads only delete expired keys, which may be in different slots.
+                boolean unrelated = !data && !command.hasKeys() && !inTransaction;
+                effects.writeTo(unit, log, unrelated, database, loggedArgs);
+            }
+            if (itself) {
+                unit.add(database, effects.takeForm(args, loggedArgs));
+            }
+            if (!inTransaction) {
+                unit.end();
+                releaseArguments();
+            }
+        } catch (RuntimeException | Error e) {
+            throw Invariant.broken("data has changed and could not be logged", e);
         }
     }
 

@@ -125,7 +125,7 @@ final class AcceptedDirectives {
         expiry.mutable("lazyexpire-nested-arbitrary-keys", yesNo(), true);
         var lua = new Topic("scripts do not get `getfenv`, `setfenv` and `newproxy`");
         lua.fixed("lua-enable-deprecated-api", yesNo(), false);
-        var crashes = new Topic("a node logs a stalled loop by itself, and exits after an internal error");
+        var crashes = new Topic("a node logs a stalled loop by itself, and exits after an internal error that may have changed data");
         crashes.mutable("watchdog-period", integer(0, MAX), 0);
         crashes.mutable("use-exit-on-panic", yesNo(), false);
 

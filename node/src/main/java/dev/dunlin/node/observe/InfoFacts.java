@@ -321,6 +321,7 @@ public interface InfoFacts {
             long inputOverruns,
             long outputOverruns,
             long crossSlotCommands,
+            long internalErrors,
             Denied denied,
             long auditRecordsDropped,
             Loop loop) {}

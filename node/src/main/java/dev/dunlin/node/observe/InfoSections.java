@@ -322,7 +322,8 @@ public final class InfoSections {
                 .field("acl_access_denied_channel", denied.channels())
                 .field("acl_access_denied_db", denied.databases())
                 .field("audit_records_dropped", stats.auditRecordsDropped())
-                .field("cross_slot_commands", stats.crossSlotCommands());
+                .field("cross_slot_commands", stats.crossSlotCommands())
+                .field("internal_errors", stats.internalErrors());
     }
 
     private static void loop(InfoText text, InfoFacts.Loop loop) {

@@ -77,6 +77,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     Consumer<List<String>> onRecord = _ -> {};
 
     public boolean mayExpire = true;
+    boolean allowsInternalErrors;
     private final CheckedBuffers buffers = new CheckedBuffers();
     ByteBufAllocator replyMemory = buffers;
     public long nowMs = START_MS;
@@ -280,6 +281,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     /// @return the reply, which may be empty
     public byte[] run(Client client, List<String> words) {
         var args = new Args(keyspace.index(), cluster);
+        long internalErrors = stats.internalErrors;
         int request = buffers.request(words, args);
         var reply = new ReplyWriter(replyMemory);
         reply.begin(client.resp3());
@@ -302,6 +304,9 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
         buffers.free(request);
         while (!keyspace.reclaim(100)) {
             // Free deleted entries, as the loop does between commands.
+        }
+        if (stats.internalErrors != internalErrors && !allowsInternalErrors) {
+            throw new AssertionError("internal error in " + words.getFirst() + "; see the log");
         }
         return bytes(reply);
     }

@@ -11,8 +11,18 @@ public final class FailingAllocator extends DebugAllocator {
 
     private int left = NEVER;
 
+    private final Runnable failure;
+
     public FailingAllocator() {
+        this(() -> {
+            throw new RegionFull("as the test wants");
+        });
+    }
+
+    /// @param failure throws what the allocation fails with
+    public FailingAllocator(Runnable failure) {
         super(SlabAllocator.create());
+        this.failure = failure;
     }
 
     /// Gives `blocks` more blocks, then fails once.
@@ -29,7 +39,7 @@ public final class FailingAllocator extends DebugAllocator {
     public int allocate(long bytes) {
         if (left == 0) {
             left = NEVER;
-            throw new RegionFull("as the test wants");
+            failure.run();
         }
         if (left > 0) {
             left--;

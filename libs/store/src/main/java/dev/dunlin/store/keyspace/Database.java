@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// expiry: the methods that do this return the reference that is valid afterwards.
 ///
 /// Every change to an entry's value goes through [#resizeValue] or [#beforeChange]. If the value is a table, every change to one
-/// of its elements goes through [#beforeElementChange] as well. This way a running snapshot sees the old state first.
+/// of its elements goes through [#beforeElementChange] as well. This way a running snapshot sees the old state first, and
+/// [Keyspace#changes] rises.
 ///
 /// Thread: owned by the node's loop.
 public final class Database {
@@ -122,6 +123,7 @@ public final class Database {
             long expireAtMs) {
         boolean expires = expireAtMs != NO_EXPIRY;
         int ref = allocator.allocate(Entry.bytes(keyBytes, valueBytes, expires));
+        keyspace.countChange(this);
         long entry = allocator.address(ref);
         Entry.initialize(entry, kind, keyBytes, valueBytes, expires, keyspace.access().fresh());
         if (keyspace.currentMark()) {
@@ -149,6 +151,7 @@ public final class Database {
     /// Takes over an entry of [Keyspace#drafts] without copying it. Its key must not be there yet.
     public void adopt(int slot, int ref, long hash) {
         long entry = allocator.address(ref);
+        keyspace.countChange(this);
         keyspace.drafts().unlink(0, ref, hash);
         link(slot, ref, hash);
         if (Entry.expires(entry)) {
@@ -176,7 +179,7 @@ public final class Database {
         if (observers != null && ValueKind.isString(Entry.kind(allocator.address(ref)))) {
             observer(ref).replaced();
         }
-        beforeEntryChange(ref);
+        keyspace.beforeChange(number, ref, 0, 0);
         int resized = resize(slot, ref, hash, valueBytes);
         if (resized == ref) {
             beforeChange(ref);
@@ -189,7 +192,8 @@ public final class Database {
     /// Same as [#resizeValue], for a caller that reports with [#beforeChange(int, int, int)] which of the kept bytes it overwrites, and
     /// those of a string with [ValueObserver#bytesChanged] too.
     public int resizeForPatch(int slot, int ref, long hash, int valueBytes) {
-        beforeChange(
+        keyspace.beforeChange(
+                number,
                 ref,
                 valueBytes,
                 Math.max(0, Entry.valueBytes(allocator.address(ref)) - valueBytes));
@@ -212,10 +216,13 @@ public final class Database {
         long bytes = Entry.bytes(keyBytes, valueBytes, expires);
         if (Entry.sameForm(entry, valueBytes)
                 && allocator.capacity(ref) == allocator.capacityFor(bytes)) {
+            keyspace.countChange(this);
             Entry.valueBytes(entry, valueBytes);
             return ref;
         }
+        // A block may be refused as too long, and then nothing has changed.
         int moved = allocator.allocate(bytes);
+        keyspace.countChange(this);
         long target = allocator.address(moved);
         Entry.initialize(
                 target, Entry.kind(entry), keyBytes, valueBytes, expires, Entry.access(entry));
@@ -355,13 +362,14 @@ public final class Database {
         timed.remove(ref);
     }
 
-    /// Notifies a running snapshot that the entry is about to be changed or removed.
+    /// Counts a change, and notifies a running snapshot that the entry is about to be changed or removed.
     public void beforeChange(int ref) {
         beforeChange(ref, 0, Integer.MAX_VALUE);
     }
 
     /// Same as [#beforeChange(int)] if only these bytes of a string or sketch change, so that a snapshot need not copy all of a long one.
     public void beforeChange(int ref, int offset, int bytes) {
+        keyspace.countChange(this);
         keyspace.beforeChange(number, ref, offset, bytes);
     }
 
@@ -411,6 +419,7 @@ public final class Database {
         if (observers != null) {
             observers.replaced(key -> roots.length == 1 || Slot.ofKey(key) == slot);
         }
+        keyspace.countChange(this);
         roots[slot] = Allocator.NULL;
         size -= index.size(root);
         RefList list = expiring;
@@ -432,6 +441,7 @@ public final class Database {
 
     /// Removes all keys at once; their memory is freed later, in slices.
     public void clear() {
+        keyspace.countChange(this);
         allReplaced();
         for (int slot = 0; slot < roots.length; slot++) {
             if (roots[slot] != Allocator.NULL) {
@@ -448,6 +458,7 @@ public final class Database {
 
     /// Exchanges all content with another database of the same keyspace.
     void swapWith(Database other) {
+        keyspace.countChange(this);
         allReplaced();
         other.allReplaced();
         int[] otherRoots = other.roots;

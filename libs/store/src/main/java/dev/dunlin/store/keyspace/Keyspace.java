@@ -51,6 +51,7 @@ public final class Keyspace implements AutoCloseable {
     private @Nullable SnapshotHook snapshot;
     private boolean currentMark;
     private long keptEntryBytes;
+    private long changes;
 
     /// How the heap of a large hash sees the fields in it: as elements that have the form of an [Entry].
     private record ElementTimes(Allocator allocator) implements ExpiryHeap.Items {
@@ -201,6 +202,18 @@ public final class Keyspace implements AutoCloseable {
     /// {@return about how many of the used bytes belong to data that was removed, and that only a running snapshot still needs}
     public long keptBytes() {
         return kept.bytes() + chains.leftBytes() + keptEntryBytes + streamCuts.keptBytes();
+    }
+
+    /// {@return a number that rises when a change to a key or a function library begins} Drafts, access statistics and moves
+    /// within memory do not count. A change may leave the value as it was.
+    public long changes() {
+        return changes + libraries.changes();
+    }
+
+    void countChange(Database database) {
+        if (database != drafts) {
+            changes++;
+        }
     }
 
     /// {@return how entries record accesses}

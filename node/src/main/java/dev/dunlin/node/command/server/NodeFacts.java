@@ -264,6 +264,7 @@ public final class NodeFacts implements InfoFacts {
                 stats.inputOverruns,
                 stats.outputOverruns,
                 stats.crossSlotCommands,
+                stats.internalErrors,
                 denied(),
                 services.auditLog().dropped(),
                 observation.loop().facts());

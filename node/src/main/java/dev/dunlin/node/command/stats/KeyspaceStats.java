@@ -59,6 +59,9 @@ public final class KeyspaceStats {
     /// Commands of the primary's stream or of the append-only file that have failed here.
     public long unexpectedErrorReplies;
 
+    /// Commands of clients that have failed because of a bug, before they changed anything.
+    public long internalErrors;
+
     public final LeaseWaits leaseWaits = new LeaseWaits();
 
     public long reads;
@@ -129,6 +132,7 @@ public final class KeyspaceStats {
         bytesSent = 0;
         errorReplies = 0;
         unexpectedErrorReplies = 0;
+        internalErrors = 0;
         leaseWaits.reset();
         reads = 0;
         writes = 0;
