@@ -32,6 +32,27 @@ jobs:
         with:
           name: long-${{ matrix.stage }}
 
+  fuzz:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        options:
+          - --commands --minutes 30
+          - --target all --seconds 180
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/toolchain
+      - run: bin/dev fuzz ${{ matrix.options }}
+        timeout-minutes: 50
+      - if: failure()
+        uses: ./.github/actions/upload-reports
+        with:
+          name: fuzz-${{ strategy.job-index }}
+
   faults:
     runs-on: ubuntu-24.04
     timeout-minutes: 130

@@ -99,3 +99,11 @@ build_if_stale() {
     done
   ) 9>"$root/.dunlin/build.lock"
 }
+
+# maven_jar GROUP ARTIFACT VERSION [CLASSIFIER]: prints the path of a developer's tool, which it downloads once.
+maven_jar() (
+  jar=$root/target/tools/$2-$3${4:+-$4}.jar
+  [ -f "$jar" ] || mvn -B -q -N -f "$root/pom.xml" dependency:copy "-Dartifact=$1:$2:$3:jar${4:+:$4}" \
+    "-DoutputDirectory=${jar%/*}" >&2 || exit 1
+  printf '%s\n' "$jar"
+)

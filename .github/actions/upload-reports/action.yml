@@ -18,6 +18,8 @@ runs:
         name: ${{ inputs.name }}
         path: |
           target/chaos*
+          target/fuzz/*/found
+          target/fuzz/*/*.log
           target/logs
           target/planted-bugs
           target/scale

@@ -13,16 +13,13 @@ import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import dev.dunlin.testkit.Seeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class BusCodecTest {
-    private static final int MUTATIONS_PER_MESSAGE = 40;
 
     @Test
     void givenAnyMessage_whenEncodedAndDecoded_thenItIsTheSame() {
@@ -36,66 +33,6 @@ class BusCodecTest {
                             .isEqualTo(new BusCodec.Frame.Announced(frame.readableBytes()));
                     assertThat(BusCodec.decode(frame)).isEqualTo(new Decoded.Received(message, 0));
                 });
-    }
-
-    @Test
-    void givenMutatedFrames_whenDecoded_thenNothingIsThrownAndNothingHugeIsMade() {
-        Seeds.forEach(
-                500,
-                random -> {
-                    byte[] original = bytes(RandomMessages.message(random));
-                    for (int i = 0; i < MUTATIONS_PER_MESSAGE; i++) {
-                        decodeAnything(mutate(original, random));
-                    }
-                });
-    }
-
-    @Test
-    void givenNoise_whenDecoded_thenItIsRejected() {
-        Seeds.forEach(
-                2_000,
-                random -> {
-                    var noise = new byte[random.nextInt(6_000)];
-                    random.nextBytes(noise);
-                    decodeAnything(noise);
-                });
-    }
-
-    /// If mutated bytes can be decoded, the message can be encoded again and then decodes to the same.
-    private static void decodeAnything(byte[] bytes) {
-        if (BusCodec.decode(Unpooled.wrappedBuffer(bytes))
-                instanceof Decoded.Received(BusMessage message, int _)) {
-            if (message instanceof BusMessage.Heartbeat heartbeat) {
-                int room = bytes.length - FrameLayout.HEADER_BYTES;
-                assertThat(heartbeat.gossip().entries())
-                        .hasSizeLessThanOrEqualTo(room / FrameLayout.GOSSIP_BYTES);
-            }
-            assertThat(BusCodec.decode(encode(message)))
-                    .isEqualTo(new Decoded.Received(message, 0));
-        }
-    }
-
-    private static byte[] mutate(byte[] original, RandomGenerator random) {
-        byte[] bytes =
-                switch (random.nextInt(4)) {
-                    case 0 -> Arrays.copyOf(original, random.nextInt(original.length));
-                    case 1 -> Arrays.copyOf(original, original.length + random.nextInt(300));
-                    default -> original.clone();
-                };
-        for (int i = random.nextInt(4); i > 0 && bytes.length > 0; i--) {
-            // Most of the header is bitmap; aim at the fields, and at what follows the header.
-            int at =
-                    switch (random.nextInt(3)) {
-                        case 0 -> random.nextInt(80);
-                        case 1 -> FrameLayout.PRIMARY_AT + random.nextInt(128);
-                        default -> FrameLayout.HEADER_BYTES + random.nextInt(400);
-                    };
-            bytes[at % bytes.length] = (byte) random.nextInt();
-        }
-        if (random.nextBoolean() && bytes.length >= FrameLayout.HEADER_BYTES) {
-            Unpooled.wrappedBuffer(bytes).setInt(FrameLayout.TOTAL_LENGTH_AT, bytes.length);
-        }
-        return bytes;
     }
 
     @ParameterizedTest

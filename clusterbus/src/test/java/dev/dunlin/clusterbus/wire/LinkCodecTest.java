@@ -67,25 +67,6 @@ class LinkCodecTest {
         assertThat(DecodeFailure.BAD_SHORT_HEARTBEAT.closesLink()).isTrue();
     }
 
-    @Test
-    void givenDamagedShortHeartbeats_whenDecoded_thenSomeAreRejectedAndNothingIsThrown() {
-        sender.heard(ping(UNDERSTANDS));
-        int rejected = 0;
-        for (int i = 0; i < 5_000; i++) {
-            receiver.heard(ping(UNDERSTANDS));
-            ByteBuf frame = frame(anyMessage(header(0, UNDERSTANDS)));
-            frame.setByte(random.nextInt(frame.writerIndex()), random.nextInt(256));
-            ByteBuf cut =
-                    frame.slice(
-                            0,
-                            frame.writerIndex()
-                                    - random.nextInt(2) * random.nextInt(frame.writerIndex()));
-
-            rejected += receiver.decode(cut) instanceof Decoded.Rejected ? 1 : 0;
-        }
-        assertThat(rejected).isBetween(1_000, 4_900);
-    }
-
     private ByteBuf frame(BusMessage message) {
         ByteBuf brief = sender.shorten(message, UnpooledByteBufAllocator.DEFAULT);
         ByteBuf frame = Unpooled.buffer();

@@ -56,7 +56,7 @@ public final class User {
         return line(declaration(name, rights));
     }
 
-    static String line(List<String> declaration) {
+    public static String line(List<String> declaration) {
         return "user " + String.join(" ", declaration);
     }
 }

@@ -250,7 +250,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
 
     @Override
     public Migrator migrator() {
-        throw new UnsupportedOperationException("the harness has no other nodes");
+        return new NoMigrator();
     }
 
     public Client client() {
@@ -265,7 +265,12 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
 
     /// Runs a command and reads its reply.
     public Reply call(Client client, List<String> words) {
-        try (var in = new DataInputStream(new ByteArrayInputStream(run(client, words)))) {
+        byte[] reply = run(client, words);
+        while (reply.length == 0 && client.unfinished() != null) {
+            // A long DUMP or RESTORE takes several turns.
+            reply = run(client, words);
+        }
+        try (var in = new DataInputStream(new ByteArrayInputStream(reply))) {
             Reply first = Reply.read(in);
             if (in.available() > 0) {
                 throw new AssertionError("more than one reply, the first " + first);

@@ -187,43 +187,4 @@ class AofReaderTest {
             assertThat(reading.validBytes()).as("seed %s", seed).isEqualTo(text.length());
         }
     }
-
-    @Test
-    void givenMutatedFiles_whenRead_thenTheyEndInOneWayOrTheOther() {
-        String text =
-                command("SELECT", "0")
-                        + command("MULTI")
-                        + command("SET", "a", "x".repeat(50))
-                        + command("EXEC")
-                        + "#TS:1\r\n"
-                        + command("ZADD", "z", "1", "m").repeat(10);
-        int mutations = Integer.getInteger("aof.mutations", 20_000);
-        int damaged = 0;
-        for (int seed = 0; seed < mutations; seed++) {
-            var random = new SplittableRandom(seed);
-            byte[] file = bytes(text);
-            int count = 1 + random.nextInt(3);
-            for (int i = 0; i < count; i++) {
-                switch (random.nextInt(3)) {
-                    case 0 -> file[random.nextInt(file.length)] = (byte) random.nextInt(256);
-                    case 1 -> file = Arrays.copyOf(file, 1 + random.nextInt(file.length));
-                    default -> {
-                        int at = random.nextInt(file.length);
-                        int digit = '0' + random.nextInt(10);
-                        file[at] = (byte) digit;
-                    }
-                }
-            }
-            try {
-                Reading reading = read(file, 1 + random.nextInt(200));
-                assertThat(reading.validBytes()).isBetween(0L, (long) file.length);
-            } catch (AofFormatException e) {
-                damaged++;
-                assertThat(e.offset()).isBetween(0L, (long) file.length);
-            } catch (IOException e) {
-                throw new AssertionError("seed " + seed, e);
-            }
-        }
-        assertThat(damaged).isGreaterThan(mutations / 5);
-    }
 }
