@@ -17,7 +17,9 @@ enum NodeMemory {
     /// Those of the launcher or the image, without `maxmemory`.
     DEFAULT,
     /// The `maxmemory`, Java heap and buffer memory of the Helm chart's default pod.
-    CHART;
+    CHART,
+    /// The default ones, and the node checks each access to its data. A fault stops it.
+    CHECKED;
 
     private static final String CHART_FILE = "chart-memory.properties";
 
@@ -27,9 +29,14 @@ enum NodeMemory {
 
     /// {@return `plain` with these settings} A directive that it has already stays.
     ClusterSettings applyTo(ClusterSettings plain) {
-        if (this == DEFAULT) {
-            return plain;
-        }
+        return switch (this) {
+            case DEFAULT -> plain;
+            case CHART -> withChart(plain);
+            case CHECKED -> plain.withJavaOptions(List.of("-Ddunlin.checkedMemory=true"));
+        };
+    }
+
+    private static ClusterSettings withChart(ClusterSettings plain) {
         var chart = new Properties();
         try (InputStream in = NodeMemory.class.getResourceAsStream(CHART_FILE)) {
             chart.load(Objects.requireNonNull(in));

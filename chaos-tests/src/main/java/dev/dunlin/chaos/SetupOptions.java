@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -52,9 +53,10 @@ final class SetupOptions {
 
     @Option(
             names = "--memory",
-            paramLabel = "default|chart",
+            paramLabel = "default|chart|checked",
             description =
-                    "With chart, the nodes of a mix have the maxmemory, Java heap and buffer memory of the Helm chart's default pod. Default: drawn.")
+                    "With chart, the nodes of a mix have the maxmemory, Java heap and buffer memory of the Helm chart's default pod."
+                            + " With checked, they check each access to their data, and stop at a fault. Default: drawn.")
     private @Nullable NodeMemory memory;
 
     @Option(
@@ -73,7 +75,7 @@ final class SetupOptions {
         return shards() == 1
                 || minCopies != null
                 || Boolean.TRUE.equals(tls)
-                || memory == NodeMemory.CHART
+                || (memory != null && memory != NodeMemory.DEFAULT)
                 || (preloadMib != null && preloadMib > 0);
     }
 
@@ -158,8 +160,17 @@ final class SetupOptions {
                                 "io_uring",
                                 // Containers usually forbid it.
                                 ownProcesses),
-                        values(memory, NodeMemory.DEFAULT, NodeMemory.CHART, mayLimitMemory),
+                        memories(mayLimitMemory, ownProcesses),
                         values(preloadMib, 0, PRELOAD_MIB, mayPreload));
+    }
+
+    /// @param mayCheck whether the nodes have room for checked memory, which more than doubles their size
+    private List<NodeMemory> memories(boolean mayLimit, boolean mayCheck) {
+        return Stream.concat(
+                        values(memory, NodeMemory.DEFAULT, NodeMemory.CHART, mayLimit).stream(),
+                        values(memory, NodeMemory.DEFAULT, NodeMemory.CHECKED, mayCheck).stream())
+                .distinct()
+                .toList();
     }
 
     private static <T> List<T> values(@Nullable T given, T usual, T other, boolean drawn) {

@@ -24,7 +24,8 @@ record Setups(List<Setup> all) {
                     new Part(3, Setup::tls),
                     new Part(2, setup -> !setup.transport().equals(Setup.ANY_TRANSPORT)),
                     new Part(2, setup -> setup.memory() == NodeMemory.CHART),
-                    new Part(3, setup -> setup.preloadMib() > 0));
+                    new Part(3, setup -> setup.preloadMib() > 0),
+                    new Part(2, setup -> setup.memory() == NodeMemory.CHECKED));
 
     /// {@return every combination of these values that is a valid cluster; the list may be empty}
     static List<Setup> combinations(

@@ -29,8 +29,8 @@ class SetupsTest {
         Setups setups = setups(Durability.LOSSLESS, Map.of(), "netns", List.of(DUNLIN));
 
         assertThat(setups.draw(1)).isEqualTo(USUAL);
-        assertThat(LongStream.range(0, 20_000).mapToObj(setups::draw).distinct())
-                .hasSize(48 * 8)
+        assertThat(LongStream.range(0, 60_000).mapToObj(setups::draw).distinct())
+                .hasSize(48 * 12)
                 .allMatch(setup -> setup.shards() == 3 || setup.replicas() == 2);
     }
 
@@ -85,6 +85,8 @@ class SetupsTest {
         assertThat(chart.options().javaOptions()).anyMatch(option -> option.startsWith("-Xmx"));
         assertThat(usual.directives()).doesNotContainKeys("io-transport", "maxmemory");
         assertThat(usual.options().javaOptions()).isEmpty();
+        assertThat(NodeMemory.CHECKED.applyTo(LOSSLESS).options().javaOptions())
+                .containsExactly("-Ddunlin.checkedMemory=true");
     }
 
     @Test
@@ -107,7 +109,7 @@ class SetupsTest {
         assertThat(
                         setups(Durability.ASYNC, Map.of(), "netns", List.of(DUNLIN), "--replicas=1")
                                 .all())
-                .hasSize(8 * 8)
+                .hasSize(8 * 12)
                 .allMatch(setup -> setup.shards() == 3 && setup.minCopies() == 1);
     }
 
