@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.base.Invariant;
 import dev.dunlin.clusterbus.model.InSyncView;
 import dev.dunlin.clusterbus.model.Member;
 import dev.dunlin.clusterbus.model.ShardRecord;
@@ -39,7 +40,9 @@ public final class CommitTracker {
         /// Whether the last report named it as late or absent.
         boolean holdsUp;
 
+        /// Invariant: it never falls. For a member of the written in-sync set, it is at least `committed`.
         long acknowledged = NOTHING;
+
         long progressMs;
 
         /// An offset that the replica has yet to reach, and since when the log has had it.
@@ -64,13 +67,18 @@ public final class CommitTracker {
     /// The end of the log when the leadership or the mode began. Clients may have seen all of it.
     private long inheritedOffset;
 
+    /// Up to where this node has the log, as durably as `appendfsync` demands. [#NOTHING] while it may not acknowledge.
     private long ownOffset = NOTHING;
+
+    /// Replies may be sent up to here. Invariants: it is [#NOTHING] without a leadership, it never falls within one, and
+    /// every node that can be elected has the log up to it.
     private long committed = NOTHING;
 
     /// Takes a new view, or a new incarnation of this node.
     ///
     /// @param logOffset the end of the last write in the log
     public void apply(InSyncView view, long incarnation, long logOffset, long nowMs) {
+        Invariant.check(view.serial() >= serial, "views of the in-sync set come in order");
         InSyncView.Leadership next = view.leadership();
         next = next != null && next.incarnation() == incarnation ? next : null;
         if (next == null || leadership == null || next.term() != leadership.term()) {
@@ -96,6 +104,27 @@ public final class CommitTracker {
         }
         replicas.removeIf(replica -> !replica.awaited && !replica.connected);
         advance();
+        checkMembers(next);
+    }
+
+    /// Any member of the written in-sync set can be elected, so none may lack a committed write.
+    private void checkMembers(InSyncView.Leadership held) {
+        ShardRecord written = held.written();
+        if (!written.lossless()) {
+            return;
+        }
+        for (Member member : written.members()) {
+            if (!member.node().equals(written.primary())) {
+                Replica replica = find(member);
+                if (replica == null || !replica.awaited) {
+                    throw Invariant.broken("commits do not wait for the member " + member);
+                }
+                Invariant.check(
+                        replica.acknowledged >= committed,
+                        "a member has all committed writes",
+                        member);
+            }
+        }
     }
 
     /// {@return the leadership of this node, or null when it may commit nothing}
@@ -189,6 +218,7 @@ public final class CommitTracker {
         if (leadership == null) {
             return InSyncStatus.of(incarnation, acknowledges);
         }
+        checkMembers(leadership);
         long lagMs = leadership.lagMs();
         var late = new ArrayList<Member>();
         var absent = new ArrayList<Member>();

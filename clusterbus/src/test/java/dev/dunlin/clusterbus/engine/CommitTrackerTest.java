@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
@@ -61,6 +62,25 @@ class CommitTrackerTest {
 
     private InSyncStatus status(long logOffset, long nowMs) {
         return tracker.status(SELF.incarnation(), true, logOffset, nowMs);
+    }
+
+    @Test
+    void givenCommittedWrites_whenAReplicaWithoutThemBecomesAMember_thenAnInvariantBreaks() {
+        await(1, ONE);
+        tracker.acknowledgedHere(100);
+        tracker.acknowledged(ONE, TERM, 100, 100, 0);
+        tracker.acknowledged(TWO, TERM, 99, 100, 0);
+
+        assertThatThrownBy(() -> await(1, ONE, TWO))
+                .hasMessageContaining("a member has all committed writes");
+    }
+
+    @Test
+    void givenAView_whenAnOlderOneArrives_thenAnInvariantBreaks() {
+        await(1, ONE);
+
+        assertThatThrownBy(() -> tracker.apply(InSyncView.ASYNC, 1, 100, 0))
+                .hasMessageContaining("in order");
     }
 
     @Test

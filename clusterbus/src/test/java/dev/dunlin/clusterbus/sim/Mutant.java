@@ -42,8 +42,11 @@ record Mutant(String name, List<Edit> edits) {
         }
     }
 
+    /// The node's own invariant would stop some mutants before the simulation's checks see the loss. So it is removed.
     static Mutant of(String name, Edit... edits) {
-        return new Mutant(name, List.of(edits));
+        var all = new ArrayList<>(List.of(edits));
+        all.add(new Edit("engine/CommitTracker.java", "if (!written.lossless())", "if (true)"));
+        return new Mutant(name, all);
     }
 
     /// {@return the edited sources, by their paths}

@@ -2,6 +2,7 @@
 package dev.dunlin.node.lossless;
 
 import dev.dunlin.base.HeapBudget;
+import dev.dunlin.base.Invariant;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.engine.CommitTracker;
 import dev.dunlin.clusterbus.engine.CommitTracker.Stall;
@@ -230,6 +231,9 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
         tracker.acknowledgedHere(incarnation.acknowledgedOffset());
         latency.observe(log.effectsOffset(), tracker.committed(), loop.turnNs());
         if (isCommitting() && !host.isInCommand()) {
+            // Otherwise the next writes would be answered before any member has them.
+            Invariant.check(
+                    tracker.committed() <= log.offset(), "only what is logged is committed");
             keys.advance(log.effectsOffset(), tracker.committed());
             if (!messages.isEmpty()) {
                 messages.release(log.effectsOffset(), tracker.committed());
