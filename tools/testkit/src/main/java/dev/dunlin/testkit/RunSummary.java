@@ -18,19 +18,22 @@ import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
-/// Records what failed, what was left out, and the time of each class. bin/lib/tests prints the summary.
+/// Records what failed, what was left out, and the time of each class and slow test. bin/lib/tests prints the summary.
 ///
 /// The file that `-Dtest.summary` names gets one line for each, with tabs between the fields. All test processes append to it.
 public final class RunSummary implements TestExecutionListener {
     private static final @Nullable String FILE = System.getProperty("test.summary");
     private static final Path STAT = Path.of("/proc/self/stat");
     private static final double TICKS_PER_SECOND = 100;
+    private static final long SLOW_SECONDS = 3;
 
     private long startNs;
+    private long testStartNs;
     private double startCpuSeconds;
 
     @Override
     public void executionStarted(TestIdentifier test) {
+        testStartNs = System.nanoTime();
         if (isClass(test)) {
             startNs = System.nanoTime();
             startCpuSeconds = cpuSeconds();
@@ -49,6 +52,10 @@ public final class RunSummary implements TestExecutionListener {
             case ABORTED -> record("skipped", test, reason.replace("Assumption failed: ", ""));
             case FAILED -> record("failed", test, reason);
             case SUCCESSFUL -> {}
+        }
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - testStartNs);
+        if (test.isTest() && seconds >= SLOW_SECONDS) {
+            record("slow", test, Long.toString(seconds));
         }
         if (isClass(test)) {
             record(
