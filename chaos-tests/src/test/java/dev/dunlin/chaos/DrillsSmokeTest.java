@@ -3,11 +3,13 @@ package dev.dunlin.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +19,7 @@ class DrillsSmokeTest {
     @TempDir Path dir;
 
     @Test
+    @Tag(Repetition.TAG)
     void givenTheLastReplicaOfALosslessShard_whenTheAdviceIsFollowed_thenTheDrillPasses()
             throws IOException {
         int exitCode =

@@ -8,9 +8,11 @@ import dev.dunlin.chaos.run.Clusters;
 import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.run.RunResult;
 import dev.dunlin.chaos.run.Verdict;
+import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -47,6 +49,7 @@ class DunlinSmokeTest {
     }
 
     @Test
+    @Tag(Repetition.TAG)
     void givenDunlin_whenAPrimaryIsKilled_thenItsReplicaTakesOver() {
         RunResult result = Smoke.run(clusters, Smoke.dunlin(), Smoke.environment(), "kill-primary");
 

@@ -3,7 +3,9 @@ package dev.dunlin.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The shortest forms of `bin/dev chaos moves` and `bin/dev chaos move-faults`.
@@ -14,6 +16,7 @@ class MovesSmokeTest {
     }
 
     @Test
+    @Tag(Repetition.TAG)
     void givenSlotsWithKeys_whenTheirMovesAreMeasured_thenAllKeysArrive() {
         assertThat(chaos("moves --server dunlin --cargo few --way whole --repeat 1"))
                 .isEqualTo(ExitCode.OK);

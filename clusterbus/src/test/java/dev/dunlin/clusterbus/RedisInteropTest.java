@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,6 +70,7 @@ class RedisInteropTest {
     }
 
     @Test
+    @Tag(Repetition.TAG)
     void givenClusterOfRedis_whenWeMeetIt_thenAllAgreeAndNothingFlaps() throws Exception {
         BusNode node = join();
 
@@ -132,6 +134,7 @@ class RedisInteropTest {
     }
 
     @Test
+    @Tag(Repetition.TAG)
     void givenWeReplicateARedis_whenItDies_thenWeTakeItsSlotsByElection() throws Exception {
         BusNode node = join();
         RedisServer primary = servers.get(0);
@@ -161,6 +164,7 @@ class RedisInteropTest {
     }
 
     @Test
+    @Tag(Repetition.TAG)
     void givenWeReplicateARedis_whenFailoverIsAsked_thenItHandsOverAndFollowsUs() throws Exception {
         BusNode node = join();
         RedisServer primary = servers.get(0);
@@ -180,6 +184,7 @@ class RedisInteropTest {
     }
 
     @Test
+    @Tag(Repetition.TAG)
     void givenRedisReplicatesUs_whenFailoverIsAsked_thenWePauseAndHandOver() throws Exception {
         BusNode node = join();
         giveSlots(node);

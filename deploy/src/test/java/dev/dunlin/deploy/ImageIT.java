@@ -7,6 +7,7 @@ import dev.dunlin.testkit.Authority;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
 import dev.dunlin.testkit.Words;
 import io.fabric8.kubernetes.api.model.Container;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,6 +93,7 @@ class ImageIT {
     }
 
     @Test
+    @Tag(Repetition.TAG)
     void givenNoPasswordAndNoReplicas_whenThePodsStart_thenTheyFormTheClusterAndServe()
             throws IOException, InterruptedException {
         chart = helm.set("cluster.replicas", 0).set("cluster.acceptNoReplica", true).render();

@@ -11,6 +11,7 @@ import dev.dunlin.chaos.run.RunPlan;
 import dev.dunlin.chaos.run.RunResult;
 import dev.dunlin.chaos.run.Runner;
 import dev.dunlin.chaos.run.Verdict;
+import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +37,7 @@ class CrashSmokeTest {
 
     @ParameterizedTest
     @EnumSource(Setting.class)
+    @Tag(Repetition.TAG)
     void givenRedis_whenItIsKilled_thenItKeepsWhatItsSettingPromises(Setting setting) {
         assertThat(run(Smoke.redis(), setting, Crash.KILL)).containsOnly(Verdict.PASS);
     }
@@ -45,6 +48,7 @@ class CrashSmokeTest {
     }
 
     @Test
+    @Tag(Repetition.TAG)
     void givenRedis_whenThePowerIsCut_thenWhatItSyncedIsThere() {
         Smoke.assumeDisk();
 

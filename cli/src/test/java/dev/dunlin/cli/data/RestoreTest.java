@@ -10,6 +10,7 @@ import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Checkout;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.RespClient;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -149,6 +151,7 @@ class RestoreTest {
     }
 
     @Test
+    @Tag(Repetition.TAG)
     void givenLittleMemory_whenRehearsed_thenAllKeysAreRestoredInParts() {
         var result = target.cli().run("rehearse", place.toString(), "--replay-memory", "3");
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
 import dev.dunlin.testkit.Words;
 import io.lettuce.core.RedisURI;
@@ -26,11 +27,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /// The manual's tasks of an operator, one after the other, while an application writes as its own ACL user and through a function.
 @SystemTest
 class OperatorsDayTest {
+    /// [LosslessClusterTest] changes a lossless cluster in the usual run.
+    static final List<String> MODES = Repetition.variants("async", "lossless");
+
     private static final String PASSWORD = "the-password-of-app";
     private static final String HOT_KEY = "price:today";
 
@@ -40,7 +44,7 @@ class OperatorsDayTest {
     @TempDir Path temp;
 
     @ParameterizedTest
-    @ValueSource(strings = {"async", "lossless"})
+    @FieldSource("MODES")
     void givenAnApplicationThatWrites_whenAnOperatorDoesADaysWork_thenItSeesNoErrorAndLosesNoWrite(
             String durability) throws Exception {
         // No node fails here, and ten of them on a busy machine must not seem to.

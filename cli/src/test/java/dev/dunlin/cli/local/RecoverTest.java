@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.RespClient;
 import dev.dunlin.testkit.SystemTest;
 import dev.dunlin.testkit.Words;
@@ -21,12 +22,14 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /// Nodes of a local cluster are killed, and the operator does only what `check` advises.
 @SuppressWarnings("NullAway.Init")
 @SystemTest
 class RecoverTest {
+    static final List<String> MODES = Repetition.variants("lossless", "async");
+
     private static final int KEYS = 300;
 
     @TempDir private Path temp;
@@ -104,7 +107,7 @@ class RecoverTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"async", "lossless"})
+    @FieldSource("MODES")
     void givenAllPrimariesAreGone_whenRecovered_thenNoKeyIsLostAndTheyServeNothingWhenTheyReturn(
             String durability) throws IOException {
         start("--durability " + durability);

@@ -30,6 +30,13 @@ class RedisServerClusterTest extends LocalClusterContract {
     @Test
     @Tag(Repetition.TAG)
     @Override
+    void givenTheControlPlaneIsKilledInMidMove_whenItIsBack_thenTheMoveGoesOn() throws Exception {
+        super.givenTheControlPlaneIsKilledInMidMove_whenItIsBack_thenTheMoveGoesOn();
+    }
+
+    @Test
+    @Tag(Repetition.TAG)
+    @Override
     void givenAPrimaryIsKilled_whenUpRunsAgain_thenItIsBackAsAReplica() throws Exception {
         super.givenAPrimaryIsKilled_whenUpRunsAgain_thenItIsBackAsAReplica();
     }

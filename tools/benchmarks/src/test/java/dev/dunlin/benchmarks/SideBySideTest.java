@@ -11,6 +11,7 @@ import dev.dunlin.benchmarks.run.DataSet;
 import dev.dunlin.benchmarks.run.Effort;
 import dev.dunlin.testkit.Needs;
 import dev.dunlin.testkit.Programs;
+import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
 import dev.dunlin.testkit.Words;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +58,7 @@ class SideBySideTest {
     }
 
     @Test
+    @Tag(Repetition.TAG)
     void
             givenAFailoverUnderAnApplicationsTraffic_whenMeasured_thenEveryRequestCountsInItsWindowAndIsDrawn()
                     throws IOException {
@@ -74,6 +77,7 @@ class SideBySideTest {
     }
 
     @Test
+    @Tag(Repetition.TAG)
     void givenTls_whenBatchesTakeManyRecords_thenEveryReplyIsRead() {
         Run run =
                 measure(
@@ -85,6 +89,7 @@ class SideBySideTest {
     }
 
     @Test
+    @Tag(Repetition.TAG)
     void givenHandshakes_whenMeasured_thenEachKindOfCertificateHasItsCpuTime() throws IOException {
         measure("--test handshake --keep kept --server {}", redis("one"));
 
@@ -97,6 +102,7 @@ class SideBySideTest {
     }
 
     @Test
+    @Tag(Repetition.TAG)
     void givenAServerByName_whenItsStartIsMeasured_thenItsRequestsHaveWaitedSomeTime()
             throws IOException {
         measure(
@@ -163,6 +169,7 @@ class SideBySideTest {
     }
 
     @Test
+    @Tag(Repetition.TAG)
     void givenTwoRedisServers_whenKeepingDataIsMeasured_thenEachTestHasBoth() throws IOException {
         measure(
                 "--tolerate 1000 --keys 1000 --load-keys 20000 --test"

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.testkit;
 
-/// What `bin/dev verify --long` adds to the usual run: more seeds and rounds, and further variants of a test. Every behaviour keeps a
+import java.util.List;
+
+/// What `bin/dev verify --long` adds to the usual run: more seeds and rounds, and further variants of a test. Every guarantee keeps a
 /// test in the usual run.
+
 public final class Repetition {
     /// The JUnit tag of tests that only the long run has. They are excluded from the usual run, not skipped.
     public static final String TAG = "repetition";
@@ -14,6 +17,11 @@ public final class Repetition {
     /// {@return the number that applies to this run}
     public static int of(int usual, int inLongRun) {
         return LONG ? inLongRun : usual;
+    }
+
+    /// {@return the arguments of a parameterized test: `usual`, and in the long run `further` too}
+    public static <T> List<T> variants(T usual, T further) {
+        return LONG ? List.of(usual, further) : List.of(usual);
     }
 
     /// {@return the value of a system property if it is set, otherwise the number that applies to this run}

@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,6 +106,7 @@ class PlannedEndTest {
     }
 
     @Test
+    @Tag(Repetition.TAG)
     void givenReplicasThatAreRedisServers_whenAPrimaryIsToldToEnd_thenTheyTakeOver(
             @TempDir Path dir) throws Exception {
         mixed.formMixed(dir, NODE_TIMEOUT_MS);
