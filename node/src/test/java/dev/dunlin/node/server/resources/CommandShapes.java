@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server.resources;
 
-import dev.dunlin.node.command.docs.CommandDocs;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import dev.dunlin.node.testkit.Argument;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The syntax of each command, for [HugeRequests]. It comes from the documentation that COMMAND DOCS prints, or from a line here.
@@ -155,7 +150,8 @@ final class CommandShapes {
     private final Map<String, Shape> shapes = new HashMap<>();
 
     CommandShapes() {
-        readDocumentation();
+        Argument.documented()
+                .forEach((name, syntax) -> shapes.put(name, new All(shapes(syntax.arguments()))));
         for (String line : LINES.lines().toList()) {
             Iterator<String> words = List.of(line.split(" ", -1)).iterator();
             String names = words.next();
@@ -192,60 +188,14 @@ final class CommandShapes {
         return new All(parts);
     }
 
-    private void readDocumentation() {
-        try (InputStream in =
-                Objects.requireNonNull(CommandDocs.class.getResourceAsStream("command-docs.txt"))) {
-            Iterator<String> lines =
-                    new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().iterator();
-            String name = "";
-            while (lines.hasNext()) {
-                String line = lines.next();
-                if (line.startsWith("=")) {
-                    name = line.substring(1);
-                } else if (line.startsWith("%")) {
-                    shapes.put(name, new All(arguments(tree(line, lines))));
-                }
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private static List<Shape> shapes(List<Argument> arguments) {
+        return arguments.stream().map(CommandShapes::argument).toList();
     }
 
-    /// An element of the documentation: a text, or a list or map of further elements.
-    private record Tree(String text, List<Tree> children) {
-        Tree field(String name) {
-            for (int i = 0; i < children.size(); i += 2) {
-                if (children.get(i).text.equals(name)) {
-                    return children.get(i + 1);
-                }
-            }
-            return new Tree("", List.of());
-        }
-
-        boolean hasFlag(String flag) {
-            return field("flags").children.stream().anyMatch(child -> child.text.equals(flag));
-        }
-    }
-
-    private static Tree tree(String line, Iterator<String> lines) {
-        List<Tree> children = new ArrayList<>();
-        if ("%*~".indexOf(line.charAt(0)) >= 0) {
-            int count = Integer.parseInt(line.substring(1)) * (line.charAt(0) == '%' ? 2 : 1);
-            for (int i = 0; i < count; i++) {
-                children.add(tree(lines.next(), lines));
-            }
-        }
-        return new Tree(line.substring(1), children);
-    }
-
-    private static List<Shape> arguments(Tree parent) {
-        return parent.field("arguments").children.stream().map(CommandShapes::argument).toList();
-    }
-
-    private static Shape argument(Tree argument) {
-        String name = argument.field("name").text;
+    private static Shape argument(Argument argument) {
+        String name = argument.name();
         Shape shape =
-                switch (argument.field("type").text) {
+                switch (argument.type()) {
                     case "key" ->
                             new Word(
                                     name.startsWith("dest") || name.equals("newkey") ? "NEW" : "K");
@@ -253,8 +203,8 @@ final class CommandShapes {
                     case "double" -> new Word("D");
                     case "pattern" -> new Word("P");
                     case "pure-token" -> new All(List.of());
-                    case "oneof" -> new OneOf(arguments(argument));
-                    case "block" -> new All(arguments(argument));
+                    case "oneof" -> new OneOf(shapes(argument.parts()));
+                    case "block" -> new All(shapes(argument.parts()));
                     default ->
                             new Word(
                                     switch (name) {
@@ -264,15 +214,15 @@ final class CommandShapes {
                                         default -> "S";
                                     });
                 };
-        boolean repeatsToken = argument.hasFlag("multiple_token");
-        if (argument.hasFlag("multiple") && !repeatsToken) {
+        boolean repeatsToken = argument.repeatsToken();
+        if (argument.repeats() && !repeatsToken) {
             shape = new Repeated(shape);
         }
-        String token = argument.field("token").text;
+        String token = argument.token();
         if (!token.isEmpty()) {
             shape = new All(List.of(new Word(token.toLowerCase(java.util.Locale.ROOT)), shape));
         }
         shape = repeatsToken ? new Repeated(shape) : shape;
-        return argument.hasFlag("optional") ? new Maybe(shape) : shape;
+        return argument.isOptional() ? new Maybe(shape) : shape;
     }
 }
