@@ -244,6 +244,11 @@ public final class Node implements AutoCloseable {
         return parts.services;
     }
 
+    /// {@return all parts, for tasks of tests that run on the loop}
+    NodeParts parts() {
+        return parts;
+    }
+
     /// Closes the node, or waits until another thread has closed it: the process ends when this returns.
     @Override
     public void close() {

@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Everything that a server holds in its selected database, as text that is the same for equal data on any server.
-final class DataSetText {
+public final class DataSetText {
     /// How much of the consumers of streams is compared.
-    enum Detail {
+    public enum Detail {
         /// Everything, for a copy of a data set.
         EXACT,
         /// Not the times at which they were seen and active, nor the number of duplicates. A log does not have those.
@@ -107,7 +107,7 @@ final class DataSetText {
         return "";
     }
 
-    static String stream(Reply info, Detail detail) {
+    public static String stream(Reply info, Detail detail) {
         Reply kept = StreamDifferences.without(info, Set.of("radix-tree-nodes", "radix-tree-keys"));
         if (detail != Detail.EXACT) {
             kept =
@@ -138,16 +138,20 @@ final class DataSetText {
     /// Fails with the first few lines that differ.
     static void assertSame(String what, Map<String, String> actual, Map<String, String> expected) {
         assertThat(expected).as(what).hasSizeGreaterThan(2);
-        assertThat(
-                        Stream.concat(actual.keySet().stream(), expected.keySet().stream())
-                                .distinct()
-                                .filter(key -> !Objects.equals(actual.get(key), expected.get(key)))
-                                .limit(4)
-                                .map(key ->
-                                        difference(
-                                                key, "" + actual.get(key), "" + expected.get(key))))
+        assertThat(differences(actual, expected))
                 .as("%s, -Dseed=%d", what, Seeds.LONG_RUN)
                 .isEmpty();
+    }
+
+    /// {@return the first few lines that differ}
+    public static List<String> differences(
+            Map<String, String> actual, Map<String, String> expected) {
+        return Stream.concat(actual.keySet().stream(), expected.keySet().stream())
+                .distinct()
+                .filter(key -> !Objects.equals(actual.get(key), expected.get(key)))
+                .limit(4)
+                .map(key -> difference(key, "" + actual.get(key), "" + expected.get(key)))
+                .toList();
     }
 
     private static String difference(String key, String actual, String expected) {

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 
 /// One reply as it came over the wire: its type byte, its text, and for a collection its elements.
 public record Reply(char type, String text, List<Reply> elements) {
-    static Reply read(DataInputStream in) throws IOException {
+    public static Reply read(DataInputStream in) throws IOException {
         char type = (char) in.readUnsignedByte();
         String line = line(in);
         return switch (type) {

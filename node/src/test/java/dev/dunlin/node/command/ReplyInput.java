@@ -8,13 +8,13 @@ import java.util.Arrays;
 
 /// What a server sends, with a buffer. It can cut off whole replies as bytes, because most replies of two servers are equal and nobody
 /// needs to read them.
-final class ReplyInput extends InputStream {
+public final class ReplyInput extends InputStream {
     private final InputStream in;
     private byte[] buffer = new byte[1 << 16];
     private int start;
     private int end;
 
-    ReplyInput(InputStream in) {
+    public ReplyInput(InputStream in) {
         this.in = in;
     }
 

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// @param encoding what OBJECT ENCODING must report
 /// @param create runs first, unless it is empty
 public record TypeSample(ValueType type, String encoding, String create, String add, int count) {
-    private static final int FEW = 3;
+    public static final int FEW = 3;
     private static final int MANY = 1500;
 
     /// With this, large samples are saved, dumped and restored in slices.
@@ -130,20 +130,32 @@ public record TypeSample(ValueType type, String encoding, String create, String 
 
     /// {@return the commands that build it}
     public List<String[]> build(int padBytes) {
-        String[] adds = script(add, padBytes, 1, count);
+        return build(key(), count, padBytes).stream()
+                .map(words -> words.toArray(String[]::new))
+                .toList();
+    }
+
+    /// {@return the commands that build it under another key, and in another size}
+    public List<List<String>> build(String key, int runs, int padBytes) {
+        List<String> adds = List.of(script(key, add, padBytes, 1, runs));
         return create.isEmpty()
-                ? List.<String[]>of(adds)
-                : List.of(script(create, padBytes, 1, 1), adds);
+                ? List.of(adds)
+                : List.of(List.of(script(key, create, padBytes, 1, 1)), adds);
+    }
+
+    /// {@return whether each run adds far more than one element}
+    public boolean growsFast() {
+        return type == ValueType.STRING || add.length() > 100;
     }
 
     /// {@return a command that changes it}
     String[] change() {
-        return script(add, PAD_BYTES, count + 1, count + 1);
+        return script(key(), add, PAD_BYTES, count + 1, count + 1);
     }
 
-    private String[] script(String command, int padBytes, int first, int last) {
+    private static String[] script(String key, String command, int padBytes, int first, int last) {
         return Programs.words(
-                "EVAL", SCRIPT, 1, key(), padBytes, first, last, command.split(" ", -1));
+                "EVAL", SCRIPT, 1, key, padBytes, first, last, command.split(" ", -1));
     }
 
     /// For tests of other modules: `build PORT` or `change PORT` does that to all samples.

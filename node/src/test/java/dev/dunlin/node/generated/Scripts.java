@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.generated;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dunlin.base.Digests;
+import java.util.HexFormat;
+
+/// The Lua code through which generated commands run.
+final class Scripts {
+    /// Runs its arguments as one command.
+    static final String ONE = "return redis.pcall(unpack(ARGV))";
+
+    /// Runs several commands, each of which follows the number of its words.
+    static final String SEVERAL =
+            "local i = 1 while ARGV[i] do redis.pcall(unpack(ARGV, i + 1, i + ARGV[i])) i = i + 1 + ARGV[i] end";
+
+    static final String LIBRARY =
+            """
+            #!lua name=library
+            local function run(keys, words) return redis.pcall(unpack(words)) end
+            redis.register_function('write', run)
+            redis.register_function{function_name = 'read', callback = run, flags = {'no-writes'}}
+            """;
+
+    /// The SHA-1 of [#ONE].
+    static final String ONE_SHA =
+            HexFormat.of().formatHex(Digests.sha1().digest(ONE.getBytes(UTF_8)));
+
+    private Scripts() {}
+}
