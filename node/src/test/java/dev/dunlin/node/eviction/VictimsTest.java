@@ -12,6 +12,7 @@ import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.DebugAllocator;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.offheap.SlabAllocator;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -142,10 +143,11 @@ class VictimsTest {
                         world.keyspace.allocator().address(refs[i]),
                         world.keyspace.access().restored(i < 20 ? 1000 : 500, i < 20 ? 1 : 3));
             }
+            long[] hashes = Arrays.stream(refs).mapToLong(ref -> hash(world, ref)).toArray();
             assertThat(world.evict()).isLessThan(20 * 4);
             // Now every key that the pool remembers is accessed.
             for (int i = 0; i < 20; i++) {
-                if (world.keyspace.database(0).holds(0, refs[i], hash(world, refs[i]))) {
+                if (world.keyspace.database(0).holds(0, refs[i], hashes[i])) {
                     Entry.access(
                             world.keyspace.allocator().address(refs[i]),
                             world.keyspace.access().restored(0, 200));
