@@ -121,7 +121,7 @@ public final class RequestParser {
             at = lineEnd;
             total = (int) lineValue;
             done = 0;
-            if (total <= 0) {
+            if (lineValue <= 0) {
                 // An empty array is not a request: skip it.
                 return at;
             }
@@ -140,7 +140,8 @@ public final class RequestParser {
                         ? rewind(requests)
                         : incomplete(requests, start, at, total, done);
             }
-            if (lineValue < 0 || (lineValue > bulkBytesMax && !isPayload(requests, done))) {
+            if (lineValue < 0
+                    || (lineValue > bulkBytesMax && !(lists && isPayload(requests, done)))) {
                 requests.rewind();
                 return fail("invalid bulk length");
             }
@@ -174,7 +175,7 @@ public final class RequestParser {
 
     /// {@return whether the next argument is the payload of a RESTORE} It holds a whole value,
     /// which many commands may have built. So only the limit of a request applies to it, or such a
-    /// key could not be migrated to another node.
+    /// key could not be migrated to another node. The arguments before it must have been added.
     private boolean isPayload(Requests requests, int position) {
         if (position != PAYLOAD_POSITION || lineValue > PAYLOAD_BYTES_MAX) {
             return false;

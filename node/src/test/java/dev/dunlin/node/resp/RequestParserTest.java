@@ -18,6 +18,13 @@ class RequestParserTest {
         Seeds.forEach(20, RequestParserTest::check);
     }
 
+    @Test
+    void givenANegativeCountThatIsPositiveAsAnInt_whenParsed_thenItIsSkipped() {
+        byte[] bytes = "*-4294967295\r\n*1\r\n$4\r\nPING\r\n".getBytes(ISO_8859_1);
+
+        assertThat(parse(bytes, new Random(1))).containsExactly(List.of("PING"));
+    }
+
     private static void check(Random random) {
         List<List<String>> sent = new ArrayList<>();
         var bytes = new StringBuilder();
