@@ -5,7 +5,7 @@ import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.store.offheap.DebugAllocator;
 import dev.dunlin.store.offheap.SlabAllocator;
 
-/// Puts bytes into checked memory, so that a parser fails if it reads past their end.
+/// Puts bytes into checked memory, where a parser fails if it reads a byte before or after them.
 final class CheckedInput implements AutoCloseable {
     private final DebugAllocator allocator = new DebugAllocator(SlabAllocator.create(1L << 30));
     private int block = allocator.allocate(1);
@@ -14,7 +14,7 @@ final class CheckedInput implements AutoCloseable {
     long put(byte[] input, int from, int to) {
         allocator.free(block);
         block = allocator.allocate(Math.max(1, to - from));
-        long address = allocator.address(block) + allocator.capacity(block) - (to - from);
+        long address = allocator.address(block);
         Memory.copyIn(input, from, address, to - from);
         return address;
     }
