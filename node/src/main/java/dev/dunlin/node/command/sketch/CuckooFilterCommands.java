@@ -214,8 +214,11 @@ public final class CuckooFilterCommands {
         if (!found(ctx, args, ctx.write(args, 1))) {
             throw new CommandException(NOTHING_TO_COMPACT);
         }
-        ctx.values().cuckooFilters().compact(true);
-        ctx.changed(args, 1);
+        // It counts as a read, so a replica runs it for its own clients too.
+        if (ctx.client().fromPrimary() || ctx.services().mayExpire()) {
+            ctx.values().cuckooFilters().compact(true);
+            ctx.changed(args, 1);
+        }
         reply.ok();
     }
 

@@ -62,8 +62,17 @@ public final class HyperLogLogCommands {
             target.markChangedInPlace();
         }
         boolean corrupt = false;
+        boolean hadHigherLimit = false;
         for (int i = 2; i < args.count() && !corrupt; i++) {
             int result = target.add(args.address(i), args.bytes(i));
+            if (result == HyperLogLog.CORRUPT
+                    && ctx.client().fromPrimary()
+                    && (changes == 0 || hadHigherLimit)) {
+                // A damaged value cannot become dense. The writer of the log has changed it, so it
+                // stayed sparse there.
+                hadHigherLimit = true;
+                result = target.addWithoutLimit(args.address(i), args.bytes(i));
+            }
             corrupt = result == HyperLogLog.CORRUPT;
             changes += result == HyperLogLog.CHANGED ? 1 : 0;
         }
@@ -113,9 +122,10 @@ public final class HyperLogLogCommands {
         HyperLogLog target =
                 ref == CommandContext.MISSING ? create(ctx, args) : open(ctx, args, 1, ref);
         target.markChangedInPlace();
-        if ((dense && !target.toDense()) || !target.takeUnion()) {
+        if (dense && !target.toDense()) {
             throw new CommandException(CORRUPT);
         }
+        target.takeUnion();
         ctx.changed(args, 1);
         reply.ok();
     }

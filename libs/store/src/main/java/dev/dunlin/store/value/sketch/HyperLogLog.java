@@ -154,9 +154,18 @@ public final class HyperLogLog {
     ///
     /// @return [#CHANGED], [#UNCHANGED] or [#CORRUPT]
     public int add(long element, int elementBytes) {
+        return add(element, elementBytes, sparseBytesMax);
+    }
+
+    /// Same as [#add], but a sparse value may grow beyond its limit.
+    public int addWithoutLimit(long element, int elementBytes) {
+        return add(element, elementBytes, Integer.MAX_VALUE);
+    }
+
+    private int add(long element, int elementBytes, long bytesMax) {
         long hash = hash(element, elementBytes);
         sparse.rewind();
-        return raise(registerOf(hash), countOf(hash));
+        return raise(registerOf(hash), countOf(hash), bytesMax);
     }
 
     static long hash(long element, int elementBytes) {
@@ -172,7 +181,7 @@ public final class HyperLogLog {
         return Long.numberOfTrailingZeros(hash >>> REGISTER_BITS | 1L << HASH_BITS) + 1;
     }
 
-    private int raise(int register, int count) {
+    private int raise(int register, int count, long bytesMax) {
         if (isDense()) {
             return raiseDense(register, count);
         }
@@ -183,7 +192,7 @@ public final class HyperLogLog {
             }
             int bytes = bytes();
             int growth = sparse.growth();
-            if (growth <= 0 || bytes + growth <= sparseBytesMax) {
+            if (growth <= 0 || bytes + growth <= bytesMax) {
                 // This also notifies a running snapshot, so it is called even when there is no
                 // growth.
                 resize(bytes + Math.max(0, growth));
@@ -251,13 +260,12 @@ public final class HyperLogLog {
     }
 
     /// Replaces the registers with the union, which must already include this HyperLogLog.
-    ///
-    /// @return false when its registers are corrupt
-    public boolean takeUnion() {
+    public void takeUnion() {
         sparse.rewind();
         for (int i = 0; i < REGISTERS && !isDense(); i++) {
-            if (union[i] > 0 && raise(i, union[i]) == CORRUPT) {
-                return false;
+            if (union[i] > 0 && raise(i, union[i], sparseBytesMax) == CORRUPT) {
+                // The last run is cut off. It can be read, but not split.
+                toDense();
             }
         }
         if (isDense()) {
@@ -265,7 +273,6 @@ public final class HyperLogLog {
             DenseRegisters.write(union, value() + HEADER_BYTES);
         }
         invalidateCount();
-        return true;
     }
 
     /// Marks the stored count as out of date, because elements were added.
