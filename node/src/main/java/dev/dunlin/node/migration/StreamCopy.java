@@ -63,8 +63,6 @@ final class StreamCopy extends ValueCopy {
         StreamGroups all = stream.groups();
         return all.count() <= GROUPS_MAX
                 && stream.length() <= stream.entriesAdded()
-                && Arrays.stream(all.sorted())
-                        .allMatch(group -> all.entriesRead(group) <= stream.entriesAdded())
                 && last.comparedTo(stream.maxDeletedId(new StreamId())) >= 0
                 && last.comparedTo(stream.lastEntryId(new StreamId())) >= 0
                 && Arrays.stream(all.sorted())
@@ -172,17 +170,25 @@ final class StreamCopy extends ValueCopy {
         if (!complete) {
             return false;
         }
+        // XGROUP limits a group's count to that of the stream, although a read can exceed that.
+        long highestCount =
+                groupCopies.keySet().stream()
+                        .mapToLong(groups::entriesRead)
+                        .reduce(stream.entriesAdded(), Math::max);
         slice.add(
                 SliceOperation.XSETID,
                 stream.lastId(reached),
                 "ENTRIESADDED",
-                stream.entriesAdded(),
+                highestCount,
                 "MAXDELETEDID",
                 stream.maxDeletedId(new StreamId()));
         for (GroupCopy group : groupCopies.values()) {
             if (!group.finish(slice)) {
                 return false;
             }
+        }
+        if (highestCount > stream.entriesAdded()) {
+            slice.add(SliceOperation.XSETID, reached, "ENTRIESADDED", stream.entriesAdded());
         }
         return !stream.idempotency().isUsed()
                 || readIdempotentIds(slice, StreamLayout.idempotency(stream.address()));

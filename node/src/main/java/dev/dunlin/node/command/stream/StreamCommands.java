@@ -17,6 +17,7 @@ import dev.dunlin.node.command.Handler;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
+import dev.dunlin.node.command.link.ClientLink;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.type.RepairLog;
@@ -127,7 +128,7 @@ public final class StreamCommands {
         options.logTrimmed(ctx, args, stream, trimmed);
     }
 
-    /// {@return whether the append-only file adds an entry below a last id that a repair has raised}
+    /// {@return whether a stored log adds an entry below a last id that a repair has raised}
     private static boolean isBelowRaisedId(
             CommandContext ctx, StreamValue stream, StreamTrim options) {
         StreamId id = options.id();
@@ -138,9 +139,10 @@ public final class StreamCommands {
                 && !stream.contains(id.ms(), id.seq());
     }
 
+    /// {@return whether the command comes from an append-only file, an archive or an import}
     /// A replica is not as tolerant, because an error makes it copy its primary again.
     private static boolean isReplayed(CommandContext ctx) {
-        return ctx.client().fromPrimary() && ctx.services().isLoading();
+        return ctx.client().fromPrimary() && ctx.client().link().equals(ClientLink.NONE);
     }
 
     /// Logs XADD as one command, with the id that it has chosen and with exactly what it has trimmed.

@@ -117,4 +117,15 @@ class StreamOrderTest {
         log.forEach(line -> call(line.replace("0: ", "")));
         assertThat(call("XINFO GROUPS k")).isEqualTo(groups);
     }
+
+    @Test
+    void givenAnIdBelowTheLast_whenAStoredLogAddsIt_thenItTakesItsPlace() {
+        call("XADD k 1 f v");
+        call("XADD k 9 f v");
+        assertThat(call("XADD k 5 f v").isError()).isTrue();
+        client.fromPrimary(true);
+        call("XADD k 5 f v");
+        assertThat(call("XADD k 5 f v").isError()).isTrue();
+        assertThat(ids("XRANGE k - +")).containsExactly("1-0", "5-0", "9-0");
+    }
 }
