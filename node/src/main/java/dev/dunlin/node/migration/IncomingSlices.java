@@ -11,6 +11,7 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.command.args.NativeCopy;
+import dev.dunlin.node.command.support.ExpiryTime;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.loop.NodeLoop;
@@ -163,7 +164,8 @@ final class IncomingSlices {
                         if (args.longAt(2) == 0) {
                             runner.command("PERSIST");
                         } else {
-                            runner.command("PEXPIRE", args.copy(2));
+                            long atMs = ExpiryTime.after(context, args.longAt(2));
+                            runner.command("PEXPIREAT", KeyPayload.word(Long.toString(atMs)));
                         }
                         runner.command("RENAME", args.copy(1));
                     });

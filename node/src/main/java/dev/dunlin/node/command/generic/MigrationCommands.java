@@ -20,6 +20,7 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.args.Secrets;
+import dev.dunlin.node.command.support.ExpiryTime;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.Database;
@@ -121,7 +122,8 @@ public final class MigrationCommands {
         if (ttlMs < 0) {
             throw new CommandException(INVALID_TTL);
         }
-        long expireAtMs = ttlMs == 0 ? Database.NO_EXPIRY : absolute ? ttlMs : ctx.unixMs() + ttlMs;
+        long expireAtMs =
+                ttlMs == 0 ? Database.NO_EXPIRY : absolute ? ttlMs : ExpiryTime.after(ctx, ttlMs);
         Restoration work =
                 ctx.client().unfinished() instanceof Restoration begun
                         ? begun

@@ -4,14 +4,13 @@ package dev.dunlin.node.command.hash;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.support.WorkLimit;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.value.collection.HashValue;
 
 /// HRANDFIELD: `HRANDFIELD key [count [WITHVALUES]]`.
 final class HashRandomCommand {
-    /// The most pairs that a negative count may ask for. Redis sets no limit and runs out of memory.
-    private static final long REPEATED_MAX = 1L << 24;
 
     private HashRandomCommand() {}
 
@@ -54,9 +53,7 @@ final class HashRandomCommand {
 
     private static void repeated(
             CommandContext ctx, HashValue hash, long count, boolean withValues, ReplyWriter reply) {
-        if (count > REPEATED_MAX) {
-            throw new CommandException(RespError.VALUE_OUT_OF_RANGE);
-        }
+        WorkLimit.requireDraws(count);
         header(count, withValues, reply);
         for (long i = 0; i < count; i++) {
             hash.random(ctx.random());

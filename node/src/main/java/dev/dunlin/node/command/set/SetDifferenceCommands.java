@@ -118,8 +118,9 @@ final class SetDifferenceCommands {
     }
 
     private static boolean isInAny(SetMember member, SetValue others, int[] refs) {
-        for (int i = 1; i < refs.length; i++) {
-            if (refs[i] != CommandContext.MISSING && others.open(refs[i]).contains(member)) {
+        // They are sorted by size, so missing keys come last.
+        for (int i = 1; i < refs.length && refs[i] != CommandContext.MISSING; i++) {
+            if (others.open(refs[i]).contains(member)) {
                 return true;
             }
         }

@@ -8,6 +8,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.support.WorkLimit;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.value.collection.SetMember;
@@ -21,8 +22,6 @@ import java.util.List;
 ///
 /// Thread: handlers run on the node's loop and never block.
 final class SetRandomCommands {
-    /// The most members that a negative count may ask for. Redis sets no limit and runs out of memory.
-    private static final long REPEATED_MAX = 1L << 24;
 
     private static final byte[] SREM = "SREM".getBytes(UTF_8);
 
@@ -142,9 +141,7 @@ final class SetRandomCommands {
     }
 
     private static void repeated(CommandContext ctx, SetValue set, long count, ReplyWriter reply) {
-        if (count > REPEATED_MAX) {
-            throw new CommandException(RespError.VALUE_OUT_OF_RANGE);
-        }
+        WorkLimit.requireDraws(count);
         reply.array(count);
         for (long i = 0; i < count; i++) {
             SetCommands.reply(set.random(ctx.random()), reply);

@@ -211,6 +211,11 @@ final class SortedSetAlgebraCommands {
         }
         WorkLimit.requireSteps(
                 ctx, inputs.stream().mapToDouble(input -> size(ctx, input.ref)).sum());
+        if (operation == Operation.DIFFERENCE) {
+            // Each member of the first input is looked up in all others.
+            inputs.subList(1, count).removeIf(input -> input.count == 0);
+            WorkLimit.requireSteps(ctx, (double) inputs.getFirst().count * (inputs.size() - 1));
+        }
         return new Request(inputs, aggregate, withScores, limit);
     }
 

@@ -4,14 +4,13 @@ package dev.dunlin.node.command.sortedset;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.support.WorkLimit;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.value.collection.SortedSetValue;
 
 /// ZRANDMEMBER: `ZRANDMEMBER key [count [WITHSCORES]]`.
 final class SortedSetRandomCommand {
-    /// The most elements that a negative count may ask for. Redis sets no limit and runs out of memory.
-    private static final long REPEATED_MAX = 1L << 24;
 
     private SortedSetRandomCommand() {}
 
@@ -60,9 +59,7 @@ final class SortedSetRandomCommand {
             long count,
             boolean withScores,
             ReplyWriter reply) {
-        if (count > REPEATED_MAX) {
-            throw new CommandException(RespError.VALUE_OUT_OF_RANGE);
-        }
+        WorkLimit.requireDraws(count);
         SortedSets.header(reply, count, withScores);
         for (long i = 0; i < count; i++) {
             set.random(ctx.random());

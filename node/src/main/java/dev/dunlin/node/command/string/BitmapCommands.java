@@ -168,7 +168,13 @@ public final class BitmapCommands {
         if (!Decimal.isLong(address, bytes)) {
             throw new CommandException(BIT_OFFSET);
         }
-        long position = Decimal.parseLong(address, bytes) * (counted ? fieldBits : 1);
+        long number = Decimal.parseLong(address, bytes);
+        int unitBits = counted ? fieldBits : 1;
+        // The product wraps around in Redis 8.8 and in releases up to 1.1.0, and so it does for
+        // their logs.
+        CommandException.check(
+                Math.multiplyHigh(number, unitBits) == 0 || ctx.client().fromPrimary(), BIT_OFFSET);
+        long position = number * unitBits;
         long bytesMax =
                 ctx.client().fromPrimary()
                         ? StringRangeCommands.VALUE_BYTES_MAX

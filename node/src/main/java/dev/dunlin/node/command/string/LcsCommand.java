@@ -76,12 +76,12 @@ final class LcsCommand {
         if (indexes && onlyLength) {
             throw new CommandException(RespError.LCS_LENGTH_AND_INDEXES);
         }
-        long tableBytes = (a.bytes + 1L) * (b.bytes + 1L) * Integer.BYTES;
+        long cells = (a.bytes + 1L) * (b.bytes + 1L);
         long tableBytesMax =
                 Math.min(
                         ctx.services().settings().get(Directives.MAX_BULK_BYTES),
                         Integer.MAX_VALUE * 8L);
-        if (tableBytes > tableBytesMax) {
+        if (cells > tableBytesMax / Integer.BYTES) {
             throw new CommandException(RespError.LCS_TOO_LARGE);
         }
         var lcs = new LcsCommand(a, b, !onlyLength);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.support;
 
+import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.RespError;
@@ -51,5 +52,11 @@ public final class ExpiryTime {
             ms += unixMs;
         }
         return ms;
+    }
+
+    /// {@return when a TTL of RESTORE ends, or the latest possible time} A TTL that was valid on the source of a
+    /// migration can overflow a moment later.
+    public static long after(CommandContext ctx, long ttlMs) {
+        return ctx.unixMs() + Math.min(ttlMs, Long.MAX_VALUE - ctx.unixMs());
     }
 }

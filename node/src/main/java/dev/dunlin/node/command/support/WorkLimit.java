@@ -14,6 +14,7 @@ public final class WorkLimit {
     private static final double STEPS_MAX = 2e9;
 
     private static final int STEP_BYTES = 64;
+    private static final long DRAWS_MAX = 1L << 24;
 
     private static final RespError TOO_MUCH =
             RespError.of(
@@ -29,5 +30,10 @@ public final class WorkLimit {
     /// Same, for a command that goes through so many bytes.
     public static void requireBytes(CommandContext ctx, double bytes) {
         requireSteps(ctx, bytes / STEP_BYTES);
+    }
+
+    /// Refuses too many random elements with repetitions, whose number the value does not limit.
+    public static void requireDraws(long count) {
+        CommandException.check(count <= DRAWS_MAX, RespError.VALUE_OUT_OF_RANGE);
     }
 }

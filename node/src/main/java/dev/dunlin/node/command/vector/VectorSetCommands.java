@@ -13,6 +13,7 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.support.WorkLimit;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.Database;
@@ -396,6 +397,7 @@ public final class VectorSetCommands {
             reply.array(wanted);
             set.forEachRandom(wanted, ctx.random(), element -> name(set, element, reply));
         } else {
+            WorkLimit.requireDraws(-count);
             reply.array(-count);
             for (long i = count; i < 0; i++) {
                 name(set, set.random(ctx.random()), reply);

@@ -102,4 +102,11 @@ class SketchLimitsTest {
         assertThat(call("TOPK.ADD k " + "x".repeat(100)).isError()).isFalse();
         assertLoadsUnchanged();
     }
+
+    @Test
+    void givenOneItemThatAddsThousandsOfCuckooParts_whenDumped_thenItLoads() {
+        call("CF.INSERT k CAPACITY 4 ITEMS" + " a".repeat(8000));
+        assertThat(call("CF.COUNT k a").integer()).isGreaterThanOrEqualTo(8000);
+        assertLoadsUnchanged();
+    }
 }

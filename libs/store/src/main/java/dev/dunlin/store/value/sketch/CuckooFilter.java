@@ -166,6 +166,21 @@ public final class CuckooFilter extends SketchValue {
         return found != 0 ? found : find(bucket(filter, other(fingerprint, place)), wanted);
     }
 
+    /// {@return the address of such a byte in the newest filter that has one, or 0}
+    private long findInNewest(long place, byte fingerprint, byte wanted) {
+        long last = filter(filters() - 1);
+        long newest = find(last, place, fingerprint, wanted);
+        if (newest != 0) {
+            return newest;
+        }
+        // Filters can be walked only forwards.
+        for (long filter = filter(0); filter < last; filter += DATA + Memory.getLong(filter + 8)) {
+            long found = find(filter, place, fingerprint, wanted);
+            newest = found == 0 ? newest : found;
+        }
+        return newest;
+    }
+
     private static long hash(long item, int itemBytes) {
         return MurmurHash.of(item, itemBytes, 0);
     }
@@ -210,13 +225,11 @@ public final class CuckooFilter extends SketchValue {
         long hash = hash(item, itemBytes);
         byte fingerprint = fingerprint(hash);
         while (true) {
-            for (int i = filters() - 1; i >= 0; i--) {
-                long free = find(filter(i), hash, fingerprint, (byte) 0);
-                if (free != 0) {
-                    putByte(free, fingerprint);
-                    field(ITEMS, items() + 1);
-                    return ADDED;
-                }
+            long free = findInNewest(hash, fingerprint, (byte) 0);
+            if (free != 0) {
+                putByte(free, fingerprint);
+                field(ITEMS, items() + 1);
+                return ADDED;
             }
             if (displace(filter(filters() - 1), hash, fingerprint)) {
                 field(ITEMS, items() + 1);
@@ -280,19 +293,17 @@ public final class CuckooFilter extends SketchValue {
     public boolean delete(long item, int itemBytes) {
         long hash = hash(item, itemBytes);
         byte fingerprint = fingerprint(hash);
-        for (int i = filters() - 1; i >= 0; i--) {
-            long found = find(filter(i), hash, fingerprint, fingerprint);
-            if (found != 0) {
-                putByte(found, (byte) 0);
-                field(ITEMS, items() - 1);
-                field(DELETED, deleted() + 1);
-                if (filters() > 1 && deleted() > items() * COMPACT_SHARE) {
-                    compact(false);
-                }
-                return true;
-            }
+        long found = findInNewest(hash, fingerprint, fingerprint);
+        if (found == 0) {
+            return false;
         }
-        return false;
+        putByte(found, (byte) 0);
+        field(ITEMS, items() - 1);
+        field(DELETED, deleted() + 1);
+        if (filters() > 1 && deleted() > items() * COMPACT_SHARE) {
+            compact(false);
+        }
+        return true;
     }
 
     /// Moves fingerprints into older filters, and removes the newest ones if they are empty then.

@@ -148,8 +148,9 @@ public final class TopK extends SketchValue {
         long count = Memory.getInt(cell + CELL_COUNT) & U32;
         if (count == 0 || Memory.getInt(cell) == fingerprint) {
             Memory.putInt(cell, fingerprint);
-            Memory.putInt(cell + CELL_COUNT, (int) (count + increment));
-            return (count + increment) & U32;
+            long sum = Math.min(count + increment, U32);
+            Memory.putInt(cell + CELL_COUNT, (int) sum);
+            return sum;
         }
         double chance = Math.pow(decay(), (double) count);
         for (int left = increment; left > 0; left--) {

@@ -249,7 +249,7 @@ public final class VectorSetValue extends OpenValue<VectorSetValue> {
                 VectorMath.store(vector, quantization(), allocator.address(scratch)));
         allocator.free(scratch);
         int size = size();
-        int wanted = (int) Math.min(effort + MORE_CANDIDATES, size);
+        int wanted = (int) Math.min(Math.min(effort, size) + MORE_CANDIDATES, size);
         // When nearly all elements would be visited anyway, this is exact and no slower.
         if (all || (wanted == size && (filter == null || stepsMax >= size))) {
             made.beginAll(wanted, filter);
