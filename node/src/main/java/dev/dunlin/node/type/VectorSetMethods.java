@@ -64,7 +64,7 @@ enum VectorSetMethods implements TypeMethods<ValueSlice.OfVectorSet> {
         if (inputDimension > 0) {
             number(to, inputDimension);
             to.length(ModuleData.STRING);
-            to.length(4L * dimension * inputDimension);
+            to.length(VectorLayout.matrixBytes(value));
             float scale = VectorSetFormat.reductionScale(inputDimension);
             for (int i = 0; i < dimension; i++) {
                 for (int j = 0; j < inputDimension; j++) {

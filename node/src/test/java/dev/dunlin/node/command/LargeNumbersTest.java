@@ -4,8 +4,10 @@ package dev.dunlin.node.command;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.persistence.snapshot.SlicedDump;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -91,5 +93,12 @@ class LargeNumbersTest {
         harness.call(
                 client, "RESTORE", "k", "0", new String(HexFormat.of().parseHex(hex), ISO_8859_1));
         assertThat(call("VCARD k").integer()).isEqualTo(3);
+    }
+
+    @Test
+    void givenOneVectorWithALargeMatrix_whenItIsWritten_thenItStaysOutOfTheClientsBuffers() {
+        call("VADD k REDUCE 512 VALUES 1024" + " 1".repeat(1024) + " e");
+        int ref = harness.keyspace.database(0).random(new Random(1));
+        assertThat(SlicedDump.isLong(harness.keyspace, ref)).isTrue();
     }
 }

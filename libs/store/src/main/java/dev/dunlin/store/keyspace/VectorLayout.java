@@ -143,4 +143,11 @@ public final class VectorLayout {
             Memory.putInt(value + START, to);
         }
     }
+
+    /// {@return the size in files of the matrix that reduces a set's vectors, or 0}
+    public static long matrixBytes(long value) {
+        return (long) Float.BYTES
+                * Memory.getInt(value + DIMENSION)
+                * Memory.getInt(value + INPUT_DIMENSION);
+    }
 }

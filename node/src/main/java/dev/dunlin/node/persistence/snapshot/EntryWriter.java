@@ -13,6 +13,7 @@ import dev.dunlin.node.type.TypeMethods;
 import dev.dunlin.store.keyspace.AccessStamp;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.keyspace.VectorLayout;
 import dev.dunlin.store.offheap.Allocator;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.offheap.NodeChain;
@@ -70,15 +71,24 @@ public final class EntryWriter {
     boolean isLongEntry(int ref) {
         long entry = keyspace.allocator().address(ref);
         int node = isChain(entry) ? NodeChain.first(Entry.value(entry)) : Allocator.NULL;
-        return isLongElement(ref) || (node != Allocator.NULL && isLongNode(node));
+        return isLongElement(ref)
+                || hasLongHead(entry)
+                || (node != Allocator.NULL && isLongNode(node));
     }
 
     boolean isLongElement(int ref) {
         return Entry.bytes(keyspace.allocator().address(ref)) > SHORT_BYTES_MAX;
     }
 
-    static boolean hasLongKey(long entry) {
-        return Entry.keyBytes(entry) > SHORT_BYTES_MAX;
+    static boolean hasLongHead(long entry) {
+        return Entry.keyBytes(entry) + computedBytes(entry) > SHORT_BYTES_MAX;
+    }
+
+    /// {@return how many bytes are written that are not in memory} A small vector set can have a matrix of 512 MiB.
+    static long computedBytes(long entry) {
+        return Entry.kind(entry) == ValueKind.VECTOR_SET
+                ? VectorLayout.matrixBytes(Entry.value(entry))
+                : 0;
     }
 
     boolean isLongNode(int node) {
@@ -166,7 +176,9 @@ public final class EntryWriter {
             case FREQUENCY -> RdbWriter.frequency(out, access.frequency(Entry.access(entry)));
             case NOTHING -> {}
         }
-        long expireAtMs = Entry.expires(entry) ? Entry.expireAtMs(entry) : RdbRecord.Entry.NEVER;
+        // A key that is kept although it has expired can have the time 0, which would mean no TTL.
+        long expireAtMs =
+                Entry.expires(entry) ? Math.max(1, Entry.expireAtMs(entry)) : RdbRecord.Entry.NEVER;
         RdbWriter.beginEntry(
                 values, out, typeOf(entry), Entry.key(entry), Entry.keyBytes(entry), expireAtMs);
     }

@@ -106,7 +106,7 @@ public final class SlicedDump {
         long entry = keyspace.allocator().address(ref);
         int table = EntryWriter.table(entry);
         if (table != Allocator.NULL) {
-            return isLongTable(keyspace, table, bytesMax);
+            return isLongTable(keyspace, table, bytesMax - EntryWriter.computedBytes(entry));
         }
         long bytes =
                 Entry.kind(entry) == ValueKind.HASH_LISTPACK_TIMED ? 0 : Entry.valueBytes(entry);

@@ -177,7 +177,7 @@ final class SnapshotFile implements AutoCloseable {
     }
 
     void holdHead(LargeValue value, long entry) {
-        ByteBuf head = value.head.out(EntryWriter.hasLongKey(entry));
+        ByteBuf head = value.head.out(EntryWriter.hasLongHead(entry));
         if (value instanceof LargeBlob blob) {
             entries.key(values, head, entry);
             value.head.written();

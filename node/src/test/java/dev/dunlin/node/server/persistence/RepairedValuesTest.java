@@ -127,4 +127,14 @@ class RepairedValuesTest {
                         "$last-generated-id $" + ids[ids.length - 1],
                         "$recorded-first-entry-id $" + ids[0]);
     }
+
+    @Test
+    void givenAKeptKeyThatExpiredAtTimeZero_whenSaved_thenItStaysExpired() throws Exception {
+        try (Node node = TestNodes.ready(dir, "import-mode yes")) {
+            line(node, "SET k v");
+            line(node, "PEXPIREAT k 0");
+            line(node, "SAVE");
+            assertThat(checkRdb(".")).contains("1 already expired");
+        }
+    }
 }
