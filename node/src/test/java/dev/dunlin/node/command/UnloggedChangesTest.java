@@ -49,4 +49,12 @@ class UnloggedChangesTest {
         assertThat(call("CF.COMPACT k").text()).isEqualTo("OK");
         assertThat(call("DUMP k")).isEqualTo(before);
     }
+
+    @Test
+    void givenALargeSetWithEqualWeights_whenSortedAndStored_thenTheOrderIsNotThatOfItsTable() {
+        call("CONFIG SET set-max-listpack-entries 0");
+        call("SADD k h g f e d c b a");
+        call("SORT k BY none* ALPHA STORE to");
+        assertThat(call("LRANGE to 0 -1").strings()).hasSize(8).isSorted();
+    }
 }

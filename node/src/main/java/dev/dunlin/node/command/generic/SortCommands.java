@@ -89,6 +89,13 @@ public final class SortCommands {
             }
             isSet = ValueKind.isSet(kind);
             SortableKeys.addTo(ctx, ref, element -> elements.add(room.keep(element)));
+            if (kind == ValueKind.SET_TABLE
+                    && request.stores()
+                    && request.alphabetic()
+                    && request.by() != null) {
+                // Equal weights keep their order, and each copy of a table has another one.
+                elements.sort(SortOrder::compare);
+            }
         }
         String locale = ctx.services().settings().get(ProcessDirectives.LOCALE_COLLATE);
         // As in Redis, a script never sees the internal order of a set here.
