@@ -54,8 +54,8 @@ final class BodyWriter {
     void begin(long address, int bytes) {
         open(address, bytes);
         put(JsonLayout.ROOT, JsonLayout.NULL);
-        put(JsonLayout.USED, JsonLayout.HEADER_BYTES);
-        put(JsonLayout.GARBAGE, 0);
+        putHeader(JsonLayout.USED, JsonLayout.HEADER_BYTES);
+        putHeader(JsonLayout.GARBAGE, 0);
     }
 
     void moved(long address, int bytes) {
@@ -64,7 +64,11 @@ final class BodyWriter {
     }
 
     void put(int node, int word) {
-        Memory.putInt(document.base() + node, word);
+        Memory.putInt(JsonBounds.node(document.base(), node), word);
+    }
+
+    void putHeader(int field, int value) {
+        Memory.putInt(document.base() + field, value);
     }
 
     /// {@return the address of a word's body}
@@ -77,7 +81,7 @@ final class BodyWriter {
         if (at + bytes > capacityBytes) {
             grow.accept(at + bytes);
         }
-        put(JsonLayout.USED, (int) (at + bytes));
+        putHeader(JsonLayout.USED, (int) (at + bytes));
         return word(tag, at);
     }
 
@@ -187,17 +191,16 @@ final class BodyWriter {
     /// compactions would cause each other.
     int copy(JsonDocument from, int node) {
         int word = from.word(node);
-        long body = from.body(node);
         return switch (tag(word)) {
             case LITERAL, SMALL_INTEGER, SMALL_DECIMAL -> word;
-            case NUMBER -> number(Memory.getByte(body), Memory.getLong(body + 1));
+            case NUMBER -> number(Memory.getByte(from.body(node)), from.longValue(node));
             case ARRAY, OBJECT -> copyContainer(from, node, tag(word));
             default ->
                     string(
                             tag(word),
                             from.stringAddress(node),
                             from.stringBytes(node),
-                            JsonLayout.stringCapacity(body));
+                            JsonLayout.stringCapacity(from.body(node)));
         };
     }
 

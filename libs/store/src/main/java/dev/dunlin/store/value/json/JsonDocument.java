@@ -17,7 +17,7 @@ import dev.dunlin.formats.memory.Memory;
 /// Reads a document in native memory ([JsonLayout]).
 ///
 /// A node is the offset of its word. It is valid until its parent gains or loses a child, or the document is compacted.
-/// Nothing is checked: the caller asks for the [#kind] of a node before it asks for its content.
+/// The caller asks for the [#kind] of a node before it asks for its content. [JsonBounds] checks each reference.
 ///
 /// Thread: that of the memory's owner.
 public final class JsonDocument {
@@ -81,44 +81,50 @@ public final class JsonDocument {
 
     /// {@return where a string is, as valid UTF-8 without escapes}
     public long stringAddress(int node) {
-        return JsonLayout.stringAddress(body(node));
+        return JsonLayout.stringAddress(JsonBounds.string(base, word(node)));
     }
 
     public int stringBytes(int node) {
-        return JsonLayout.stringBytes(body(node));
+        return JsonLayout.stringBytes(JsonBounds.string(base, word(node)));
     }
 
     /// {@return how many elements or members a node has; 0 if it is no container}
     public int size(int node) {
-        return tag(word(node)) >= ARRAY ? JsonLayout.size(body(node)) : 0;
+        int word = word(node);
+        return tag(word) >= ARRAY ? JsonLayout.size(JsonBounds.container(base, word)) : 0;
     }
 
     /// {@return an element of an array, or the value of a member of an object}
     public int child(int container, int position) {
         int word = word(container);
+        JsonBounds.position(JsonBounds.container(base, word), position);
         return offset(word) + (position + 1) * JsonLayout.childBytes(tag(word));
     }
 
     /// {@return the position that [#child] takes for this child}
     public int position(int container, int child) {
         int word = word(container);
-        return (child - offset(word)) / JsonLayout.childBytes(tag(word)) - 1;
+        return JsonBounds.position(
+                JsonBounds.container(base, word),
+                (child - offset(word)) / JsonLayout.childBytes(tag(word)) - 1);
     }
 
     /// {@return the name of a member, as a node that is a string}
     public int name(int object, int position) {
-        return offset(word(object)) + WORD_BYTES + position * MEMBER_BYTES;
+        int word = word(object);
+        JsonBounds.position(JsonBounds.object(base, word), position);
+        return offset(word) + WORD_BYTES + position * MEMBER_BYTES;
     }
 
     /// {@return the value of the member with this name, or [#NONE]}
     public int member(int object, long name, int bytes) {
-        int position = MemberIndex.find(base, body(object), name, bytes);
+        int position = MemberIndex.find(base, JsonBounds.object(base, word(object)), name, bytes);
         return position < 0 ? NONE : child(object, position);
     }
 
     /// {@return the value of the member with this name, or [#NONE]}
     public int member(int object, byte[] name) {
-        int position = MemberIndex.find(base, body(object), name);
+        int position = MemberIndex.find(base, JsonBounds.object(base, word(object)), name);
         return position < 0 ? NONE : child(object, position);
     }
 
@@ -199,11 +205,16 @@ public final class JsonDocument {
     }
 
     int word(int node) {
-        return Memory.getInt(base + node);
+        return Memory.getInt(JsonBounds.node(base, node));
     }
 
     /// {@return the address of a node's body}
     long body(int node) {
-        return base + offset(word(node));
+        int word = word(node);
+        return switch (tag(word)) {
+            case NUMBER -> JsonBounds.number(base, word);
+            case ARRAY, OBJECT -> JsonBounds.container(base, word);
+            default -> JsonBounds.string(base, word);
+        };
     }
 }

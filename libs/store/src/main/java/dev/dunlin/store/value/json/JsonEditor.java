@@ -11,6 +11,7 @@ import static dev.dunlin.store.value.json.JsonLayout.WORD_BYTES;
 import static dev.dunlin.store.value.json.JsonLayout.offset;
 import static dev.dunlin.store.value.json.JsonLayout.tag;
 
+import dev.dunlin.base.Invariant;
 import dev.dunlin.formats.memory.Memory;
 
 /// Changes the nodes of a document. New content comes from a draft of the [JsonParser]. The caller has checked kinds,
@@ -204,10 +205,15 @@ public final class JsonEditor {
     }
 
     private void moveElements(int array, int from, int to, long count) {
-        long base = document.base();
+        Invariant.check(
+                Math.min(from, to) >= 0
+                        && count >= 0
+                        && Math.max(from, to) + count <= document.size(array),
+                "moved elements leave their JSON array");
+        long first = document.body(array) + WORD_BYTES;
         Memory.copy(
-                base + document.child(array, from),
-                base + document.child(array, to),
+                first + (long) from * WORD_BYTES,
+                first + (long) to * WORD_BYTES,
                 count * WORD_BYTES);
     }
 
@@ -217,7 +223,7 @@ public final class JsonEditor {
     }
 
     private void discard(long bytes) {
-        writer.put(
+        writer.putHeader(
                 JsonLayout.GARBAGE,
                 (int) Math.min(document.usedBytes(), document.garbageBytes() + bytes));
     }

@@ -10,7 +10,6 @@ import static dev.dunlin.store.value.json.JsonLayout.PLAIN_STRING;
 import static dev.dunlin.store.value.json.JsonLayout.SMALL_DECIMAL;
 import static dev.dunlin.store.value.json.JsonLayout.SMALL_INTEGER;
 import static dev.dunlin.store.value.json.JsonLayout.WORD_BYTES;
-import static dev.dunlin.store.value.json.JsonLayout.offset;
 import static dev.dunlin.store.value.json.JsonLayout.tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -145,9 +144,9 @@ public final class JsonPrinter {
                                     : word == JsonLayout.TRUE ? "true" : "false");
             case SMALL_INTEGER -> integer(JsonLayout.smallInteger(word));
             case SMALL_DECIMAL -> smallDecimal(word);
-            case NUMBER -> number(base + offset(word));
-            case ARRAY -> array(base, base + offset(word));
-            case OBJECT -> object(base, base + offset(word));
+            case NUMBER -> number(JsonBounds.number(base, word));
+            case ARRAY -> array(base, JsonBounds.container(base, word));
+            case OBJECT -> object(base, JsonBounds.container(base, word));
             default -> string(base, word);
         }
     }
@@ -189,8 +188,9 @@ public final class JsonPrinter {
     }
 
     private void string(long base, int word) {
-        long address = JsonLayout.stringAddress(base + offset(word));
-        int bytes = JsonLayout.stringBytes(base + offset(word));
+        long body = JsonBounds.string(base, word);
+        long address = JsonLayout.stringAddress(body);
+        int bytes = JsonLayout.stringBytes(body);
         if (tag(word) != PLAIN_STRING) {
             escaped(address, bytes);
             return;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.store.value.json;
 
+import dev.dunlin.base.Invariant;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.Keyspace;
@@ -75,7 +76,9 @@ public final class JsonValue {
     /// {@return the editor of the open value} A running snapshot gets the old state first.
     public JsonEditor edit() {
         database.beforeChange(ref);
-        writer.open(address(), Entry.valueBytes(allocator.address(ref)));
+        int bytes = Entry.valueBytes(allocator.address(ref));
+        writer.open(address(), bytes);
+        Invariant.check(document.usedBytes() <= bytes, "a JSON document exceeds its entry");
         return editor;
     }
 

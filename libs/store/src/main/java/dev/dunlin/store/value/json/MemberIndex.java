@@ -5,6 +5,7 @@ import static dev.dunlin.store.value.json.JsonLayout.MEMBER_BYTES;
 import static dev.dunlin.store.value.json.JsonLayout.UNINDEXED_MEMBERS_MAX;
 import static dev.dunlin.store.value.json.JsonLayout.WORD_BYTES;
 
+import dev.dunlin.base.Invariant;
 import dev.dunlin.formats.memory.Memory;
 import java.security.SecureRandom;
 
@@ -37,7 +38,8 @@ final class MemberIndex {
             }
             return -1;
         }
-        for (int cell = hash(name, bytes); ; cell++) {
+        int home = hash(name, bytes);
+        for (int cell = home; ; cell = next(object, home, cell)) {
             int i = position(object, cell);
             if (i < 0 || JsonLayout.stringEquals(name(base, object, i), name, bytes)) {
                 return i;
@@ -59,7 +61,7 @@ final class MemberIndex {
         for (byte next : name) {
             hash = mix(hash, next);
         }
-        for (int cell = (int) hash; ; cell++) {
+        for (int cell = (int) hash; ; cell = next(object, (int) hash, cell)) {
             int i = position(object, cell);
             if (i < 0 || equal(name(base, object, i), name)) {
                 return i;
@@ -92,7 +94,8 @@ final class MemberIndex {
         }
         int mask = 2 * JsonLayout.capacity(object) - 1;
         int gap = cellWith(object, home(base, object, position), position);
-        for (int cell = gap + 1; position(object, cell) >= 0; cell++) {
+        int first = gap;
+        for (int cell = gap + 1; position(object, cell) >= 0; cell = next(object, first, cell)) {
             int later = position(object, cell);
             // A search for the later member would end at the gap.
             if (((cell - home(base, object, later)) & mask) >= cell - gap) {
@@ -110,13 +113,21 @@ final class MemberIndex {
     private static int cellWith(long object, int from, int position) {
         int cell = from;
         while (position(object, cell) != position) {
-            cell++;
+            cell = next(object, from, cell);
         }
         return cell;
     }
 
+    /// {@return the next cell of a search that began at `first`} No search passes more cells than there are members.
+    private static int next(long object, int first, int cell) {
+        Invariant.check(
+                cell - first < JsonLayout.size(object), "a JSON object has a damaged index");
+        return cell + 1;
+    }
+
     private static int position(long object, int cell) {
-        return Memory.getInt(address(object, cell)) - 1;
+        int position = Memory.getInt(address(object, cell)) - 1;
+        return position == -1 ? position : JsonBounds.position(object, position);
     }
 
     /// @param cell any number, of which the low bits count
@@ -127,8 +138,8 @@ final class MemberIndex {
     }
 
     private static long name(long base, long object, long position) {
-        return base
-                + JsonLayout.offset(Memory.getInt(object + WORD_BYTES + position * MEMBER_BYTES));
+        return JsonBounds.string(
+                base, Memory.getInt(object + WORD_BYTES + position * MEMBER_BYTES));
     }
 
     private static int home(long base, long object, int position) {

@@ -4,7 +4,9 @@ package dev.dunlin.store.value.json;
 import static dev.dunlin.store.value.json.JsonDocument.NONE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.base.Invariant;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.store.keyspace.Database;
 import dev.dunlin.store.keyspace.Keyspace;
@@ -187,5 +189,44 @@ class JsonValueTest {
 
         assertThat(JsonPrinter.text(document, document.root())).isEqualTo(patch);
         assertThat(draft(patch).same(document.root(), document, document.root())).isTrue();
+    }
+
+    @Test
+    void givenAWrongReference_whenItIsUsed_thenAnInvariantBreaks() {
+        value.replace(draft("[1,\"text\",[]]"));
+        int root = document.root();
+        var matches = new JsonMatches();
+        matches.add(root, NONE, 0);
+
+        assertBroken(() -> JsonDeletion.remove(value, matches));
+        assertBroken(() -> document.kind(NONE));
+        assertBroken(() -> document.child(root, 3));
+        assertBroken(() -> document.child(document.child(root, 0), 0));
+        assertBroken(() -> document.member(root, new byte[1]));
+        assertBroken(() -> value.edit().setInteger(document.usedBytes(), 1));
+        assertBroken(() -> value.edit().removeRange(root, 4, 4));
+        Memory.putByte(document.body(document.child(root, 1)), (byte) 200);
+        assertBroken(() -> JsonPrinter.text(document, root));
+    }
+
+    @Test
+    void givenAnIndexWithoutAFreeCell_whenItIsSearched_thenTheSearchEnds() {
+        value.replace(draft("{}"));
+        int root = document.root();
+        IntStream.range(0, 65)
+                .forEach(i -> value.edit().addMember(root, ("m" + i).getBytes(UTF_8)));
+        long end = document.body(root) + document.bodyBytes(root);
+        for (long cell = end - MemberIndex.bytes(128); cell < end; cell += Integer.BYTES) {
+            Memory.putInt(cell, 1);
+        }
+
+        assertBroken(() -> document.member(root, new byte[1]));
+        assertBroken(() -> document.member(root, document.base(), 1));
+        assertBroken(() -> value.edit().removeMember(root, document.child(root, 0)));
+        assertBroken(() -> value.edit().addMember(root, new byte[1]));
+    }
+
+    private static void assertBroken(Runnable access) {
+        assertThatThrownBy(access::run).isInstanceOf(Invariant.Broken.class);
     }
 }

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.store.value.json;
+
+import static dev.dunlin.store.value.json.JsonLayout.WORD_BYTES;
+import static dev.dunlin.store.value.json.JsonLayout.offset;
+import static dev.dunlin.store.value.json.JsonLayout.tag;
+
+import dev.dunlin.base.Invariant;
+/// Turns the references of a document into addresses. Each reference is checked, in production too,
+// so a wrong one
+/// stops the node before it reaches another key. `base` is the address of the document.
+///
+/// Thread: stateless.
+import dev.dunlin.formats.memory.Memory;
+
+final class JsonBounds {
+    private JsonBounds() {}
+
+    /// {@return the address of a node's word}
+    static long node(long base, int node) {
+        return node == JsonLayout.ROOT ? base : range(base, node, WORD_BYTES);
+    }
+
+    // The following return the address of a word's body.
+
+    static long number(long base, int word) {
+        Invariant.check(tag(word) == JsonLayout.NUMBER, "a JSON node is no number");
+        return range(base, offset(word), JsonLayout.NUMBER_BYTES);
+    }
+
+    static long string(long base, int word) {
+        Invariant.check(
+                tag(word) == JsonLayout.PLAIN_STRING || tag(word) == JsonLayout.ESCAPED_STRING,
+                "a JSON node is no string");
+        long body = range(base, offset(word), 1);
+        if (!JsonLayout.isLongString(body)) {
+            return range(base, offset(word), 1L + JsonLayout.stringBytes(body));
+        }
+        range(base, offset(word), JsonLayout.LONG_STRING_HEADER_BYTES);
+        long capacity = Integer.toUnsignedLong(JsonLayout.stringCapacity(body));
+        Invariant.check(
+                Integer.toUnsignedLong(JsonLayout.stringBytes(body)) <= capacity,
+                "a JSON string exceeds its capacity");
+        return range(base, offset(word), JsonLayout.LONG_STRING_HEADER_BYTES + capacity);
+    }
+
+    static long container(long base, int word) {
+        Invariant.check(tag(word) >= JsonLayout.ARRAY, "a JSON node is no container");
+        long body = range(base, offset(word), WORD_BYTES);
+        int capacity = JsonLayout.capacity(body);
+        Invariant.check(JsonLayout.size(body) <= capacity, "a JSON container exceeds its capacity");
+        return range(base, offset(word), JsonLayout.containerBodyBytes(tag(word), capacity));
+    }
+
+    static long object(long base, int word) {
+        Invariant.check(tag(word) == JsonLayout.OBJECT, "a JSON node is no object");
+        return container(base, word);
+    }
+
+    /// {@return the position, which must be that of a child of the container with this body}
+    static int position(long body, int position) {
+        Invariant.check(
+                position >= 0 && position < JsonLayout.size(body),
+                "a JSON container has no such child");
+        return position;
+    }
+
+    private static long range(long base, int offset, long bytes) {
+        Invariant.check(
+                offset >= JsonLayout.HEADER_BYTES
+                        && offset + bytes <= Memory.getInt(base + JsonLayout.USED),
+                "a JSON reference leaves its document");
+        return base + offset;
+    }
+}
