@@ -5,13 +5,16 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.backup.run.Resources;
+import dev.dunlin.formats.aof.AofChecksum;
 import dev.dunlin.testkit.Authority;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Programs;
 import dev.dunlin.testkit.RespClient;
 import dev.dunlin.testkit.SystemTest;
 import dev.dunlin.testkit.Words;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -244,6 +247,24 @@ class ImportTest {
         target.clusterctl(statusOfClear, "import", log, "--merge");
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, [2]", "true, [3]"})
+    void givenAWriteWhoseResultDiffers_whenImported_thenChecksumsTellDunlinFromRedis(
+            boolean ofDunlin, String document) throws IOException {
+        Path log = log("JSON.SET a $ [1]", "JSON.NUMINCRBY a $..[?(@>0)] 1");
+        if (ofDunlin) {
+            var checksum = new AofChecksum();
+            byte[] line = new byte[AofChecksum.LINE_BYTES];
+            checksum.update(ByteBuffer.wrap(Files.readAllBytes(log)));
+            checksum.nextLine(line);
+            Files.write(log, line, StandardOpenOption.APPEND);
+        }
+
+        target.clusterctl(0, "import", log);
+
+        assertThat(target.run("JSON.GET a")).isEqualTo(document);
+    }
+
     @Test
     void givenOneDatabaseWithoutModules_whenImported_thenTheRestIsCounted() throws IOException {
         Path log = log("SET a 1", "SELECT 5", "SET b 1", "TS.ADD j 1 1");
@@ -364,6 +385,17 @@ class ImportTest {
         assertThat(process.ending(1, 4)).contains(source.address(), "--release-times");
         target.clusterctl(0, "import", "--release-times");
         assertThat(target.contents()).isEqualTo(before);
+    }
+
+    @Test
+    void givenRedisAsSource_whenAJsonWriteIsFollowed_thenItHasTheResultOfRedis() throws Exception {
+        TestServers source = redis();
+        follow(source);
+
+        source.run("DEBUG REPLICATE JSON.SET a $ [1]");
+        source.run("DEBUG REPLICATE JSON.NUMINCRBY a $..[?(@>0)] 1");
+
+        Await.until("it has arrived", () -> target.run("JSON.GET a").equals("[2]"));
     }
 
     private Background follow(TestServers source) throws Exception {

@@ -35,9 +35,9 @@ final class Comparisons {
     private JsonDocument document = new JsonDocument();
     private boolean redisRules;
 
-    Comparisons(WorkBudget budget) {
+    Comparisons(WorkBudget budget, Ambiguity ambiguity) {
         this.budget = budget;
-        this.regexes = new Regexes(budget);
+        this.regexes = new Regexes(budget, ambiguity);
     }
 
     void open(JsonDocument in, boolean withRedisRules) {

@@ -38,7 +38,17 @@ public final class JsonPaths {
 
     private final @Nullable Cached[] cache = new Cached[1 << CACHE_BITS];
     private final WorkBudget budget = new WorkBudget();
-    private final PathEvaluator evaluator = new PathEvaluator(budget);
+    private final Ambiguity ambiguity = new Ambiguity();
+    private final PathEvaluator evaluator = new PathEvaluator(budget, ambiguity);
+
+    public Ambiguity ambiguity() {
+        return ambiguity;
+    }
+
+    /// Says whether later selections note the containers that they pass, as writes need for their routes.
+    public void notePassed(boolean on) {
+        evaluator.notePassed(on);
+    }
 
     /// Begins a command. All its paths share one limit of work.
     public void begin(boolean limited) {

@@ -9,6 +9,7 @@ import dev.dunlin.store.value.json.JsonDocument;
 import dev.dunlin.store.value.json.JsonKind;
 import dev.dunlin.store.value.json.JsonMatches;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -18,18 +19,33 @@ import org.jspecify.annotations.Nullable;
 /// Thread: the node's loop.
 final class PathEvaluator {
     /// What a match takes at most while its list grows, and while a command sorts it.
-    private static final long MATCH_HEAP_BYTES = 64;
+    private static final long MATCH_HEAP_BYTES = 80;
 
     private final WorkBudget budget;
+    private final Ambiguity ambiguity;
+    private final LongConsumer heapRoom;
     private final NodeStack stack;
     private final Comparisons comparisons;
     private JsonDocument document = new JsonDocument();
     private boolean redisRules;
+    private boolean notesPassed;
 
-    PathEvaluator(WorkBudget budget) {
+    /// Gets the containers that the path passes. Null for a read, and within a filter.
+    private @Nullable JsonMatches passed;
+
+    /// Where the innermost query of a filter has begun, or the root.
+    private int queryStart;
+
+    PathEvaluator(WorkBudget budget, Ambiguity ambiguity) {
         this.budget = budget;
+        this.ambiguity = ambiguity;
+        this.heapRoom = budget::requireHeap;
         this.stack = new NodeStack(budget);
-        this.comparisons = new Comparisons(budget);
+        this.comparisons = new Comparisons(budget, ambiguity);
+    }
+
+    void notePassed(boolean on) {
+        notesPassed = on;
     }
 
     /// Replaces the matches with those of the first `count` steps.
@@ -37,9 +53,16 @@ final class PathEvaluator {
         document = in;
         redisRules = path.hasRedisRules();
         into.clear();
+        passed = notesPassed ? into : null;
+        queryStart = in.root();
         if (path.isStatic()) {
-            int parent = count == 0 ? NONE : follow(path.steps(), 0, count - 1, in.root());
-            int node = count == 0 ? in.root() : follow(path.steps(), count - 1, count, parent);
+            int parent = NONE;
+            int node = in.root();
+            for (int i = 0; i < count && node != NONE; i++) {
+                pass(node, parent);
+                parent = node;
+                node = child(path.steps().get(i), node);
+            }
             if (node != NONE) {
                 into.add(node, parent, count);
             }
@@ -57,10 +80,16 @@ final class PathEvaluator {
         }
     }
 
-    /// {@return the node to which a range of single steps leads, or [JsonDocument#NONE]}
-    private int follow(List<Step> steps, int from, int to, int start) {
+    private void pass(int container, int parent) {
+        if (passed != null) {
+            passed.pass(container, parent, heapRoom);
+        }
+    }
+
+    /// {@return the node to which single steps lead, or [JsonDocument#NONE]}
+    private int follow(List<Step> steps, int start) {
         int node = start;
-        for (int i = from; i < to && node != NONE; i++) {
+        for (int i = 0; i < steps.size() && node != NONE; i++) {
             node = child(steps.get(i), node);
         }
         return node;
@@ -92,7 +121,11 @@ final class PathEvaluator {
         for (int i = 0; i < count && stack.count() > bottom; i++) {
             int top = stack.count();
             for (int at = bottom; at < top; at++) {
+                int before = stack.count();
                 push(steps.get(i), stack.node(at), stack.parent(at), stack.depth(at));
+                if (stack.count() > before) {
+                    pass(stack.node(at), stack.parent(at));
+                }
             }
             stack.remove(bottom, top);
         }
@@ -111,16 +144,25 @@ final class PathEvaluator {
             case Step.Slice slice -> pushSlice(slice, node, depth);
             case Step.Filter(Condition condition) -> {
                 pushChildren(condition, node, depth);
-                // In Redis, a filter on a scalar tests that scalar.
-                if (redisRules && !document.kind(node).isContainer() && holds(condition, node)) {
-                    stack.push(node, parent, depth);
+                if (testsScalars()
+                        && !document.kind(node).isContainer()
+                        && holds(condition, node)) {
+                    ambiguity.note();
+                    if (ambiguity.is(Dialect.DUNLIN_LOG)) {
+                        stack.push(node, parent, depth);
+                    }
                 }
             }
             case Step.Union(List<Step> selectors) ->
                     selectors.forEach(selector -> push(selector, node, parent, depth));
-            case Step.Descendants(boolean withScalars) ->
-                    pushTree(withScalars, node, parent, depth);
+            case Step.Descendants(boolean beforeFilter) ->
+                    pushTree(beforeFilter && testsScalars(), node, parent, depth);
         }
+    }
+
+    /// In Dunlin 1.1.0, a filter on a scalar tests that scalar.
+    private boolean testsScalars() {
+        return redisRules && (ambiguity.is(Dialect.DUNLIN_LOG) || ambiguity.isSought());
     }
 
     private void pushChildren(@Nullable Condition condition, int node, int depth) {
@@ -138,6 +180,9 @@ final class PathEvaluator {
             stack.push(node, parent, depth);
             int size = document.size(node);
             budget.spend(size);
+            if (size > 0) {
+                pass(node, parent);
+            }
             for (int i = 0; i < size; i++) {
                 pushTree(withScalars, document.child(node, i), node, depth + 1);
             }
@@ -166,20 +211,41 @@ final class PathEvaluator {
         budget.spend(1);
         return switch (condition) {
             case Condition.Comparison(Operand left, Condition.Operator operator, Operand right) ->
-                    any(
-                            left,
-                            node,
-                            one ->
-                                    any(
-                                            right,
-                                            node,
-                                            other -> comparisons.holds(one, operator, other)));
+                    operator == Condition.Operator.NOT_EQUAL
+                            ? differ(left, right, node)
+                            : anyPair(left, operator, right, node);
             case Condition.Exists(Operand operand) ->
                     any(operand, node, value -> value.kind() != null);
             case Condition.Or(List<Condition> parts) -> anyIs(true, parts, node);
             case Condition.And(List<Condition> parts) -> !anyIs(false, parts, node);
             case Condition.Not(Condition part) -> !holds(part, node);
         };
+    }
+
+    private boolean anyPair(Operand left, Condition.Operator operator, Operand right, int node) {
+        return any(
+                left,
+                node,
+                one -> any(right, node, other -> comparisons.holds(one, operator, other)));
+    }
+
+    /// `!=` holds if no pair is equal. In Dunlin 1.1.0 it holds if any pair is unequal.
+    private boolean differ(Operand left, Operand right, int node) {
+        if (!anyPair(left, Condition.Operator.EQUAL, right, node)) {
+            return true;
+        }
+        boolean earlier = ambiguity.is(Dialect.DUNLIN_LOG);
+        if ((earlier || ambiguity.isSought())
+                && (hasSeveral(left) || hasSeveral(right))
+                && anyPair(left, Condition.Operator.NOT_EQUAL, right, node)) {
+            ambiguity.note();
+            return earlier;
+        }
+        return false;
+    }
+
+    private static boolean hasSeveral(Operand operand) {
+        return operand instanceof Query query && !query.singular();
     }
 
     private boolean anyIs(boolean wanted, List<Condition> parts, int node) {
@@ -210,10 +276,7 @@ final class PathEvaluator {
         budget.spend(1);
         return switch (operand) {
             case Value literal -> literal;
-            case Query query ->
-                    Value.of(
-                            document,
-                            follow(query.steps(), 0, query.steps().size(), start(query, node)));
+            case Query query -> Value.of(document, follow(query.steps(), start(query, node)));
             case Operand.Length(Operand argument) -> comparisons.length(value(argument, node));
             case Operand.Count(Query query) -> {
                 int bottom = pushQuery(query, node);
@@ -233,11 +296,25 @@ final class PathEvaluator {
     /// {@return where on the stack its nodes begin}
     private int pushQuery(Query query, int node) {
         int bottom = stack.count();
-        pushAll(query.steps(), query.steps().size(), start(query, node));
+        JsonMatches outerPassed = passed;
+        int outerStart = queryStart;
+        passed = null;
+        queryStart = start(query, node);
+        pushAll(query.steps(), query.steps().size(), queryStart);
+        passed = outerPassed;
+        queryStart = outerStart;
         return bottom;
     }
 
     private int start(Query query, int node) {
-        return query.absolute() ? document.root() : node;
+        if (!query.absolute()) {
+            return node;
+        }
+        if (redisRules && queryStart != document.root()) {
+            // In Redis, `$` in a nested filter is the node that the outer filter tests.
+            ambiguity.note();
+            return ambiguity.is(Dialect.REDIS_LOG) ? queryStart : document.root();
+        }
+        return document.root();
     }
 }

@@ -10,19 +10,23 @@ import dev.dunlin.node.jsonpath.Condition.Operator;
 import dev.dunlin.store.value.json.JsonException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// The regular expressions of filters. RE2/J matches in linear time. An invalid expression matches nothing, as in
-/// Redis and the RFC.
+/// Redis and the RFC. One that only RE2/J refuses is an error.
 ///
 /// Thread: the node's loop. It keeps the last compiled expressions.
 final class Regexes {
-    /// The bytes of an expression once its counted repetitions are written out. RE2/J recurses that deep.
+    /// For the bytes of an expression, and for its [RedisRegex#size]. RE2/J recurses that deep.
     static final int SIZE_MAX = 2048;
 
     private static final int COMPILE_STEPS_PER_BYTE = 1000;
 
-    private static final Pattern COUNT = Pattern.compile("\\{(?:\\d+,)?(\\d{1,9}),?\\}");
+    /// The errors of RE2/J for what is invalid in Redis too.
+    private static final Pattern INVALID =
+            Pattern.compile(
+                    "missing |trailing backslash|unexpected \\)|stack underflow|internal error|repeat count|range: `[^\\\\]|`\\(\\?<?[=!]|`\\\\[^uUxb]`");
+
     private static final Pattern IGNORES_CASE = Pattern.compile("\\(\\?[a-zA-Z]*i");
 
     /// RE2/J never finishes the case folding of U+1C80 to U+1C88. This finds them, and what might include them.
@@ -30,21 +34,41 @@ final class Regexes {
             Pattern.compile(
                     "[\\x{1c80}-\\x{1c88}]|\\\\x\\{|[\\x00-\\x{1c7f}]-\\\\?[^\\x00-\\x{1c7f}]");
 
-    private record Source(String text, boolean standard) {}
+    /// @param earlier whether it is read as Dunlin 1.1.0 did, which passed it to RE2/J as it was
+    private record Source(String text, boolean standard, boolean earlier) {}
+
+    /// @param pattern null if it matches nothing
+    /// @param certain see [RedisRegex#isCertain]
+    /// @param ambiguous whether another [Dialect] may find other matches
+    private record Compiled(@Nullable Pattern pattern, boolean certain, boolean ambiguous) {}
 
     private final WorkBudget budget;
-    private final Map<Source, Optional<Pattern>> compiled = new HashMap<>();
+    private final Ambiguity ambiguity;
+    private final Map<Source, Compiled> compiled = new HashMap<>();
     private long compiledSize;
 
-    Regexes(WorkBudget budget) {
+    Regexes(WorkBudget budget, Ambiguity ambiguity) {
         this.budget = budget;
+        this.ambiguity = ambiguity;
     }
 
     boolean test(Operator operator, byte[] regex, byte[] text) {
         requireSize(regex.length);
-        var source = new Source(new String(regex, UTF_8), operator != Operator.REGEX);
-        Optional<Pattern> known = compiled.get(source);
-        Pattern pattern = (known == null ? add(source) : known).orElse(null);
+        var source =
+                new Source(
+                        new String(regex, UTF_8),
+                        operator != Operator.REGEX,
+                        ambiguity.is(Dialect.DUNLIN_LOG));
+        Compiled known = compiled.get(source);
+        known = known == null ? add(source) : known;
+        if (!known.certain && ambiguity.is(Dialect.REDIS_LOG)) {
+            throw new JsonException(
+                    "ERR the regular expression may have had other matches in Redis");
+        }
+        if (known.ambiguous) {
+            ambiguity.note();
+        }
+        Pattern pattern = known.pattern;
         if (pattern == null) {
             return false;
         }
@@ -53,8 +77,13 @@ final class Regexes {
         return operator == Operator.MATCH ? matcher.matches() : matcher.find();
     }
 
-    private Optional<Pattern> add(Source source) {
-        long size = size(source.text);
+    private Compiled add(Source source) {
+        var regex = new RedisRegex(source.text, SIZE_MAX);
+        if (source.earlier && regex.size() > SIZE_MAX) {
+            // That release accepted such an expression only if it was invalid.
+            return new Compiled(null, false, true);
+        }
+        long size = Math.max(source.text.length(), requireSize(regex.size()));
         budget.spend(size * COMPILE_STEPS_PER_BYTE);
         if (IGNORES_CASE.matcher(source.text).find() && UNFOLDABLE.matcher(source.text).find()) {
             throw new JsonException(
@@ -65,28 +94,24 @@ final class Regexes {
             compiled.clear();
             compiledSize = size;
         }
-        Optional<Pattern> pattern = compile(source);
-        compiled.put(source, pattern);
-        return pattern;
+        if (regex.unsupported() != null && !source.earlier && !source.standard) {
+            throw unsupported(regex.unsupported());
+        }
+        Pattern pattern = compile(source.earlier ? source.text : regex.text(), source);
+        // Dunlin 1.1.0 overestimates the size of an expression with counts, and may refuse it.
+        boolean ambiguous =
+                pattern == null
+                        || !regex.isCertain()
+                        || regex.unsupported() != null
+                        || source.text.contains("{")
+                        || !regex.text().equals(source.text);
+        var result = new Compiled(pattern, regex.isCertain(), ambiguous);
+        compiled.put(source, result);
+        return result;
     }
 
-    /// {@return at least the size} A count after a parenthesis is taken to repeat all that comes before it.
-    private static long size(String regex) {
-        long size = 0;
-        int end = 0;
-        for (Matcher count = COUNT.matcher(regex); count.find(); end = count.end()) {
-            size += count.start() - end;
-            if (!regex.startsWith("\\x", count.start() - 2)
-                    || regex.startsWith("\\", count.start() - 3)) {
-                long times = Math.max(1, Long.parseLong(count.group(1)));
-                size =
-                        requireSize(
-                                regex.startsWith(")", count.start() - 1)
-                                        ? size * times
-                                        : size + times);
-            }
-        }
-        return requireSize(size + regex.length() - end);
+    private static JsonException unsupported(String what) {
+        return new JsonException("ERR the regular expression is not supported: " + what);
     }
 
     private static long requireSize(long size) {
@@ -99,15 +124,15 @@ final class Regexes {
         return size;
     }
 
-    private static Optional<Pattern> compile(Source source) {
+    private static @Nullable Pattern compile(String text, Source source) {
         var translated = new StringBuilder();
         boolean escaped = false;
         boolean inClass = false;
-        for (int i = 0; i < source.text.length(); i++) {
-            char c = source.text.charAt(i);
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
             if (escaped && c == 'Q') {
                 // Only RE2/J has this quoting, which could separate a group from its count.
-                return Optional.empty();
+                return null;
             }
             // The dot of RFC 9485 matches no carriage return.
             boolean dot = source.standard && c == '.' && !escaped && !inClass;
@@ -118,9 +143,14 @@ final class Regexes {
             escaped = !escaped && c == '\\';
         }
         try {
-            return Optional.of(Pattern.compile(translated.toString()));
-        } catch (PatternSyntaxException _) {
-            return Optional.empty();
+            return Pattern.compile(translated.toString());
+        } catch (PatternSyntaxException refused) {
+            if (source.earlier
+                    || source.standard
+                    || INVALID.matcher(String.valueOf(refused.getMessage())).find()) {
+                return null;
+            }
+            throw unsupported(refused.getDescription());
         }
     }
 }

@@ -27,6 +27,6 @@ sealed interface Step {
 
     /// The `..` before a selector: the node, and all nodes below it.
     ///
-    /// @param withScalars false if that selector finds nothing in a scalar anyway
-    record Descendants(boolean withScalars) implements Step {}
+    /// @param beforeFilter whether that selector is a filter
+    record Descendants(boolean beforeFilter) implements Step {}
 }

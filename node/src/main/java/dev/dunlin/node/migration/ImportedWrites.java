@@ -2,6 +2,7 @@
 package dev.dunlin.node.migration;
 
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.formats.replication.RedisJsonMark;
 import dev.dunlin.formats.replication.ReplicatedCommand;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
@@ -41,6 +42,7 @@ final class ImportedWrites {
 
     /// {@return why the import must fail, or null}
     @Nullable String apply(ReplicatedCommand write, long unixMs) {
+        RedisJsonMark.put(write);
         bind(write);
         Command row = context.services().commands().findLogged(args);
         Command command = row == null ? null : row.resolve(args);

@@ -110,6 +110,9 @@ final class AofLoad {
 
     private int streamDb;
 
+    /// Whether another server has written all files. Used by the background thread only.
+    private boolean foreign;
+
     private AofLoad(
             NodeLoop loop,
             AofFiles files,
@@ -178,6 +181,7 @@ final class AofLoad {
         List<AofFile> all = files.manifest().toLoad();
         var checksums = new LoadChecksums(files);
         checksums.verifyAll();
+        foreign = checksums.areForeign();
         for (AofFile file : all) {
             requireSynced(file, files.size(file));
         }
@@ -319,9 +323,7 @@ final class AofLoad {
             }
         }
         awaitApplied();
-        // A node puts checksums into the manifest before it appends its own commands.
-        if (loader[0].isOfValkey()
-                && files.manifest().toLoad().stream().allMatch(file -> file.sum() == null)) {
+        if (loader[0].isOfValkey() && foreign) {
             submit(commands::ofValkey);
         }
         loader[0]
@@ -346,9 +348,12 @@ final class AofLoad {
                             track.annotation(at, text);
                             return true;
                         });
+        long redisBytes = foreign ? bytes : file.redisBytes();
+        boolean marked = false;
         try {
             for (CommandBlock block = reader.next(); block != null; block = reader.next()) {
                 CommandBlock full = block;
+                marked |= block.markRedisJson(redisBytes);
                 boolean oversized = block.isOversized();
                 pass(() -> run(full, file), bytesBefore + block.endOffset());
                 if (oversized) {
@@ -368,6 +373,7 @@ final class AofLoad {
         } finally {
             reader.drop();
         }
+        files.noteRedisBytes(file, marked ? Math.min(redisBytes, reader.validBytes()) : 0);
         track.endFile(reader.validBytes());
         if (track.isShifted()) {
             files.noteEdit();

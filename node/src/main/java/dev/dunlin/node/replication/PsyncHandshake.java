@@ -132,6 +132,7 @@ public final class PsyncHandshake {
     private State state = State.AWAIT_CONNECTION;
     private long lastHeardMs;
     private boolean valkey;
+    private boolean redis;
     private @Nullable ReplicaIdentity member;
     private @Nullable NodeId ownId;
 
@@ -171,6 +172,12 @@ public final class PsyncHandshake {
     /// [ReplicaOptions#JSON]. So do earlier releases of Dunlin, which send no such commands.
     boolean hasValkeyJson() {
         return valkey;
+    }
+
+    /// {@return whether the primary is Redis, which does not know the option `version`} Nor do the first releases of
+    /// Dunlin, which have no JSON.
+    boolean hasRedisJson() {
+        return redis;
     }
 
     /// {@return whether the connection is not open yet}
@@ -291,6 +298,7 @@ public final class PsyncHandshake {
             return List.of(command("CLUSTER", "MYID"));
         }
         valkey |= line.equals("-ERR Unrecognized REPLCONF option: " + ReplicaOptions.JSON);
+        redis |= line.equals("-ERR Unrecognized REPLCONF option: version");
         // An old primary may not know every option, so other errors are ignored.
         return expected.isEmpty() ? psync() : List.of();
     }

@@ -6,6 +6,7 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.feed.FeedMarks;
 import dev.dunlin.formats.replication.ProtocolViolation;
 import dev.dunlin.formats.replication.RdbTransferParser;
+import dev.dunlin.formats.replication.RedisJsonMark;
 import dev.dunlin.formats.replication.ReplicaStreamParser;
 import dev.dunlin.formats.replication.ReplicatedCommand;
 import dev.dunlin.formats.replication.SnapshotSink;
@@ -725,6 +726,10 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     }
 
     private void applyWrite(ReplicatedCommand command) {
+        if (handshake.hasRedisJson()) {
+            // In place, so that our own log has the mark too.
+            RedisJsonMark.put(command);
+        }
         String failure = host.apply(db, command);
         if (failure != null) {
             fail(failure);

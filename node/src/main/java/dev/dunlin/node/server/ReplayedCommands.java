@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import dev.dunlin.formats.aof.CommandBlock;
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.replication.RedisJsonMark;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.command.CommandTable;
@@ -100,7 +101,7 @@ final class ReplayedCommands implements CommandReplay {
                 bind(block);
                 if (commands.findLogged(args) == null) {
                     return "Unknown command '"
-                            + word(0)
+                            + name()
                             + "' reading the append only file "
                             + file
                             + firstArgument()
@@ -116,7 +117,7 @@ final class ReplayedCommands implements CommandReplay {
                     errors.report(failure, client.lastCommand(), unixMs);
                     if (NOT_UNDERSTOOD.stream().anyMatch(failure.toString()::startsWith)) {
                         return "Unsupported form of command '"
-                                + word(0)
+                                + name()
                                 + "' reading the append only file "
                                 + file
                                 + firstArgument()
@@ -138,6 +139,10 @@ final class ReplayedCommands implements CommandReplay {
             database = client.database();
             log.mute(false);
         }
+    }
+
+    private String name() {
+        return RedisJsonMark.without(word(0));
     }
 
     private String word(int index) {

@@ -219,7 +219,8 @@ class JsonCommandsTest {
     }
 
     @Test
-    void givenNestedArrays_whenAllAreChanged_thenEachIsFoundByItsRouteAsInRedis() {
+    void givenNestedArrays_whenAnEarlierReleaseHasChangedThem_thenEachIsFoundByItsRoute() {
+        client.fromPrimary(true);
         call("JSON.SET j $ [[[1],[2]]]");
         call("JSON.ARRINSERT j $..* 0 []");
         assertThat(call("JSON.GET j")).isEqualTo("[[[[]],[[],1],[2]]]");
@@ -269,5 +270,23 @@ class JsonCommandsTest {
         assertThat(call("JSON.DEL j $[?(@==" + scalar + ")]")).isEqualTo("0");
         assertThat(call("JSON.DEL j $..[?($.b!=@..a)]")).isEqualTo("0");
         assertThat(call("JSON.GET j")).isEqualTo(scalar);
+    }
+
+    @Test
+    void givenHalfOfTheLimit_whenItIsReplaced_thenItCountsOnce() {
+        call("JSON.SET j $ " + array("{\"a\":0}", 33));
+        call("JSON.SET j $.*.a " + MEBIBYTE);
+
+        assertThat(call("JSON.SET j $.*.a " + MEBIBYTE)).isEqualTo("OK");
+        assertThat(call("JSON.MSET j $[0].b 1 j $.*.a " + MEBIBYTE)).isEqualTo("OK");
+        assertThat(call("JSON.MERGE j $.* {\"a\":" + MEBIBYTE + "}")).isEqualTo("OK");
+        assertThat(call("JSON.MERGE j $.* {\"b\":" + MEBIBYTE + "}")).contains("at most 64 MiB");
+    }
+
+    /// A search of the whole document for each path would exceed the limit of work.
+    @Test
+    void givenALargeDocument_whenManyPathsVisitLittle_thenTheRestCostsNoWork() {
+        call("JSON.SET j $ {\"meta\":{\"x\":1},\"items\":" + array("0", 200_000) + "}");
+        assertThat(call("JSON.MSET" + " j $.meta..x 2".repeat(600))).isEqualTo("OK");
     }
 }

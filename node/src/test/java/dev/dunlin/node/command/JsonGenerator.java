@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /// Random JSON commands. They avoid what RedisJSON 2.8 does differently from Redis 8.8, which recorded replies check:
 /// no deletion empties the root, no integer overflows, and no path has a filter. Nor does a command fail after some of
-/// its matches.
+/// its matches. Nor does a result depend on the order in which the matches are changed.
 final class JsonGenerator {
     private JsonGenerator() {}
 
@@ -68,7 +68,7 @@ final class JsonGenerator {
     private static List<String> ofArray(Random r, String key) {
         // RedisJSON fails if a change to an outer array puts another kind of value in the place of
         // an inner one.
-        String flat = path(r).replace("..", ".");
+        String flat = path(r).replace("..", ".").replaceFirst("^\\.?(\\w.*[*,:])", "\\$.$1");
         return switch (r.nextInt(6)) {
             case 0, 1 -> with(words("JSON.ARRAPPEND", key, path(r)), many(r, 3, () -> text(r)));
             case 2 -> words("JSON.ARRINSERT", key, flat, "0", text(r));
@@ -85,11 +85,14 @@ final class JsonGenerator {
     private static List<String> triple(Random r, String key) {
         return r.nextInt(3) == 0
                 ? words(key, "$", withoutArrays(() -> "{\"id\":1,\"a\":" + object(r, 2) + "}"))
-                : words(key, path(r), withoutArrays(() -> text(r)));
+                : words(key, path(r).replace("..", "."), withoutArrays(() -> text(r)));
     }
 
     private static List<String> placing(Random r, String command, String key) {
         String path = path(r);
+        if (command.equals("JSON.SET") && path.contains("..")) {
+            return words(command, key, path, value(r, 0));
+        }
         return words(
                 command, key, path, path.contains("..") ? withoutArrays(() -> text(r)) : text(r));
     }

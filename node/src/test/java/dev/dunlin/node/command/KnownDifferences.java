@@ -130,8 +130,9 @@ final class KnownDifferences {
             new Known(LATER, "object", (c, o, t) -> o.string().equals("listpack") && t.string().equals("listpackex")),
             // A condition for the whole key exists only in Valkey.
             new Known(REDIS_8, "hsetex", (c, o, t) -> t.text().matches("(?i)ERR unknown argument: (nx|xx)")),
-            // RedisJSON 2.8 names the path in its errors, and 8.8 does not. The parsers have their own texts.
-            new Known(ANY, "json.*", (c, o, t) -> o.text().equals(t.text().replaceFirst("Path '.*' does", "Path does"))
+            // RedisJSON 2.8 names the path and the found type in its errors. The parsers have their own texts.
+            new Known(ANY, "json.*", (c, o, t) -> o.text().equals(t.text().replaceFirst("Path '.*' does", "Path does")
+                    .replaceFirst(" but found .*", ""))
                     && o.isError()),
             new Known(ANY, "json.*", (c, o, t) -> o.text().contains(" at line 1 ") && t.text().contains(" at line 1 ")),
             // The last digit may differ.

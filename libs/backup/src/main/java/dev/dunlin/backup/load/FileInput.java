@@ -35,12 +35,15 @@ import org.jspecify.annotations.Nullable;
 public final class FileInput implements Input {
     private static final int MANIFEST_BYTES_MAX = 1 << 20;
 
-    private record Part(Path path, FileChannel file, long bytes) {}
+    private record Part(Path path, FileChannel file, long bytes, long redisBytes) {}
 
     private final Path path;
     private final Progress progress;
     private final List<Part> parts = new ArrayList<>();
     private boolean warned;
+
+    /// Whether any part has the checksums that a Dunlin node adds.
+    private boolean ofDunlin;
 
     /// @param path a file, the manifest of an append-only file, or its folder
     /// @param open closes the files
@@ -57,7 +60,7 @@ public final class FileInput implements Input {
                         "name an RDB file or an append-only file, or a running server with --from HOST:PORT");
             }
             FileChannel file = open.add(FileChannel.open(part));
-            parts.add(new Part(part, file, file.size()));
+            parts.add(new Part(part, file, file.size(), listed.redisBytes()));
             if (listed.sum() != null || !part.toString().endsWith(".rdb")) {
                 verify(parts.getLast(), listed.sum());
             }
@@ -67,10 +70,11 @@ public final class FileInput implements Input {
         }
     }
 
-    private static void verify(Part part, @Nullable FileSum expected) throws IOException {
+    private void verify(Part part, @Nullable FileSum expected) throws IOException {
         try {
             var verifier = new AofVerifier(part.file(), part.bytes(), expected);
             while (verifier.next()) {}
+            ofDunlin |= expected != null || verifier.hasMatched();
         } catch (AofFormatException e) {
             throw damaged(part.path(), e.reason());
         }
@@ -176,6 +180,7 @@ public final class FileInput implements Input {
         try {
             for (CommandBlock block = reader.next(); block != null; block = reader.next()) {
                 try {
+                    block.markRedisJson(ofDunlin ? part.redisBytes() : part.bytes());
                     while (block.nextCommand()) {
                         if (block.beginsTransaction()) {
                             log.beginTransaction();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.dunlin.backup.log.LogRecord;
 import dev.dunlin.backup.log.ReceivedLog;
 import dev.dunlin.backup.run.BackupException;
@@ -18,10 +20,13 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.replication.ProtocolViolation;
+import dev.dunlin.formats.replication.RedisJsonMark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 
 /// The data of one running primary. Its snapshot is kept on disk, so that it can be checked first
@@ -37,6 +42,10 @@ final class ServerInput implements Input {
     private final Snapshot snapshot;
     private final ScratchFile file;
     private final ReceivedLog log;
+
+    /// From which offsets on the log comes from Redis, or not. In a mixed cluster, a failover can change that.
+    private final NavigableMap<Long, Boolean> ofRedis = new ConcurrentSkipListMap<>();
+
     private volatile LogLink writes;
     private volatile Shard shard;
     private long bytes;
@@ -138,6 +147,7 @@ final class ServerInput implements Input {
     /// After a lost connection or a failover, it continues where the stream has ended.
     void receiveWrites(Servers source, Progress progress) throws IOException {
         while (true) {
+            ofRedis.put(log.receivedOffset(), writes.isOfRedis());
             try {
                 // A primary whose clients are paused sends no pings.
                 writes.copy(log::add, Duration.ZERO);
@@ -200,6 +210,9 @@ final class ServerInput implements Input {
                 out.drain();
                 applied = sent;
                 for (LogRecord record : log.take()) {
+                    if (requireNonNull(ofRedis.lowerEntry(record.endOffset())).getValue()) {
+                        record.commands().forEach(RedisJsonMark::put);
+                    }
                     replay.log().accept(record);
                     sent = record.endOffset();
                 }

@@ -23,8 +23,10 @@ public final class LogLink implements Closeable {
 
     private final Link link;
     private final String history;
+    private final boolean ofRedis;
 
-    LogLink(Link link, String history) {
+    LogLink(Link link, String history, boolean ofRedis) {
+        this.ofRedis = ofRedis;
         this.link = link;
         this.history = history;
     }
@@ -34,7 +36,7 @@ public final class LogLink implements Closeable {
     /// @param follower whether to read the change feed, and not as a replica
     public static LogLink resume(Link link, LogPosition from, boolean follower) throws IOException {
         try {
-            announce(link, follower);
+            boolean ofRedis = announce(link, follower);
             Matcher answer =
                     CONTINUE.matcher(
                             link.call("PSYNC", from.history(), from.offset() + 1).toString());
@@ -45,14 +47,15 @@ public final class LogLink implements Closeable {
                                 + " cannot continue the replication stream: it lacks writes that were copied, or its backlog is too short",
                         "raise repl-backlog-size on all nodes of the source, and start again");
             }
-            return new LogLink(link, answer.group(1));
+            return new LogLink(link, answer.group(1), ofRedis);
         } catch (IOException e) {
             link.close();
             throw e;
         }
     }
 
-    static void announce(Link link, boolean follower) throws IOException {
+    /// {@return see [#isOfRedis]}
+    static boolean announce(Link link, boolean follower) throws IOException {
         link.call(
                 "REPLCONF",
                 "capa",
@@ -62,11 +65,13 @@ public final class LogLink implements Closeable {
                 "capa",
                 "dunlin-rdb-14",
                 follower ? List.of("capa", FeedMarks.FOLLOWER) : List.of());
-        if (!follower) {
-            // Valkey sends the times of hash fields only to its own version. Servers that refuse
-            // the option work without it.
-            link.attempt("REPLCONF", "version", "9.0.0");
-        }
+        // Valkey sends field TTLs only to its own version. Redis refuses the option.
+        return !follower && link.attempt("REPLCONF", "version", "9.0.0") instanceof Link.Refusal;
+    }
+
+    /// {@return whether the JSON commands of the log have the rules of Redis}
+    public boolean isOfRedis() {
+        return ofRedis;
     }
 
     /// {@return the replication id of the log}

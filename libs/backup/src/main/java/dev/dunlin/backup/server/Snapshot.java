@@ -38,6 +38,7 @@ public final class Snapshot {
     private final Link link;
     private final long keys;
     private final LogPosition position;
+    private boolean ofRedis;
 
     /// Returns when the server has begun the snapshot.
     public Snapshot(Shard shard, Link link, ClusterSnapshot.Content content) throws IOException {
@@ -56,7 +57,7 @@ public final class Snapshot {
         }
         keys = before.keys();
         boolean withWrites = content == ClusterSnapshot.Content.DATA_AND_WRITES;
-        Matcher answer = FULL_SYNC.matcher(request(link, content));
+        Matcher answer = FULL_SYNC.matcher(request(content));
         if (!answer.matches()) {
             throw link.notRedis();
         }
@@ -69,14 +70,14 @@ public final class Snapshot {
     }
 
     /// {@return the reply to PSYNC}
-    private static String request(Link link, ClusterSnapshot.Content content) throws IOException {
+    private String request(ClusterSnapshot.Content content) throws IOException {
         boolean withWrites = content == ClusterSnapshot.Content.DATA_AND_WRITES;
         boolean streamed = withWrites || content == ClusterSnapshot.Content.DATA;
         try {
             if (streamed) {
                 link.call("REPLCONF", "capa", "eof");
             }
-            LogLink.announce(link, content == ClusterSnapshot.Content.FOR_FOLLOWER);
+            ofRedis = LogLink.announce(link, content == ClusterSnapshot.Content.FOR_FOLLOWER);
             if (!withWrites) {
                 link.attempt("REPLCONF", "rdb-only", 1);
             }
@@ -149,7 +150,7 @@ public final class Snapshot {
 
     /// {@return the writes that follow the file}
     public LogLink writes() {
-        return new LogLink(link, position.history());
+        return new LogLink(link, position.history(), ofRedis);
     }
 
     /// {@return the error for data of this server that makes no sense}

@@ -21,13 +21,14 @@ public record AofManifest(@Nullable AofFile base, List<AofFile> history, List<Ao
     /// @param name within the directory
     /// @param sequence from 1 on, counted separately for bases and increments
     /// @param sum of a file that is not written any more; null if it is not known
-    public record AofFile(String name, long sequence, @Nullable FileSum sum) {
+    /// @param redisBytes how much of its start Redis has written, if that part has JSON commands; otherwise 0 (ADR 88)
+    public record AofFile(String name, long sequence, @Nullable FileSum sum, long redisBytes) {
         public AofFile(String name, long sequence) {
-            this(name, sequence, null);
+            this(name, sequence, null, 0);
         }
 
         public AofFile withSum(@Nullable FileSum known) {
-            return new AofFile(name, sequence, known);
+            return new AofFile(name, sequence, known, redisBytes);
         }
     }
 
@@ -72,8 +73,17 @@ public record AofManifest(@Nullable AofFile base, List<AofFile> history, List<Ao
 
     /// {@return a manifest in which the base or increment `file` has this sum}
     public AofManifest withSum(AofFile file, @Nullable FileSum sum) {
+        return changed(file, each -> each.withSum(sum));
+    }
+
+    /// Same for [AofFile#redisBytes].
+    public AofManifest withRedisBytes(AofFile file, long bytes) {
+        return changed(file, each -> new AofFile(each.name(), each.sequence(), each.sum(), bytes));
+    }
+
+    private AofManifest changed(AofFile file, UnaryOperator<AofFile> how) {
         UnaryOperator<AofFile> change =
-                each -> each.name().equals(file.name()) ? each.withSum(sum) : each;
+                each -> each.name().equals(file.name()) ? how.apply(each) : each;
         return new AofManifest(
                 base == null ? null : change.apply(base),
                 history,

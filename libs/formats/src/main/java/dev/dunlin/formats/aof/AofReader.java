@@ -125,7 +125,7 @@ public final class AofReader {
                 Unpooled.directBuffer(
                         inputEnded ? Math.max(blockBytes, buffer.readableBytes()) : blockBytes);
         takeReadAhead(mine);
-        var block = new CommandBlock(mine);
+        var block = new CommandBlock(mine, bufferOffset);
         try {
             fill(block);
         } catch (AofFormatException e) {

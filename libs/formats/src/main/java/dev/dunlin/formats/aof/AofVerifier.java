@@ -54,6 +54,16 @@ public final class AofVerifier {
         return verifier.checksum;
     }
 
+    /// {@return the checksum of all bytes so far}
+    public AofChecksum checksum() {
+        return checksum;
+    }
+
+    /// {@return whether any checksum has matched} Then a Dunlin node has written or loaded the file.
+    public boolean hasMatched() {
+        return intactBytes > 0;
+    }
+
     /// Verifies one block.
     ///
     /// @return whether there are more

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.formats.aof;
 
+import dev.dunlin.formats.replication.RedisJsonMark;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -15,6 +16,7 @@ public final class CommandBlock {
     private static final int USUAL_BYTES_MAX = 1 << 20;
 
     final ByteBuf bytes;
+    private final long startOffset;
 
     /// For each command: the number of its arguments, then index and length of each.
     private int[] words = new int[WORDS_INITIAL];
@@ -36,7 +38,9 @@ public final class CommandBlock {
     private int at;
     private int next;
 
-    CommandBlock(ByteBuf bytes) {
+    /// @param startOffset where the bytes are in the file
+    CommandBlock(ByteBuf bytes, long startOffset) {
+        this.startOffset = startOffset;
         this.bytes = bytes;
     }
 
@@ -88,6 +92,19 @@ public final class CommandBlock {
     /// {@return bytes of the file up to the end of the block}
     public long endOffset() {
         return endOffset;
+    }
+
+    /// Gives the [RedisJsonMark] to the JSON commands that begin before this offset in the file.
+    ///
+    /// @return whether there were any
+    public boolean markRedisJson(long beforeOffset) {
+        boolean any = false;
+        for (int i = 0;
+                i < sealed && startOffset + words[i + 1] < beforeOffset;
+                i += 1 + 2 * words[i]) {
+            any |= RedisJsonMark.put(bytes, words[i + 1], words[i + 2]);
+        }
+        return any;
     }
 
     /// Moves to the next command. The first call moves to the first one.

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A file that is not written any more has its [FileSum] in two more fields: `bytes 1024 crc32c 1a2b3c4d`. Such a manifest begins with
 /// `# checksum <crc32c of the other lines>`. Redis ignores all three. Without that line the two fields do not count, so a person who edits
-/// the files deletes it.
+/// the files deletes it. The field `redis-bytes` counts in any case.
 ///
 /// Otherwise reading is exactly as strict as in Redis. If only one of the two accepted a manifest, its owner could not switch to the other.
 public final class ManifestText {
@@ -62,6 +62,9 @@ public final class ManifestText {
         if (file.sum() instanceof FileSum(long bytes, int crc)) {
             text.append(" bytes ").append(bytes);
             text.append(" crc32c ").append(HexFormat.of().toHexDigits(crc));
+        }
+        if (file.redisBytes() > 0) {
+            text.append(" redis-bytes ").append(file.redisBytes());
         }
         text.append('\n');
     }
@@ -134,6 +137,7 @@ public final class ManifestText {
             long sequence = 0;
             String type = "";
             long bytes = 0;
+            long redisBytes = 0;
             String crc = "";
             for (int i = 0; i < words.size(); i += 2) {
                 String value = words.get(i + 1);
@@ -148,6 +152,7 @@ public final class ManifestText {
                     case "type" -> type = value;
                     case "bytes" -> bytes = leadingNumber(value);
                     case "crc32c" -> crc = value;
+                    case "redis-bytes" -> redisBytes = leadingNumber(value);
                     default -> {
                         // Later versions have more fields, which do not
                         // change what the files are for.
@@ -161,7 +166,7 @@ public final class ManifestText {
                     text.startsWith(CHECKSUM) && crc.matches("[0-9a-f]{8}")
                             ? new FileSum(bytes, HexFormat.fromHexDigits(crc))
                             : null;
-            add(new AofFile(name, sequence, sum), type.charAt(0));
+            add(new AofFile(name, sequence, sum, redisBytes), type.charAt(0));
         }
 
         private void add(AofFile file, char type) throws ManifestException {

@@ -129,7 +129,9 @@ class AofVerifierTest {
             throws Exception {
         AofManifest manifest =
                 AofManifest.EMPTY
-                        .withBase(new AofManifest.AofFile("a.1.base.rdb", 1, new FileSum(9, -2)), 0)
+                        .withBase(
+                                new AofManifest.AofFile("a.1.base.rdb", 1, new FileSum(9, -2), 0),
+                                0)
                         .withIncrement(new AofManifest.AofFile("a.1.incr.aof", 1));
         byte[] text = ManifestText.format(manifest);
         assertThat(ManifestText.parse(text)).isEqualTo(manifest);

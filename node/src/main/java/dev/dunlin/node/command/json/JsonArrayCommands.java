@@ -32,22 +32,24 @@ final class JsonArrayCommands {
     private JsonArrayCommands() {}
 
     static void arrappend(JsonCall call, Args args, ReplyWriter reply) {
-        insert(call, args, call.parseAll(args, 3), size -> size, reply);
+        insert(call, args, call.parseAll(args, 3), size -> size, false, reply);
     }
 
     static void arrinsert(JsonCall call, Args args, ReplyWriter reply) {
         long index = args.longAt(3, JsonErrors.NO_INTEGER);
         IntUnaryOperator position =
                 size -> index > size || index < -size ? -1 : (int) fromStart(index, size);
-        insert(call, args, call.parseAll(args, 4), position, reply);
+        insert(call, args, call.parseAll(args, 4), position, true, reply);
     }
 
     /// @param position takes the size of an array, and returns where the elements go, or -1
+    /// @param moves false if that is always the end
     private static void insert(
             JsonCall call,
             Args args,
             JsonDocument elements,
             IntUnaryOperator position,
+            boolean moves,
             ReplyWriter reply) {
         JsonPath path = call.path(args, 2);
         long arrays = select(call, args, path, reply);
@@ -56,13 +58,18 @@ final class JsonArrayCommands {
         }
         JsonDocument document = call.document();
         for (int i = 0; i < call.matches().count(); i++) {
-            int node = call.target(i);
+            int node = call.matches().node(i);
             check(node == NONE || position.applyAsInt(document.size(node)) >= 0, OUT_OF_BOUNDS);
         }
         call.requireDepth(call.matches().depthMax() + 1);
         call.requireRoom(arrays * elements.treeBytes(elements.root()));
         spendOnMoves(call, elements.size(elements.root()), position);
-        JsonEditor editor = call.editContainers();
+        if (moves) {
+            call.changes().toMoveElements(path);
+        } else {
+            call.changes().followRoutes();
+        }
+        JsonEditor editor = call.changes().edit(args, 3, args.count());
         JsonReplies.changeEach(
                 call,
                 path,
@@ -98,10 +105,13 @@ final class JsonArrayCommands {
         }
         byte[][] plain = formats && call.ctx().effects().listening() ? withoutFormat(args) : null;
         spendOnMoves(call, 0, size -> nearest(index, size));
-        pop(call, path, index, format, reply);
-        call.changed(args);
-        if (plain != null) {
-            call.ctx().effects().instead(plain);
+        call.changes().toMoveElements(path);
+        JsonEditor editor = call.changes().edit(args, next, hasIndex ? next + 1 : next);
+        if (pop(call, editor, path, index, format, reply)) {
+            call.changed(args);
+            if (plain != null && !call.changes().replacesCommand()) {
+                call.ctx().effects().instead(plain);
+            }
         }
     }
 
@@ -112,31 +122,40 @@ final class JsonArrayCommands {
                 .toArray(byte[][]::new);
     }
 
-    private static void pop(
-            JsonCall call, JsonPath path, long index, Format format, ReplyWriter reply) {
+    /// {@return whether it counts as a change} As in Redis, it always does with a legacy path.
+    private static boolean pop(
+            JsonCall call,
+            JsonEditor editor,
+            JsonPath path,
+            long index,
+            Format format,
+            ReplyWriter reply) {
         JsonDocument document = call.document();
+        int replied =
+                call.changes()
+                        .changeEach(node ->
+                                isArray(call, node) && document.size(node) > 0
+                                        ? editor.pop(node, nearest(index, document.size(node)))
+                                        : JsonReplies.NIL);
+        if (path.isLegacy()) {
+            replyPopped(call, replied, format, reply);
+            return true;
+        }
         JsonMatches matches = call.matches();
-        JsonEditor editor = call.editContainers();
-        call.commit();
-        int last = matches.count() - 1;
-        while (matches.node(last) == NONE) {
-            last--;
-        }
-        if (!path.isLegacy()) {
-            reply.array(matches.count());
-        }
+        boolean changed = false;
+        reply.array(matches.count());
         for (int i = 0; i < matches.count(); i++) {
-            int node = call.target(i);
-            boolean replies = !path.isLegacy() || i == last;
-            if (isArray(call, node) && document.size(node) > 0) {
-                int at = nearest(index, document.size(node));
-                if (replies) {
-                    JsonReplies.formatted(call, document.child(node, at), format, null, reply);
-                }
-                editor.removeRange(node, at, at + 1);
-            } else if (replies) {
-                reply.nil();
-            }
+            replyPopped(call, matches.result(i), format, reply);
+            changed |= matches.result(i) != JsonReplies.NIL;
+        }
+        return changed;
+    }
+
+    private static void replyPopped(JsonCall call, int node, Format format, ReplyWriter reply) {
+        if (node == JsonReplies.NIL) {
+            reply.nil();
+        } else {
+            JsonReplies.formatted(call, node, format, null, reply);
         }
     }
 
@@ -149,7 +168,8 @@ final class JsonArrayCommands {
             return;
         }
         spendOnMoves(call, 0, _ -> 0);
-        JsonEditor editor = call.editContainers();
+        call.changes().toMoveElements(path);
+        JsonEditor editor = call.changes().edit(args, 3, 5);
         JsonReplies.changeEach(
                 call,
                 path,
@@ -191,9 +211,9 @@ final class JsonArrayCommands {
         }
     }
 
-    /// After a change to an outer array, the route of an inner one may lead to anything.
+    /// In a log of Dunlin 1.1.0, the route of an inner array may lead to anything after a change to the outer one.
     private static boolean isArray(JsonCall call, int node) {
-        return node != NONE && call.document().kind(node) == JsonKind.ARRAY;
+        return call.document().kind(node) == JsonKind.ARRAY;
     }
 
     private static long fromStart(long index, int size) {

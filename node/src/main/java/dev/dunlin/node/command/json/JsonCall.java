@@ -3,10 +3,12 @@ package dev.dunlin.node.command.json;
 
 import static dev.dunlin.node.command.args.CommandException.check;
 
+import dev.dunlin.formats.replication.RedisJsonMark;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
-import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.config.BufferShares;
+import dev.dunlin.node.jsonpath.Ambiguity;
+import dev.dunlin.node.jsonpath.Dialect;
 import dev.dunlin.node.jsonpath.JsonPath;
 import dev.dunlin.node.jsonpath.JsonPaths;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -14,13 +16,11 @@ import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.value.json.JsonDocument;
-import dev.dunlin.store.value.json.JsonEditor;
 import dev.dunlin.store.value.json.JsonKind;
 import dev.dunlin.store.value.json.JsonLimits;
 import dev.dunlin.store.value.json.JsonMatches;
 import dev.dunlin.store.value.json.JsonParser;
 import dev.dunlin.store.value.json.JsonPrinter;
-import dev.dunlin.store.value.json.JsonRoutes;
 import dev.dunlin.store.value.json.JsonValue;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -49,21 +49,37 @@ final class JsonCall {
     private final JsonMatches matches = new JsonMatches();
     private final long replyBytesMax = BufferShares.ofProcess().clientBytes();
 
-    /// Null unless the matches of a write may lie inside each other.
-    private @Nullable JsonRoutes routes;
+    private final MatchChanges changes = new MatchChanges(this, matches, paths.ambiguity());
+    private final LogRoom logRoom;
 
     private boolean limited;
     private long steps;
 
     JsonCall(CommandContext ctx) {
         this.ctx = ctx;
+        this.logRoom = new LogRoom(ctx);
         this.value = ctx.values().documents();
         this.parser = ctx.values().jsonParser();
         this.printer = ctx.values().jsonPrinter();
     }
 
-    void begin() {
+    void begin(Args args, boolean writes) {
         limit(!ctx.client().fromPrimary());
+        paths.notePassed(writes);
+        ambiguity().begin(dialect(args), writes && ctx.effects().listening());
+    }
+
+    private Dialect dialect(Args args) {
+        if (!ctx.client().fromPrimary()) {
+            return Dialect.CLIENT;
+        }
+        return RedisJsonMark.isOn(args.address(0), args.bytes(0))
+                ? Dialect.REDIS_LOG
+                : Dialect.DUNLIN_LOG;
+    }
+
+    Ambiguity ambiguity() {
+        return paths.ambiguity();
     }
 
     /// Lifts the limits, for a command that has checked all its parts and must not stop between them.
@@ -78,7 +94,7 @@ final class JsonCall {
     }
 
     void end() {
-        routes = null;
+        changes.clear();
         matches.clear();
         parser.release();
         printer.release();
@@ -114,6 +130,15 @@ final class JsonCall {
         return open(args, key, ctx.write(args, key));
     }
 
+    /// Opens a document that the command has looked up before.
+    boolean reopen(Args args, int key) {
+        return open(
+                args,
+                key,
+                ctx.database()
+                        .find(args.slot(key), args.address(key), args.bytes(key), args.hash(key)));
+    }
+
     JsonValue value() {
         return value;
     }
@@ -125,6 +150,7 @@ final class JsonCall {
     /// Ends the changes to the document under the first key.
     void changed(Args args) {
         value.tidy();
+        changes.finish();
         ctx.changed(args, 1);
     }
 
@@ -138,13 +164,13 @@ final class JsonCall {
     }
 
     JsonMatches select(JsonPath path) {
-        routes = null;
+        changes.clear();
         paths.select(path, document(), matches);
         return matches;
     }
 
     JsonMatches selectParents(JsonPath path) {
-        routes = null;
+        changes.clear();
         paths.selectParents(path, document(), matches);
         return matches;
     }
@@ -169,21 +195,8 @@ final class JsonCall {
         return matches;
     }
 
-    JsonRoutes findRoutes() {
-        var found = new JsonRoutes(document(), matches, HeapRoom::require);
-        spend(found.visited());
-        return found;
-    }
-
-    /// {@return the editor, for changes that may move or remove other matches} Each is then found with [#target].
-    JsonEditor editContainers() {
-        routes = matches.mayNest() ? findRoutes() : null;
-        return value.edit();
-    }
-
-    /// {@return the node of a match after the changes so far, or [JsonDocument#NONE]}
-    int target(int match) {
-        return routes == null ? matches.node(match) : routes.node(document(), match);
+    MatchChanges changes() {
+        return changes;
     }
 
     // Text
@@ -221,6 +234,31 @@ final class JsonCall {
         if (bytes > 0) {
             limits().requireBytes(value.liveBytes() + bytes);
         }
+    }
+
+    /// {@return whether [#requireRoom(long)] would pass}
+    boolean hasRoom(long bytes) {
+        return bytes <= 0 || value.liveBytes() + bytes <= limits().bytesMax();
+    }
+
+    /// Same as [#requireRoom(long)], for a write that also frees bytes.
+    ///
+    /// @param peakBytes how far the block grows at most, before they are freed
+    void requireRoom(long bytes, long freedBytes, long peakBytes) {
+        if (!hasRoom(bytes)) {
+            limits().requireBytes(bytes);
+            requireRoom(bytes - freedBytes);
+            JsonLimits.COPY.requireBytes(document().usedBytes() + peakBytes);
+        }
+    }
+
+    /// Refuses a write that would stop halfway, because the block cannot grow by so many bytes.
+    void requireBlockRoom(long bytes) {
+        JsonLimits.BLOCK.requireBytes(document().usedBytes() + bytes);
+    }
+
+    LogRoom logRoom() {
+        return logRoom;
     }
 
     void spend(long more) {

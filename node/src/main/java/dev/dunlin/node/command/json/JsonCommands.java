@@ -79,7 +79,7 @@ public final class JsonCommands {
     }
 
     private Command read(String name, int arity, KeySpec keys, JsonHandler handler) {
-        Handler reading = (ctx, args, reply) -> run(handler, ctx, args, reply);
+        Handler reading = (ctx, args, reply) -> run(handler, false, ctx, args, reply);
         return Command.command(name, arity, keys, reading, CATEGORY, READONLY, MODULE);
     }
 
@@ -87,18 +87,19 @@ public final class JsonCommands {
         Handler writing =
                 (ctx, args, reply) -> {
                     guard.check(ctx, args);
-                    run(handler, ctx, args, reply);
+                    run(handler, true, ctx, args, reply);
                 };
         Flag[] flags =
                 Stream.concat(Stream.of(WRITE, MODULE), Stream.of(more)).toArray(Flag[]::new);
         return Command.command(name, arity, keys, writing, CATEGORY, flags);
     }
 
-    private void run(JsonHandler handler, CommandContext ctx, Args args, ReplyWriter reply) {
+    private void run(
+            JsonHandler handler, boolean writes, CommandContext ctx, Args args, ReplyWriter reply) {
         if (call == null) {
             call = new JsonCall(ctx);
         }
-        call.begin();
+        call.begin(args, writes);
         try {
             handler.run(call, args, reply);
         } catch (JsonException refused) {

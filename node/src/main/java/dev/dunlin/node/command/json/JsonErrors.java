@@ -22,13 +22,11 @@ final class JsonErrors {
 
     private JsonErrors() {}
 
-    static CommandException wrongKind(JsonKind expected, String found) {
+    static CommandException wrongKind(JsonKind expected) {
         return new CommandException(
                 RespError.of(
                         "WRONGTYPE wrong type of path value - expected "
-                                + JsonReplies.typeName(expected)
-                                + " but found "
-                                + found));
+                                + JsonReplies.typeName(expected)));
     }
 
     /// Refuses a command with the error for a wrong number of arguments, unless `holds`.

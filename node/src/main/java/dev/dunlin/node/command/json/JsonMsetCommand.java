@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// `JSON.MSET key path value [key path value ...]`
@@ -26,7 +27,11 @@ import org.jspecify.annotations.Nullable;
 /// has no parent then, or if an earlier value has removed its place.
 final class JsonMsetCommand {
     /// @param routes null if the path can be followed again
-    private record Step(int key, Placement placement, @Nullable JsonRoutes routes) {}
+    private record Step(int key, Placement placement, @Nullable JsonRoutes routes) {
+        PortableLog.Write write() {
+            return new PortableLog.Write(key, key + 2, key + 3);
+        }
+    }
 
     private final JsonCall call;
     private final Args args;
@@ -34,12 +39,18 @@ final class JsonMsetCommand {
     /// What the command adds to each existing document, by its entry.
     private final Map<Integer, Long> addedBytes = new HashMap<>();
 
+    /// The most that one value frees in each. Several values may replace the same nodes.
+    private final Map<Integer, Long> freedBytes = new HashMap<>();
+
     /// The entries into which routes lead, and then the arguments that name them. Replacing their blocks would make
     /// the routes invalid.
     private final Set<Integer> routedEntries = new HashSet<>();
 
     private final Set<Integer> routedKeys = new HashSet<>();
     private long routeBytes;
+
+    /// Null if the command is logged as it is.
+    private @Nullable PortableLog log;
 
     private JsonMsetCommand(JsonCall call, Args args) {
         this.call = call;
@@ -58,11 +69,13 @@ final class JsonMsetCommand {
             steps.add(plan(key));
         }
         for (int key = 1; key < args.count() && !routedEntries.isEmpty(); key += 3) {
-            if (routedEntries.contains(find(key))) {
-                call.open(args, key, find(key));
-                call.requireRoom(addedBytes.getOrDefault(find(key), 0L));
+            if (call.reopen(args, key) && routedEntries.contains(call.value().ref())) {
+                requireRoom();
                 routedKeys.add(key);
             }
+        }
+        if (call.ambiguity().exists()) {
+            log = prepareLog(steps);
         }
         call.commit();
         for (Step step : steps) {
@@ -71,9 +84,43 @@ final class JsonMsetCommand {
             }
         }
         for (Step step : steps) {
-            call.open(args, step.key(), find(step.key()));
+            call.reopen(args, step.key());
             call.value().tidy();
         }
+        if (log != null) {
+            existingKeys(steps).forEach(log::finish);
+        }
+    }
+
+    private PortableLog prepareLog(List<Step> steps) {
+        var prepared = new PortableLog(call, args);
+        for (Step step : steps) {
+            if (step.routes() == null) {
+                prepared.expect(step.write());
+            } else if (step.placement() == Placement.MATCHES) {
+                call.reopen(args, step.key());
+                prepared.expect(step.write(), step.routes());
+            } else if (step.placement() == Placement.NEW_MEMBER) {
+                prepared.expect(step.write());
+                prepared.requireWhole();
+            }
+        }
+        prepared.choose(existingKeys(steps).toArray());
+        return prepared;
+    }
+
+    /// {@return one argument for each document}
+    private IntStream existingKeys(List<Step> steps) {
+        Set<Integer> entries = new HashSet<>();
+        return steps.stream()
+                .mapToInt(Step::key)
+                .filter(key -> call.reopen(args, key) && entries.add(call.value().ref()));
+    }
+
+    /// Refuses the values so far if they make the open document too large.
+    private void requireRoom() {
+        long added = addedBytes.getOrDefault(call.value().ref(), 0L);
+        call.requireRoom(added, freedBytes.getOrDefault(call.value().ref(), 0L), added);
     }
 
     private Step plan(int key) {
@@ -83,6 +130,7 @@ final class JsonMsetCommand {
             JsonDocument draft = call.parse(args, key + 2);
             if (exists) {
                 addedBytes.merge(call.value().ref(), (long) draft.usedBytes(), Long::sum);
+                freedBytes.put(call.value().ref(), call.value().liveBytes());
             }
             return new Step(key, Placement.MATCHES, null);
         }
@@ -90,16 +138,22 @@ final class JsonMsetCommand {
         int entry = call.value().ref();
         Placement placement = Placement.find(call, path, true, true);
         boolean repeated = addedBytes.containsKey(entry);
-        addedBytes.put(
-                entry,
-                placement.requireRoom(
-                        call, path, call.parse(args, key + 2), addedBytes.getOrDefault(entry, 0L)));
+        call.changes().toReplace();
+        long added =
+                addedBytes.merge(
+                        entry,
+                        placement.addedBytes(call, path, call.parse(args, key + 2)),
+                        Long::sum);
+        if (placement != Placement.NOWHERE && !call.hasRoom(added)) {
+            freedBytes.merge(entry, placement.growth(call, null).freedBytes(), Math::max);
+            requireRoom();
+        }
         // An index from the end selects another element after an earlier value has replaced the
         // array.
         if (path.isStatic() && !(repeated && args.text(key + 1).contains("[-"))) {
             return new Step(key, placement, null);
         }
-        JsonRoutes routes = call.findRoutes();
+        JsonRoutes routes = call.changes().routes();
         routeBytes += routes.heapBytes();
         HeapRoom.require(routeBytes);
         routedEntries.add(entry);
@@ -111,7 +165,30 @@ final class JsonMsetCommand {
         int key = step.key();
         JsonPath path = call.path(args, key + 1);
         JsonDocument draft = call.parse(args, key + 2);
-        if (!call.open(args, key, find(key))) {
+        JsonRoutes routes = step.routes();
+        if (routes == null) {
+            boolean changed = applyStatic(step, path, draft);
+            if (changed && log != null) {
+                log.applied(step.write());
+            }
+            return changed;
+        }
+        call.reopen(args, key);
+        JsonEditor editor = call.value().edit();
+        boolean changed = false;
+        for (int i = 0; i < routes.count(); i++) {
+            boolean put = step.placement().put(call, editor, routes.node(i), path, draft);
+            if (put && log != null) {
+                log.applied(step.write(), routes, routes.original(i));
+            }
+            changed |= put;
+        }
+        return changed;
+    }
+
+    private boolean applyStatic(Step step, JsonPath path, JsonDocument draft) {
+        int key = step.key();
+        if (!call.reopen(args, key)) {
             JsonSetCommands.create(call, args, key, draft, Database.NO_EXPIRY);
             return true;
         }
@@ -120,23 +197,9 @@ final class JsonMsetCommand {
             return true;
         }
         Placement placement = step.placement();
-        JsonEditor editor = call.value().edit();
-        JsonRoutes routes = step.routes();
-        if (routes == null) {
-            JsonMatches only =
-                    placement == Placement.MATCHES ? call.select(path) : call.selectParents(path);
-            return only.count() > 0 && placement.put(call, editor, only.node(0), path, draft);
-        }
-        boolean changed = false;
-        for (int i = 0; i < routes.count(); i++) {
-            changed |= placement.put(call, editor, routes.node(call.document(), i), path, draft);
-        }
-        return changed;
-    }
-
-    private int find(int key) {
-        return call.ctx()
-                .database()
-                .find(args.slot(key), args.address(key), args.bytes(key), args.hash(key));
+        JsonMatches only =
+                placement == Placement.MATCHES ? call.select(path) : call.selectParents(path);
+        return only.count() > 0
+                && placement.put(call, call.value().edit(), only.node(0), path, draft);
     }
 }

@@ -206,7 +206,7 @@ final class JsonReadCommands {
         JsonMatches matches = call.matches();
         if (path.isLegacy()) {
             if (kind != null && firstKind(call) != kind) {
-                throw JsonErrors.wrongKind(kind, JsonReplies.typeName(firstKind(call)));
+                throw JsonErrors.wrongKind(kind);
             }
             result.accept(matches.node(0));
             return;

@@ -2,7 +2,6 @@
 package dev.dunlin.node.command.json;
 
 import static dev.dunlin.node.command.args.CommandException.check;
-import static dev.dunlin.store.value.json.JsonDocument.NONE;
 
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
@@ -56,25 +55,19 @@ final class JsonReplies {
         };
     }
 
-    /// Changes each match that is not skipped. A JSONPath gets all results, and a legacy path the last.
+    /// Changes each match that is not skipped. A JSONPath gets all results, and a legacy path one.
     ///
     /// @param change takes a node, and returns its result or [#NIL]
     static void changeEach(
             JsonCall call, JsonPath path, ReplyWriter reply, IntUnaryOperator change) {
-        if (!path.isLegacy()) {
-            reply.array(call.matches().count());
-        }
-        int last = NIL;
-        for (int i = 0; i < call.matches().count(); i++) {
-            int node = call.target(i);
-            int result = node == NONE ? NIL : change.applyAsInt(node);
-            last = result == NIL ? last : result;
-            if (!path.isLegacy()) {
-                integer(result, reply);
-            }
-        }
+        int replied = call.changes().changeEach(change);
         if (path.isLegacy()) {
-            integer(last, reply);
+            integer(replied, reply);
+            return;
+        }
+        reply.array(call.matches().count());
+        for (int i = 0; i < call.matches().count(); i++) {
+            integer(call.matches().result(i), reply);
         }
     }
 

@@ -12,8 +12,10 @@ import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.value.json.JsonDocument;
 import dev.dunlin.store.value.json.JsonEditor;
+import dev.dunlin.store.value.json.JsonGrowth;
 import dev.dunlin.store.value.json.JsonKind;
 import dev.dunlin.store.value.json.JsonPrinter;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The commands that change numbers, booleans and strings. As in Redis, they read their operand only if there is a
@@ -25,9 +27,6 @@ final class JsonScalarCommands {
             RespError.of("ERR Path does not exist or not a bool");
     private static final RespError NO_STRING =
             RespError.of("ERR Path does not exist or not a string");
-
-    /// An error names only the kind of a longer value.
-    private static final int QUOTED_BYTES_MAX = 128;
 
     private JsonScalarCommands() {}
 
@@ -51,14 +50,15 @@ final class JsonScalarCommands {
                     new Arithmetic(
                             operator, call.parse(args, 3), call.ctx().client().fromPrimary());
             requireResults(call, arithmetic);
+            call.requireBlockRoom(JsonGrowth.ofScalars(call.matches().count()));
+            call.changes().prepare(args, 3, 4);
         }
-        call.commit();
         int count = call.matches().count();
         if (reply.resp3()) {
             reply.array(count);
             for (int i = 0; i < count; i++) {
                 if (change(call, i, arithmetic)) {
-                    JsonReplies.expanded(call.document(), call.target(i), reply);
+                    JsonReplies.expanded(call.document(), call.matches().node(i), reply);
                 } else {
                     reply.nil();
                 }
@@ -95,7 +95,7 @@ final class JsonScalarCommands {
         if (path.isLegacy()) {
             int last = NONE;
             for (int i = 0; i < count; i++) {
-                last = change(call, i, arithmetic) ? call.target(i) : last;
+                last = change(call, i, arithmetic) ? call.matches().node(i) : last;
             }
             check(last != NONE, NO_NUMBER);
             text.value(call.document(), last);
@@ -105,7 +105,7 @@ final class JsonScalarCommands {
         for (int i = 0; i < count; i++) {
             text.child(i);
             if (change(call, i, arithmetic)) {
-                text.value(call.document(), call.target(i));
+                text.value(call.document(), call.matches().node(i));
             } else {
                 text.nullValue();
             }
@@ -115,13 +115,14 @@ final class JsonScalarCommands {
 
     /// {@return whether the match is a number, and has been changed}
     private static boolean change(JsonCall call, int match, @Nullable Arithmetic arithmetic) {
-        int node = call.target(match);
+        int node = call.matches().node(match);
         if (arithmetic == null || node == NONE) {
             return false;
         }
         arithmetic.load(call.document(), node);
         arithmetic.apply();
         arithmetic.store(call.value().edit(), node);
+        call.changes().applied(match);
         return true;
     }
 
@@ -131,14 +132,12 @@ final class JsonScalarCommands {
             JsonReplies.unchanged(call, path, NO_BOOLEAN, reply);
             return;
         }
+        call.changes().prepare(args, 3, 3);
+        IntUnaryOperator change = node -> negate(call, node) ? 1 : 0;
         if (path.isLegacy()) {
-            boolean last = false;
-            for (int i = 0; i < call.matches().count(); i++) {
-                last = call.target(i) == NONE ? last : negate(call, call.target(i));
-            }
-            reply.bulk(String.valueOf(last));
+            reply.bulk(String.valueOf(call.changes().changeEach(change) == 1));
         } else {
-            JsonReplies.changeEach(call, path, reply, node -> negate(call, node) ? 1 : 0);
+            JsonReplies.changeEach(call, path, reply, change);
         }
         call.changed(args);
     }
@@ -161,15 +160,17 @@ final class JsonScalarCommands {
         JsonDocument suffix = call.parse(args, argument);
         int root = suffix.root();
         if (suffix.kind(root) != JsonKind.STRING) {
-            boolean quoted = args.bytes(argument) <= QUOTED_BYTES_MAX;
-            throw JsonErrors.wrongKind(
-                    JsonKind.STRING,
-                    quoted
-                            ? JsonPrinter.text(suffix, root)
-                            : JsonReplies.typeName(suffix.kind(root)));
+            throw JsonErrors.wrongKind(JsonKind.STRING);
         }
         call.requireRoom(strings * suffix.stringBytes(root));
-        JsonEditor editor = call.value().edit();
+        if (strings > 1) {
+            call.requireBlockRoom(
+                    JsonGrowth.ofAppends(
+                            call.document(),
+                            call.matches().sortedNodes(),
+                            suffix.stringBytes(root)));
+        }
+        JsonEditor editor = call.changes().edit(args, argument, argument + 1);
         JsonReplies.changeEach(
                 call,
                 path,

@@ -15,6 +15,7 @@ import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
 import dev.dunlin.store.value.json.JsonDocument;
 import dev.dunlin.store.value.json.JsonEditor;
+import dev.dunlin.store.value.json.JsonGrowth;
 
 /// JSON.SET and JSON.MERGE. Both keep the key's TTL, unless an option of JSON.SET gives a new one.
 final class JsonSetCommands {
@@ -39,7 +40,7 @@ final class JsonSetCommands {
             return;
         }
         call.changed(args);
-        if (plain != null) {
+        if (plain != null && !call.changes().replacesCommand()) {
             ctx.effects().instead(plain);
         }
         long expireAtMs = options.expireAtMs();
@@ -74,6 +75,7 @@ final class JsonSetCommands {
         }
         return place(
                 call,
+                args,
                 Placement.find(call, path, options.mayReplace(), options.mayAdd()),
                 path,
                 draft,
@@ -90,7 +92,7 @@ final class JsonSetCommands {
         if (!exists) {
             check(path.isRoot(), NOT_AT_ROOT);
             create(call, args, 1, patch, Database.NO_EXPIRY);
-        } else if (!place(call, Placement.find(call, path, true, true), path, patch, true)) {
+        } else if (!place(call, args, Placement.find(call, path, true, true), path, patch, true)) {
             reply.nil();
             return;
         }
@@ -100,18 +102,35 @@ final class JsonSetCommands {
 
     /// @param merges whether the draft is a patch for existing nodes. As in Redis, a new node keeps the patch's nulls
     private static boolean place(
-            JsonCall call, Placement placement, JsonPath path, JsonDocument draft, boolean merges) {
+            JsonCall call,
+            Args args,
+            Placement placement,
+            JsonPath path,
+            JsonDocument draft,
+            boolean merges) {
         if (placement == Placement.NOWHERE) {
             return false;
         }
-        placement.requireRoom(call, path, draft, 0);
-        JsonEditor editor = call.editContainers();
+        MatchChanges changes = call.changes();
+        if (merges) {
+            changes.toRewrite();
+        } else {
+            changes.toReplace();
+        }
+        long bytes = placement.addedBytes(call, path, draft);
+        if (!call.hasRoom(bytes)) {
+            JsonGrowth growth = placement.growth(call, merges ? draft : null);
+            call.requireRoom(bytes, growth.freedBytes(), bytes + growth.copiedBytes());
+        }
+        JsonEditor editor = changes.edit(args, 3, 4);
         for (int i = 0; i < call.matches().count(); i++) {
-            int node = call.target(i);
+            int node = changes.target(i);
             if (merges && placement == Placement.MATCHES && node != NONE) {
+                boolean number = call.document().kind(node).isNumber();
                 editor.merge(node, draft, draft.root());
-            } else {
-                placement.put(call, editor, node, path, draft);
+                changes.rewritten(i, number);
+            } else if (placement.put(call, editor, node, path, draft)) {
+                changes.applied(i);
             }
         }
         return true;

@@ -8,9 +8,11 @@ import dev.dunlin.node.jsonpath.JsonPath;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.value.json.JsonDocument;
 import dev.dunlin.store.value.json.JsonEditor;
+import dev.dunlin.store.value.json.JsonGrowth;
 import dev.dunlin.store.value.json.JsonKind;
 import dev.dunlin.store.value.json.JsonMatches;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Where JSON.SET, JSON.MSET and JSON.MERGE put a value in the open document.
 enum Placement {
@@ -46,21 +48,40 @@ enum Placement {
                 : NOWHERE;
     }
 
-    /// Refuses a draft that would make the document too deep or too large.
+    /// Refuses a draft that would make the document too deep.
     ///
-    /// @param earlierBytes what earlier parts of the command add to the document
-    /// @return what they and this one add
-    long requireRoom(JsonCall call, JsonPath path, JsonDocument draft, long earlierBytes) {
+    /// @return how many bytes it adds
+    long addedBytes(JsonCall call, JsonPath path, JsonDocument draft) {
         if (this == NOWHERE) {
-            return earlierBytes;
+            return 0;
         }
-        call.requireDepth(call.matches().depthMax() + (this == NEW_MEMBER ? 1 : 0));
-        long bytes = earlierBytes + call.matches().count() * draft.treeBytes(draft.root());
-        if (this == NEW_MEMBER) {
-            bytes += (long) MEMBER_BYTES + lastName(path).length;
+        JsonMatches matches = call.matches();
+        call.requireDepth(matches.depthMax() + (this == NEW_MEMBER ? 1 : 0));
+        long each = draft.treeBytes(draft.root());
+        long bytes = this == NEW_MEMBER ? (long) MEMBER_BYTES + lastName(path).length : 0;
+        for (int i = 0; i < matches.count(); i++) {
+            bytes += matches.node(i) == NONE ? 0 : each;
         }
-        call.requireRoom(bytes);
         return bytes;
+    }
+
+    /// {@return what the values that are replaced take} Matches that overlap count as nothing.
+    ///
+    /// @param patch null unless it is merged into them
+    JsonGrowth growth(JsonCall call, @Nullable JsonDocument patch) {
+        var growth = new JsonGrowth(call.document());
+        if (this == MATCHES && !call.changes().nest() && !call.matches().repeats()) {
+            for (int node : call.matches().sortedNodes()) {
+                if (patch == null) {
+                    growth.set(node);
+                } else {
+                    call.spend(patch.usedBytes() / Long.BYTES);
+                    growth.merge(node, patch, patch.root());
+                }
+            }
+            call.spend(growth.freedBytes() / Long.BYTES);
+        }
+        return growth;
     }
 
     /// Puts the draft at one of the placement's matches, unless an earlier change has made that impossible.

@@ -3,6 +3,7 @@ package dev.dunlin.node.command.support;
 
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
+import dev.dunlin.formats.replication.RedisJsonMark;
 import dev.dunlin.formats.replication.ValkeyJsonRules;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.CommandContext;
@@ -82,6 +83,7 @@ public final class JsonWriteGuard {
     }
 
     private static CommandException refused(Args args, String reason) {
-        return new CommandException(RespError.of(OF_VALKEY + args.text(0) + " " + reason));
+        return new CommandException(
+                RespError.of(OF_VALKEY + RedisJsonMark.without(args.text(0)) + " " + reason));
     }
 }

@@ -166,6 +166,13 @@ public final class AofFiles {
         manifest = changed;
     }
 
+    /// Same for [AofFile#redisBytes].
+    public void noteRedisBytes(AofFile file, long bytes) {
+        AofManifest changed = manifest.withRedisBytes(file, bytes);
+        unsettled |= !changed.equals(manifest);
+        manifest = changed;
+    }
+
     private void findWithoutManifest() throws IOException {
         AofManifest found = LostManifest.find(prefix, disk.names(directory));
         if (found == null) {

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class LoadChecksums {
     private final AofFiles files;
     private final Map<String, AofChecksum> byName = new HashMap<>();
+    private boolean found;
 
     public LoadChecksums(AofFiles files) {
         this.files = files;
@@ -36,11 +37,19 @@ public final class LoadChecksums {
         }
     }
 
+    /// {@return whether no file has a checksum} A node adds them before it appends its own commands.
+    public boolean areForeign() {
+        return !found;
+    }
+
     private AofChecksum verify(AofFile file, @Nullable FileSum expected) throws IOException {
         Path path = files.path(file);
         try (FileChannel channel = FileChannel.open(path)) {
             try {
-                return AofVerifier.verify(channel, expected);
+                var verifier = new AofVerifier(channel, channel.size(), expected);
+                while (verifier.next()) {}
+                found |= expected != null || verifier.hasMatched();
+                return verifier.checksum();
             } catch (IOException e) {
                 throw new DamagedFileException(
                         "the append only file "

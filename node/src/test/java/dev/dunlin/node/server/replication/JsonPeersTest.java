@@ -16,6 +16,7 @@ import dev.dunlin.clusterbus.wire.MessageFlags;
 import dev.dunlin.clusterbus.wire.Ping;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.node.testkit.JsonDialectWrite;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
 import dev.dunlin.testkit.Judge;
@@ -32,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,6 +120,87 @@ class JsonPeersTest {
     }
 
     @Test
+    void givenRedisAsPrimary_whenTheDialectsDiffer_thenItsResultReachesFilesAndFurtherReplicas()
+            throws Exception {
+        try (RedisServer primary = primary(Judge.REDIS_8_8);
+                Node replica =
+                        TestNodes.ready(dir, "appendonly yes", "repl-diskless-sync-delay 0");
+                Node further = TestNodes.ready(dir.resolve("further"))) {
+            TestNodes.follow(replica, primary.port());
+            TestNodes.awaitRewritten(replica);
+            TestNodes.follow(further, replica.port());
+            for (String command : recordedWrites()) {
+                replicate(primary, command);
+            }
+            replicate(primary, "SET end 1");
+            Await.until("all is applied", () -> line(further, "GET end").equals("$1"));
+
+            assertDocuments(replica, JsonDialectWrite::inRedis);
+            assertDocuments(further, JsonDialectWrite::inRedis);
+        }
+        try (Node node = TestNodes.ready(dir, "appendonly yes")) {
+            assertDocuments(node, JsonDialectWrite::inRedis);
+        }
+    }
+
+    @Test
+    void givenAFileOfAnEarlierRelease_whenThisOneAppends_thenEachWriteKeepsItsResult()
+            throws Exception {
+        Path copy = Files.createDirectory(dir.resolve("appendonlydir"));
+        try (var files =
+                Files.newDirectoryStream(JsonDialectWrite.DIRECTORY.resolve("appendonlydir"))) {
+            for (Path file : files) {
+                Files.copy(file, copy.resolve(file.getFileName()));
+            }
+        }
+        try (Node node = TestNodes.ready(dir, "appendonly yes")) {
+            assertDocuments(node, JsonDialectWrite::inEarlierRelease);
+            line(node, "SWAPDB 0 1");
+            recordedWrites().forEach(command -> line(node, command));
+        }
+        // As after an edit, the manifest has no checksums.
+        Path manifest = copy.resolve("appendonly.aof.manifest");
+        Files.write(manifest, Files.readAllLines(manifest).stream().skip(1).toList());
+
+        try (Node node = TestNodes.ready(dir, "appendonly yes")) {
+            assertDocuments(node, JsonDialectWrite::inRedis);
+            line(node, "SWAPDB 0 1");
+            assertDocuments(node, JsonDialectWrite::inEarlierRelease);
+        }
+    }
+
+    @Test
+    void givenAFileOfRedis_whenWritesOfAnEarlierReleaseFollow_thenEachKeepsItsResult()
+            throws Exception {
+        String writes = String.join(";", recordedWrites());
+        Path files = filesOf(Judge.REDIS_8_8, writes);
+        try (Node node = TestNodes.ready(files, "appendonly yes")) {
+            assertDocuments(node, JsonDialectWrite::inRedis);
+            line(node, "SWAPDB 0 1");
+        }
+        append(files, writes);
+
+        try (Node node = TestNodes.ready(files, "appendonly yes")) {
+            assertDocuments(node, JsonDialectWrite::inEarlierRelease);
+            line(node, "SWAPDB 0 1");
+            assertDocuments(node, JsonDialectWrite::inRedis);
+        }
+    }
+
+    private static List<String> recordedWrites() throws IOException {
+        return JsonDialectWrite.all().stream().flatMap(write -> write.commands().stream()).toList();
+    }
+
+    private static void assertDocuments(Node node, Function<JsonDialectWrite, String> expected)
+            throws IOException {
+        for (JsonDialectWrite write : JsonDialectWrite.all()) {
+            assertThat(line(node, "JSON.GET " + write.key()))
+                    .as(write.command())
+                    .isEqualTo("$" + expected.apply(write));
+        }
+    }
+
+    @Test
     void givenRedisAsPrimary_whenItSendsSuchAWrite_thenItIsApplied() throws Exception {
         try (RedisServer primary = primary(Judge.REDIS_8_8);
                 Node replica = TestNodes.ready(dir)) {
@@ -134,7 +217,7 @@ class JsonPeersTest {
     @ExpectedErrors({"== CRITICAL ==", "not loaded", "not started"})
     void givenValkeysAppendOnlyFile_whenAWriteWouldDiffer_thenTheStartIsRefusedByName(String writes)
             throws Exception {
-        Path files = filesOfValkey("JSON.SET k $ [1];" + writes);
+        Path files = filesOf(Judge.VALKEY_9_1, "JSON.SET k $ [1];" + writes);
 
         assertThatThrownBy(() -> TestNodes.ready(files, "appendonly yes").close())
                 .hasMessageContainingAll("Valkey", "BGREWRITEAOF")
@@ -144,7 +227,7 @@ class JsonPeersTest {
     @Test
     void givenValkeysAppendOnlyFile_whenTheNodeHasAddedSuchAWrite_thenItStartsAgain()
             throws Exception {
-        Path files = filesOfValkey("JSON.SET k $ [1]");
+        Path files = filesOf(Judge.VALKEY_9_1, "JSON.SET k $ [1]");
         try (Node node = TestNodes.ready(files, "appendonly yes")) {
             assertThat(line(node, "JSON.CLEAR k")).isEqualTo(":1");
         }
@@ -154,17 +237,21 @@ class JsonPeersTest {
         }
     }
 
-    /// Valkey writes the base and the manifest. It has no module, so the commands are appended here.
-    private Path filesOfValkey(String commands) throws IOException {
-        Path files = Files.createDirectory(dir.resolve("valkey"));
-        Judge.VALKEY_9_1.start(files, "--appendonly", "yes").close();
+    /// The server writes the base and the manifest. It has no module, so the commands are appended here.
+    private Path filesOf(Judge server, String commands) throws IOException {
+        Path files = Files.createDirectory(dir.resolve("foreign"));
+        server.start(files, "--appendonly", "yes").close();
+        append(files, commands);
+        return files;
+    }
+
+    private static void append(Path files, String commands) throws IOException {
         for (String command : commands.split(";", -1)) {
             Files.writeString(
                     files.resolve("appendonlydir/appendonly.aof.1.incr.aof"),
                     RespClient.request((Object[]) command.split(" ", -1)),
                     StandardOpenOption.APPEND);
         }
-        return files;
     }
 
     private RedisServer primary(Judge judge) throws IOException {

@@ -15,6 +15,7 @@ import static dev.dunlin.store.value.json.JsonLayout.word;
 
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.store.offheap.KeyHash;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.function.LongConsumer;
 
@@ -26,11 +27,15 @@ final class BodyWriter {
     /// Longer names are not shared, or a small document could have a very long text.
     private static final int SHARED_NAME_BYTES_MAX = 32;
 
+    private static final int NAMES = 256;
+    private static final int MANY_NAMES = 1 << 20;
+    private static final long SEED = new SecureRandom().nextLong();
+
     private final JsonDocument document;
     private final LongConsumer grow;
 
     /// The words of recent names, two for each hash; 0 for none.
-    private final int[] names = new int[256];
+    private int[] names = new int[NAMES];
 
     private boolean hasNames;
     private int capacityBytes;
@@ -44,7 +49,9 @@ final class BodyWriter {
     /// Continues the document at this address, which has room for so many bytes in all.
     void open(long address, int bytes) {
         moved(address, bytes);
-        if (hasNames) {
+        if (names.length > NAMES) {
+            names = new int[NAMES];
+        } else if (hasNames) {
             Arrays.fill(names, 0);
             hasNames = false;
         }
@@ -56,6 +63,12 @@ final class BodyWriter {
         put(JsonLayout.ROOT, JsonLayout.NULL);
         putHeader(JsonLayout.USED, JsonLayout.HEADER_BYTES);
         putHeader(JsonLayout.GARBAGE, 0);
+    }
+
+    /// Shares nearly all short names until the next [#open], whatever their order. Commands can share names that would
+    /// displace each other in a text, so a large document could otherwise outgrow its block when it is loaded.
+    void shareManyNames() {
+        names = new int[MANY_NAMES];
     }
 
     void moved(long address, int bytes) {
@@ -135,7 +148,9 @@ final class BodyWriter {
         if (tag != PLAIN_STRING || bytes > SHARED_NAME_BYTES_MAX) {
             return string(tag, address, bytes, bytes);
         }
-        int first = hash & (names.length - 2);
+        int first =
+                (names.length > NAMES ? (int) KeyHash.hash(address, bytes, SEED) : hash)
+                        & (names.length - 2);
         for (int i = first; i < first + 2 && names[i] != 0; i++) {
             if (JsonLayout.stringEquals(body(names[i]), address, bytes)) {
                 return names[i];

@@ -6,13 +6,12 @@ import static dev.dunlin.store.value.json.JsonLayout.offset;
 import static dev.dunlin.store.value.json.JsonLayout.tag;
 
 import dev.dunlin.base.Invariant;
-/// Turns the references of a document into addresses. Each reference is checked, in production too,
-// so a wrong one
+import dev.dunlin.formats.memory.Memory;
+
+/// Turns the references of a document into addresses. Each reference is checked, in production too, so a wrong one
 /// stops the node before it reaches another key. `base` is the address of the document.
 ///
 /// Thread: stateless.
-import dev.dunlin.formats.memory.Memory;
-
 final class JsonBounds {
     private JsonBounds() {}
 

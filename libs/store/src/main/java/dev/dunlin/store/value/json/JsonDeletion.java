@@ -4,9 +4,9 @@ package dev.dunlin.store.value.json;
 import static dev.dunlin.store.value.json.JsonDocument.NONE;
 
 import dev.dunlin.base.Invariant;
-import dev.dunlin.formats.memory.Memory;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /// Removes many nodes of a document, all children of one container together.
@@ -18,16 +18,25 @@ public final class JsonDeletion {
 
     private JsonDeletion() {}
 
-    /// {@return how many distinct nodes were removed}
+    /// {@return how many nodes were removed}
     ///
     /// @param matches without the root. Those that lie inside others must be skipped
-    public static int remove(JsonValue value, JsonMatches matches) {
+    /// @param asRedis whether an index that matches twice removes two elements, and a name such as `+1` is an integer
+    /// @param onRemoved gets each member, and the elements of each array in ascending order, as nodes of the matches
+    public static int remove(
+            JsonValue value, JsonMatches matches, boolean asRedis, Consumer<int[]> onRemoved) {
         JsonDocument document = value.document();
         for (int i = 0; i < matches.count(); i++) {
             Invariant.check(matches.parent(i) != NONE, "the root cannot be removed from a parent");
         }
         if (matches.count() == 1) {
-            removeChildren(document, value.edit(), matches.parent(0), new int[] {matches.node(0)});
+            removeChildren(
+                    document,
+                    value.edit(),
+                    matches.parent(0),
+                    new int[] {matches.node(0)},
+                    asRedis,
+                    onRemoved);
             return 1;
         }
         // The deepest come first, because a removal moves the siblings, which may be parents of
@@ -45,12 +54,24 @@ public final class JsonDeletion {
         int count = 0;
         int removed = 0;
         for (int i = 0; i < order.length; i++) {
-            if (count == 0 || children[count - 1] != matches.node(order[i])) {
-                children[count++] = matches.node(order[i]);
-            }
             int parent = matches.parent(order[i]);
+            int node = matches.node(order[i]);
+            if (count == 0 || children[count - 1] < node) {
+                children[count++] = node;
+            } else if (asRedis
+                    && document.kind(parent) == JsonKind.ARRAY
+                    && document.position(parent, children[count - 1]) + 1 < document.size(parent)) {
+                children[count] = children[count - 1] + JsonLayout.WORD_BYTES;
+                count++;
+            }
             if (i + 1 == order.length || matches.parent(order[i + 1]) != parent) {
-                removeChildren(document, editor, parent, Arrays.copyOf(children, count));
+                removeChildren(
+                        document,
+                        editor,
+                        parent,
+                        Arrays.copyOf(children, count),
+                        asRedis,
+                        onRemoved);
                 removed += count;
                 count = 0;
             }
@@ -59,49 +80,23 @@ public final class JsonDeletion {
     }
 
     private static void removeChildren(
-            JsonDocument document, JsonEditor editor, int parent, int[] children) {
+            JsonDocument document,
+            JsonEditor editor,
+            int parent,
+            int[] children,
+            boolean asRedis,
+            Consumer<int[]> onRemoved) {
         if (document.kind(parent) == JsonKind.ARRAY) {
             editor.removeElements(parent, children);
+            onRemoved.accept(children);
             return;
         }
-        Name[] names = new Name[children.length];
-        Arrays.setAll(names, i -> Name.of(document, children[i] - JsonLayout.WORD_BYTES));
+        MemberName[] names = new MemberName[children.length];
+        Arrays.setAll(names, i -> MemberName.of(document, children[i], asRedis));
         Arrays.sort(names);
-        for (Name name : names) {
-            editor.removeMember(parent, document.member(parent, name.address, name.bytes));
-        }
-    }
-
-    /// The order of removal decides the order of the remaining members. Redis removes names in ascending order, and
-    /// then those that are unsigned integers in descending order.
-    private record Name(long address, int bytes, boolean numeric, long number)
-            implements Comparable<Name> {
-        static Name of(JsonDocument document, int node) {
-            long address = document.stringAddress(node);
-            int bytes = document.stringBytes(node);
-            boolean numeric = bytes > 0;
-            long number = 0;
-            for (int i = 0; i < bytes && numeric; i++) {
-                int digit = Memory.getByte(address + i) - '0';
-                numeric =
-                        digit >= 0
-                                && digit <= 9
-                                && Long.compareUnsigned(
-                                                number, Long.divideUnsigned(-1L - digit, 10))
-                                        <= 0;
-                number = number * 10 + digit;
-            }
-            return new Name(address, bytes, numeric, number);
-        }
-
-        @Override
-        public int compareTo(Name other) {
-            if (numeric != other.numeric) {
-                return numeric ? 1 : -1;
-            }
-            return numeric
-                    ? Long.compareUnsigned(other.number, number)
-                    : Memory.compare(address, bytes, other.address, other.bytes);
+        for (MemberName name : names) {
+            editor.removeMember(parent, document.member(parent, name.address(), name.bytes()));
+            onRemoved.accept(new int[] {name.value()});
         }
     }
 }

@@ -61,8 +61,7 @@ public final class JsonEditor {
                         : ESCAPED_STRING;
         if (bytes > JsonLayout.stringCapacity(document.body(string))) {
             int longer =
-                    writer.blankString(
-                            tag, bytes, bytes < JsonLayout.LONG_STRING ? bytes : bytes + bytes / 4);
+                    writer.blankString(tag, bytes, (int) JsonLayout.grownStringCapacity(bytes));
             Memory.copy(
                     document.stringAddress(string),
                     JsonLayout.stringAddress(writer.body(longer)),
@@ -99,6 +98,17 @@ public final class JsonEditor {
         }
         moveElements(array, to, from, size - to);
         JsonLayout.size(document.body(array), size - (to - from));
+    }
+
+    /// Removes an element.
+    ///
+    /// @return a node with its value, which is valid until the array grows or the document is compacted
+    public int pop(int array, int position) {
+        int word = document.word(document.child(array, position));
+        int vacated = document.child(array, document.size(array) - 1);
+        removeRange(array, position, position + 1);
+        writer.put(vacated, word);
+        return vacated;
     }
 
     /// Removes several elements, and moves each of the others at most once.

@@ -144,6 +144,11 @@ final class JsonLayout {
         return capacity + (capacity < LONG_STRING ? 1 : LONG_STRING_HEADER_BYTES);
     }
 
+    /// {@return the capacity of a string that grows to so many bytes}
+    static long grownStringCapacity(long bytes) {
+        return bytes < LONG_STRING ? bytes : bytes + bytes / 4;
+    }
+
     static int size(long body) {
         return Memory.getInt(body) >>> 5;
     }

@@ -9,9 +9,13 @@ public enum JsonLimits {
     /// For the commands of clients. Redis cannot load a deeper document.
     CLIENT(127, 64, 4096),
 
-    /// For files, and for commands that a primary has run. The text of a document is at most six times as long as the
-    /// document, so it fits into one buffer.
-    COPY(512, 320, 1 << 20);
+    /// For commands that a primary has run. The text of a document is at most six times as long as the document, so it
+    /// fits into one buffer.
+    COPY(512, 320, 1 << 20),
+
+    /// As far as the offset in a word reaches. It applies to files, because a write can leave a document above the
+    /// limit that it was checked against.
+    BLOCK(512, 512, 1 << 20);
 
     private final int depthMax;
     private final int mebibytesMax;

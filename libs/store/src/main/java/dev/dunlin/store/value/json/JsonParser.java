@@ -20,15 +20,18 @@ import dev.dunlin.store.offheap.ScratchRegion;
 ///
 /// Thread: owned by the node's loop.
 public final class JsonParser implements AutoCloseable {
-    private final ScratchRegion drafts = new ScratchRegion(JsonLimits.COPY.bytesMax());
+    /// The document of a shorter text fits into a copy even if no name is shared.
+    private static final int LONG_TEXT_BYTES = 32 << 20;
+
+    private final ScratchRegion drafts = new ScratchRegion(JsonLimits.BLOCK.bytesMax());
 
     /// The words of the children of all containers that are not complete yet.
-    private final ScratchRegion pending = new ScratchRegion(JsonLimits.COPY.bytesMax());
+    private final ScratchRegion pending = new ScratchRegion(JsonLimits.BLOCK.bytesMax());
 
     /// For text that comes in an array.
     private final ScratchRegion texts = new ScratchRegion(1L << 31);
 
-    private JsonLimits limits = JsonLimits.COPY;
+    private JsonLimits limits = JsonLimits.BLOCK;
     private final JsonDocument draft = new JsonDocument();
     private final BodyWriter writer = new BodyWriter(draft, bytes -> limits.requireBytes(bytes));
     private final JsonScanner text = new JsonScanner();
@@ -42,6 +45,9 @@ public final class JsonParser implements AutoCloseable {
 
     public JsonDocument parse(long address, int bytes, JsonLimits within) {
         begin(within);
+        if (bytes > LONG_TEXT_BYTES) {
+            writer.shareManyNames();
+        }
         writer.put(draft.root(), whole(address, bytes));
         return draft;
     }
@@ -49,7 +55,7 @@ public final class JsonParser implements AutoCloseable {
     /// Parses the text of a file.
     public JsonDocument parse(Blob source) {
         return source.isNative()
-                ? parse(source.address(), source.bytes(), JsonLimits.COPY)
+                ? parse(source.address(), source.bytes(), JsonLimits.BLOCK)
                 : parse(source.array());
     }
 
@@ -57,7 +63,7 @@ public final class JsonParser implements AutoCloseable {
     public JsonDocument parse(byte[] source) {
         Memory.copyIn(source, 0, texts.address(), source.length);
         try {
-            return parse(texts.address(), source.length, JsonLimits.COPY);
+            return parse(texts.address(), source.length, JsonLimits.BLOCK);
         } finally {
             texts.release(source.length);
         }

@@ -16,8 +16,7 @@ import dev.dunlin.store.offheap.ScratchRegion;
 ///
 /// Thread: owned by the node's loop.
 public final class JsonValue {
-    /// As far as the offset in a word reaches.
-    private static final int BLOCK_BYTES_MAX = 1 << 29;
+    private static final int BLOCK_BYTES_MAX = JsonLimits.BLOCK.bytesMax();
 
     /// A document grows by this part of its size.
     private static final int SPARE_PART = 8;
@@ -110,9 +109,7 @@ public final class JsonValue {
     }
 
     private void grow(long neededBytes) {
-        if (neededBytes > BLOCK_BYTES_MAX) {
-            JsonLimits.COPY.requireBytes(neededBytes);
-        }
+        JsonLimits.BLOCK.requireBytes(neededBytes);
         int bytes = (int) Math.min(BLOCK_BYTES_MAX, neededBytes + neededBytes / SPARE_PART);
         ref = database.resizeValue(slot, ref, keyHash, bytes);
         writer.moved(address(), bytes);

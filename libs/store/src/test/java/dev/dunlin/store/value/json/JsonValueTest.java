@@ -198,7 +198,7 @@ class JsonValueTest {
         var matches = new JsonMatches();
         matches.add(root, NONE, 0);
 
-        assertBroken(() -> JsonDeletion.remove(value, matches));
+        assertBroken(() -> JsonDeletion.remove(value, matches, false, _ -> {}));
         assertBroken(() -> document.kind(NONE));
         assertBroken(() -> document.child(root, 3));
         assertBroken(() -> document.child(document.child(root, 0), 0));
@@ -228,5 +228,31 @@ class JsonValueTest {
 
     private static void assertBroken(Runnable access) {
         assertThatThrownBy(access::run).isInstanceOf(Invariant.Broken.class);
+    }
+
+    @Test
+    void givenRepeatedAppends_whenTheirGrowthIsEstimated_thenItIncludesEachCopy() {
+        value.replace(draft("\"\""));
+        long expected = document.usedBytes() + JsonGrowth.ofAppends(document, new int[400], 1);
+
+        for (int i = 0; i < 400; i++) {
+            value.edit().append(document.root(), draft("\"a\""), document.root());
+        }
+
+        assertThat((long) document.usedBytes()).isEqualTo(expected).isGreaterThan(30_000);
+    }
+
+    @Test
+    void givenALongTextWithManyNames_whenLoaded_thenTheyAreStillShared() {
+        String objects =
+                IntStream.range(0, 20_000)
+                        .mapToObj(i -> "{\"%032d\":0}".formatted(i % 1000))
+                        .collect(Collectors.joining(",", "[", "]"));
+        int fewShared = draft(objects).usedBytes();
+
+        assertThat(
+                        draft("[" + objects + ",\"" + "x".repeat(32 << 20) + "\"]").usedBytes()
+                                - (32 << 20))
+                .isLessThan(fewShared / 2);
     }
 }
