@@ -51,6 +51,7 @@ public record Finding(
         SHARED_ZONE,
         TTLS_HELD,
         FILES_DAMAGED,
+        LOGGED_WRITES_FAILED,
         NO_AUTOMATIC_FAILOVER,
         VOTERS_DIFFER,
         DIRECTIVES_NOT_STORED,

@@ -29,6 +29,7 @@ final class NodeChecks {
         checks.places();
         checks.heldTtls();
         checks.damagedFiles();
+        checks.failedWrites();
         if (!changing) {
             checks.storedVersions();
             checks.outsideReplicas();
@@ -137,6 +138,25 @@ final class NodeChecks {
                                 "it has found a damaged file since it started; its log names the file",
                                 Remedy.clusterctl("replace-node", node.name())
                                         .noting("check its disk; if this recurs")));
+            }
+        }
+    }
+
+    private void failedWrites() {
+        for (ClusterNode node : topology.nodes()) {
+            long failed = Info.number(snapshot.infoOf(node), "file_failed_writes", 0);
+            if (failed > 0) {
+                findings.add(
+                        new Finding(
+                                Finding.Check.LOGGED_WRITES_FAILED,
+                                Finding.Severity.WARN,
+                                "node " + node.name(),
+                                "its data lacks "
+                                        + failed
+                                        + " of the writes in its append-only file;"
+                                        + " its log names their keys",
+                                Remedy.clusterctl("call BGREWRITEAOF")
+                                        .noting("after you have repaired those keys")));
             }
         }
     }

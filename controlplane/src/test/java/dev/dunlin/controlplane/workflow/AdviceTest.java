@@ -73,6 +73,17 @@ class AdviceTest {
     }
 
     @Test
+    void givenAWriteThatFailedAtANodesStart_whenChecked_thenTheNextStepIsNamed() throws Exception {
+        var cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+        cluster.at(WorkflowFaultTest.at(7001)).moreInfo.put("file_failed_writes", "2");
+
+        assertThat(check(cluster, Finding.Check.LOGGED_WRITES_FAILED))
+                .singleElement()
+                .asString()
+                .contains("WARN", "127.0.0.1:7001", "lacks 2", "BGREWRITEAOF");
+    }
+
+    @Test
     void givenTheOnlyReplicaOfAShard_whenItsRemovalIsPlanned_thenThePlanWarns() throws Exception {
         var cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
         try (var harness = new Harness(temp, cluster)) {

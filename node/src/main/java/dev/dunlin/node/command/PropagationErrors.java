@@ -42,7 +42,7 @@ public final class PropagationErrors {
     private final KeyspaceStats stats;
     private long loggedMs = Long.MIN_VALUE;
     private long unlogged;
-    private boolean reported;
+    private long reported;
 
     public PropagationErrors(Source source, Settings settings, KeyspaceStats stats) {
         this.source = source;
@@ -55,7 +55,7 @@ public final class PropagationErrors {
     /// @param command null when this node does not know the command
     /// @throws Invariant.Broken when the node must not go on with a data set that may be wrong
     public void report(RespError error, @Nullable Command command, long timeMs) {
-        reported = true;
+        reported++;
         stats.unexpectedErrorReplies++;
         String name = command == null ? "<unknown>" : command.name();
         if (loggedMs == Long.MIN_VALUE || Math.abs(timeMs - loggedMs) >= LOG_MS) {
@@ -79,8 +79,8 @@ public final class PropagationErrors {
         }
     }
 
-    /// {@return whether any command has failed}
-    public boolean hasReported() {
+    /// {@return how many commands have failed}
+    public long reported() {
         return reported;
     }
 

@@ -233,7 +233,13 @@ public interface InfoFacts {
     /// @param checks completed background checks of the node's files
     /// @param damaged how often a file was found damaged, at startup or by such a check
     /// @param awaitingRepair whether the node has started without data because of that, and waits for a full sync
-    record Files(long checks, long damaged, boolean awaitingRepair, SetAside setAside) {}
+    /// @param failedWrites commands of the append-only file that have failed at its load
+    record Files(
+            long checks,
+            long damaged,
+            boolean awaitingRepair,
+            long failedWrites,
+            SetAside setAside) {}
 
     /// @param lastProblem why the last attempt to set data aside has failed, or null
     record SetAside(boolean inProgress, @Nullable String lastProblem, List<SetAsideCopy> copies) {

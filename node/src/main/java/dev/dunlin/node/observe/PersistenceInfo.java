@@ -37,7 +37,8 @@ final class PersistenceInfo {
         aof(text, aof);
         text.field("file_checks", facts.files().checks())
                 .field("file_damages", facts.files().damaged())
-                .field("file_awaiting_repair", facts.files().awaitingRepair());
+                .field("file_awaiting_repair", facts.files().awaitingRepair())
+                .field("file_failed_writes", facts.files().failedWrites());
         setAside(text, facts.files().setAside());
         InfoFacts.Loading loading = facts.loading();
         if (loading != null) {

@@ -182,6 +182,9 @@ final class AofLoad {
         var checksums = new LoadChecksums(files);
         checksums.verifyAll();
         foreign = checksums.areForeign();
+        if (foreign) {
+            submit(commands::ofOtherServer);
+        }
         for (AofFile file : all) {
             requireSynced(file, files.size(file));
         }
@@ -192,7 +195,9 @@ final class AofLoad {
         awaitApplied();
         LOG.info("append-only file loaded files={} bytes={}", all.size(), bytesBefore);
         int db = commands.databaseOr(streamDb);
-        if (commands.hasFailures()) {
+        long failures = commands.failures();
+        submit(() -> progress.files().failedWrites(failures));
+        if (failures > 0) {
             return new Result.Loaded(
                     files,
                     files.baseBytes(),

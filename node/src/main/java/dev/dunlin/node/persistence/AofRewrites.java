@@ -32,6 +32,7 @@ final class AofRewrites {
     private final NodeLoop loop;
     private final Settings settings;
     private final AofBases bases;
+    private final Runnable onRequested;
     private final RewriteRules rules = new RewriteRules();
 
     /// The files that a new base belongs to.
@@ -89,7 +90,9 @@ final class AofRewrites {
     private long lastTryMs;
     private long count;
 
-    AofRewrites(NodeLoop loop, Settings settings, AofBases bases) {
+    /// @param onRequested called when a rewrite that a client has asked for has succeeded
+    AofRewrites(NodeLoop loop, Settings settings, AofBases bases, Runnable onRequested) {
+        this.onRequested = onRequested;
         this.loop = loop;
         this.settings = settings;
         this.bases = bases;
@@ -153,7 +156,9 @@ final class AofRewrites {
                     "Background append only file rewriting started bytes={} base_bytes={}",
                     log.totalBytes(),
                     rules.baseBytes());
-            var rewrite = new Running(new Behind(log, false), steadyMs, () -> {});
+            var rewrite =
+                    new Running(
+                            new Behind(log, false), steadyMs, scheduled ? onRequested : () -> {});
             log.startIncrement(problem -> {
                 if (problem != null) {
                     rewrite.diskProblem = problem;
@@ -175,7 +180,7 @@ final class AofRewrites {
     /// Starts a base for a node that appends nothing, if a client has asked for one and a snapshot may start.
     void beginAloneIfDue(Place place, long steadyMs) {
         if (scheduled && running == null && bases.mayBegin()) {
-            begin(new Running(place, steadyMs, () -> {}));
+            begin(new Running(place, steadyMs, onRequested));
         }
     }
 

@@ -113,7 +113,8 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
         this.bases = bases;
         this.background = background;
         this.onProgress = onProgress;
-        this.rewrites = new AofRewrites(loop, settings, bases);
+        this.rewrites =
+                new AofRewrites(loop, settings, bases, () -> loading.files().failedWrites(0));
         settings.onChange(this::configure, Directives.APPEND_ONLY);
         settings.onChange(this::configurePolicy, Directives.APPEND_FSYNC);
     }

@@ -11,6 +11,9 @@ public interface CommandReplay {
     /// The next command is the first of a file. Each file begins in database 0.
     void beginFile();
 
+    /// Says that no Dunlin node has written or loaded the files.
+    void ofOtherServer();
+
     /// Says that Valkey has written all commands.
     void ofValkey();
 
@@ -19,8 +22,8 @@ public interface CommandReplay {
     /// @return why the replay has stopped at a command that must not be skipped, or null
     @Nullable String run(CommandBlock block, long unixMs, String file);
 
-    /// {@return whether a command has failed, so that the data lacks a write of the files}
-    boolean hasFailures();
+    /// {@return how many commands have failed, so that the data lacks their writes}
+    long failures();
 
     /// {@return the database that the last command of all files has left selected, or `before` when there was none}
     int databaseOr(int before);

@@ -14,6 +14,7 @@ public final class FileHealth {
 
     private long checks;
     private long findings;
+    private long failedWrites;
     private Supplier<InfoFacts.SetAside> setAside = () -> InfoFacts.SetAside.NONE;
 
     /// The files could not be loaded. The node goes on without data, and leaves them as they are until [#repaired].
@@ -25,6 +26,12 @@ public final class FileHealth {
     /// The data set of the primary was loaded.
     public void repaired() {
         damage = null;
+        failedWrites = 0;
+    }
+
+    /// So many writes of the append-only file are missing from the data. 0 once the operator has accepted that.
+    void failedWrites(long count) {
+        failedWrites = count;
     }
 
     /// {@return what is wrong with the files while the node waits for a full sync, or else null}
@@ -47,6 +54,6 @@ public final class FileHealth {
     }
 
     InfoFacts.Files facts() {
-        return new InfoFacts.Files(checks, findings, damage != null, setAside.get());
+        return new InfoFacts.Files(checks, findings, damage != null, failedWrites, setAside.get());
     }
 }

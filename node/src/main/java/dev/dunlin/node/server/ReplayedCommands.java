@@ -12,6 +12,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.link.ClientLink;
 import dev.dunlin.node.command.log.LogWriter;
 import dev.dunlin.node.command.support.JsonWriteGuard;
+import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.persistence.CommandReplay;
 import dev.dunlin.node.replication.ReplicationLog;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -20,12 +21,17 @@ import io.netty.buffer.PooledByteBufAllocator;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Runs the commands of an append-only file. They run like the commands of a primary, so that nothing is refused and expired
 /// keys are still visible, and they are not logged again.
 ///
 /// Thread: owned by the node's loop.
 final class ReplayedCommands implements CommandReplay {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplayedCommands.class);
+
+    private static final int NAMED_FAILURES_MAX = 1000;
     private static final int NAME_BYTES_MAX = 128;
 
     private static final String REWRITE_FIRST =
@@ -55,6 +61,8 @@ final class ReplayedCommands implements CommandReplay {
     /// The database that the last command has left selected.
     private int database = ReplicationLog.NO_DB;
 
+    private boolean refusesFailedJson;
+
     ReplayedCommands(CommandTable commands, CommandRunner runner, LogWriter log, Args args) {
         this.commands = commands;
         this.runner = runner;
@@ -69,8 +77,8 @@ final class ReplayedCommands implements CommandReplay {
     }
 
     @Override
-    public boolean hasFailures() {
-        return errors.hasReported();
+    public long failures() {
+        return errors.reported();
     }
 
     @Override
@@ -81,6 +89,12 @@ final class ReplayedCommands implements CommandReplay {
     @Override
     public void beginFile() {
         client.database(0);
+    }
+
+    @Override
+    public void ofOtherServer() {
+        refusesFailedJson =
+                !runner.context().services().settings().get(Directives.AOF_LOAD_FAILED_JSON);
     }
 
     @Override
@@ -115,6 +129,14 @@ final class ReplayedCommands implements CommandReplay {
                 RespError failure = runner.failure();
                 if (failure != null) {
                     errors.report(failure, client.lastCommand(), unixMs);
+                    if (errors.reported() <= NAMED_FAILURES_MAX) {
+                        LOG.warn(
+                                "logged write failed: {}{} file={} reason=\"{}\"",
+                                name(),
+                                firstArgument(),
+                                file,
+                                failure);
+                    }
                     if (NOT_UNDERSTOOD.stream().anyMatch(failure.toString()::startsWith)) {
                         return "Unsupported form of command '"
                                 + name()
@@ -124,6 +146,17 @@ final class ReplayedCommands implements CommandReplay {
                                 + ": "
                                 + failure
                                 + REWRITE_FIRST;
+                    }
+                    if (refusesFailedJson && RedisJsonMark.isOn(args.address(0), args.bytes(0))) {
+                        return "Failed command '"
+                                + name()
+                                + "' reading the append only file "
+                                + file
+                                + firstArgument()
+                                + ": "
+                                + failure
+                                + REWRITE_FIRST
+                                + ", or set 'aof-load-failed-json yes' to start without such writes";
                     }
                     if (failure.equals(RespError.DB_INDEX_OUT_OF_RANGE)
                             || failure.equals(RespError.SELECT_IN_CLUSTER)) {

@@ -574,7 +574,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
                             0,
                             0),
                     null,
-                    new InfoFacts.Files(0, 0, false, InfoFacts.SetAside.NONE));
+                    new InfoFacts.Files(0, 0, false, 0, InfoFacts.SetAside.NONE));
         }
     }
 

@@ -31,6 +31,7 @@ class ObservationTest {
                                     + " instantaneous_eventloop_duration_usec acl_access_denied_auth acl_access_denied_cmd acl_access_denied_key"
                                     + " acl_access_denied_channel acl_access_denied_db listener0 pubsub_clients watching_clients"
                                     + " total_watched_keys expired_subkeys evicted_scripts file_checks file_damages file_awaiting_repair"
+                                    + " file_failed_writes"
                                     + " set_aside_in_progress set_aside_last_status"
                                     + " total_divergences total_older_primaries repl_spill_bytes client_query_buffer_limit_disconnections"
                                     + " client_output_buffer_limit_disconnections module availability_zone dunlin_version"));

@@ -187,6 +187,29 @@ class JsonPeersTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "JSON.SET k $ {\"a\":1};JSON.DEL k $.a;JSON.SET k $.b 2",
+                "JSON.SET k $ 2026-04-01"
+            })
+    @ExpectedErrors({"== CRITICAL ==", "not loaded", "not started", "has diverged"})
+    void givenAFailingWriteOfAnOlderRedis_whenLoaded_thenItIsRefusedOrCountedUntilARewrite(
+            String writes) throws Exception {
+        Path files = filesOf(Judge.REDIS_8_8, writes);
+        assertThatThrownBy(() -> TestNodes.ready(files, "appendonly yes").close())
+                .hasMessageContainingAll("JSON.SET", "'k'", "BGREWRITEAOF", "aof-load-failed-json");
+
+        TestNodes.ready(files, "appendonly yes", "aof-load-failed-json yes").close();
+
+        // Files that a node has opened need no override.
+        try (Node node = TestNodes.ready(files, "appendonly yes")) {
+            assertThat(info(node, "file_failed_writes")).isEqualTo("1");
+            line(node, "BGREWRITEAOF");
+            TestNodes.awaitInfo(node, "file_failed_writes", "0");
+        }
+    }
+
     private static List<String> recordedWrites() throws IOException {
         return JsonDialectWrite.all().stream().flatMap(write -> write.commands().stream()).toList();
     }
