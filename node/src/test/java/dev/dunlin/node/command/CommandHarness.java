@@ -267,8 +267,11 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     public Reply call(Client client, List<String> words) {
         byte[] reply = run(client, words);
         while (reply.length == 0 && client.unfinished() != null) {
-            // A long DUMP or RESTORE takes several turns.
+            // A long RESTORE takes several turns.
             reply = run(client, words);
+        }
+        if (client.unfinished() != null) {
+            client.commandEnded();
         }
         try (var in = new DataInputStream(new ByteArrayInputStream(reply))) {
             Reply first = Reply.read(in);
