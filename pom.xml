@@ -70,6 +70,9 @@
     <!-- Whether the tests check each access to native memory (ADR 92). -->
     <test.checkedMemory>false</test.checkedMemory>
 
+    <!-- The option for a Java agent; bin/dev coverage sets it. -->
+    <test.agent/>
+
     <!-- How many test classes of a module may run at a time, each in its own JVM. -->
     <test.forks>1</test.forks>
     <test.timeout>15m</test.timeout>
@@ -416,7 +419,7 @@
         <version>3.5.6</version>
         <configuration>
           <!-- As the whole value of a system property variable, the fork number would be empty. -->
-          <argLine>${test.jvm.options} -Dtest.fork=${surefire.forkNumber} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC</argLine>
+          <argLine>${test.jvm.options} ${test.agent} -Dtest.fork=${surefire.forkNumber} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC</argLine>
           <!-- The order of the file system would differ from clone to clone. This one has the long tests of `node` early. -->
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
