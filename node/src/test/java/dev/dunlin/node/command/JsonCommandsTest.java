@@ -289,4 +289,10 @@ class JsonCommandsTest {
         call("JSON.SET j $ {\"meta\":{\"x\":1},\"items\":" + array("0", 200_000) + "}");
         assertThat(call("JSON.MSET" + " j $.meta..x 2".repeat(600))).isEqualTo("OK");
     }
+
+    @Test
+    void givenALongName_whenManyPathsPassIt_thenItCountsAsWork() {
+        call("JSON.SET j $ {\"" + "x".repeat(1 << 20) + ",\":" + array("0", 300) + "}");
+        assertRefused("JSON.MSET j $.*.* 1", "steps");
+    }
 }

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
 /// Redis compares routes as text, with a comma between the steps. So JSON.SET and JSON.DEL leave out the member `a,b`
@@ -25,13 +26,16 @@ final class JoinedRoutes implements JsonRoutes.Steps {
     private JoinedRoutes() {}
 
     /// {@return the matches that Redis takes to lie inside others}
-    static BitSet inside(JsonRoutes routes) {
+    ///
+    /// @param work gets the bytes that are compared
+    static BitSet inside(JsonRoutes routes, LongConsumer work) {
         int[] matches =
                 IntStream.range(0, routes.count())
                         .filter(i -> routes.original(i) != NONE)
                         .toArray();
         var length = new StaticPath.Length();
         Arrays.stream(matches).forEach(i -> routes.walk(routes.original(i), length));
+        work.accept(length.bytes);
         HeapRoom.require(2 * length.bytes + (long) MATCH_HEAP_BYTES * matches.length);
         List<Joined> sorted =
                 Arrays.stream(matches)

@@ -49,9 +49,7 @@ final class JsonDeleteCommands {
         MatchChanges changes = call.changes();
         changes.skipInner();
         changes.skipJoined();
-        if (matches.count() > 1
-                && call.ambiguity().isSought()
-                && changes.routes().anyNameHas('+')) {
+        if (matches.count() > 1 && call.ambiguity().isSought() && changes.anyNameHas('+')) {
             // Redis removes such members in another order.
             call.ambiguity().note();
         }

@@ -88,8 +88,8 @@ final class MatchChanges {
     /// In a log of Redis, also leaves out those of [JoinedRoutes].
     void skipJoined() {
         boolean ofRedis = ambiguity.is(Dialect.REDIS_LOG);
-        if (matches.count() > 1 && (ofRedis || ambiguity.isSought()) && routes().anyNameHas(',')) {
-            BitSet inside = JoinedRoutes.inside(routes());
+        if (matches.count() > 1 && (ofRedis || ambiguity.isSought()) && anyNameHas(',')) {
+            BitSet inside = JoinedRoutes.inside(routes(), this::spendOnText);
             if (!inside.isEmpty()) {
                 ambiguity.note();
             }
@@ -97,6 +97,14 @@ final class MatchChanges {
                 inside.stream().forEach(this::skip);
             }
         }
+    }
+
+    boolean anyNameHas(char wanted) {
+        return routes().anyNameHas(wanted, this::spendOnText);
+    }
+
+    private void spendOnText(long bytes) {
+        call.spend(bytes / Integer.BYTES);
     }
 
     private void skip(int match) {

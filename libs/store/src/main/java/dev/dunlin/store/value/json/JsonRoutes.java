@@ -86,10 +86,13 @@ public final class JsonRoutes {
     }
 
     /// {@return whether a name in any route has this ASCII character}
-    public boolean anyNameHas(char wanted) {
+    ///
+    /// @param work gets the bytes of each name that is read
+    public boolean anyNameHas(char wanted, LongConsumer work) {
         for (int route = EMPTY + 1; route < nodes.length; route++) {
             if (steps[route] < 0) {
                 long name = name(route);
+                work.accept(JsonLayout.stringBytes(name));
                 for (int i = JsonLayout.stringBytes(name) - 1; i >= 0; i--) {
                     if (Memory.getByte(JsonLayout.stringAddress(name) + i) == wanted) {
                         return true;
