@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sortedset;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.log.LoggedForm;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.value.collection.SortedSetBuilder;
@@ -17,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: handlers run on the node's loop and never block.
 final class SortedSetRangeCommands {
+    private static final byte[] ZREMRANGEBYRANK = "ZREMRANGEBYRANK".getBytes(US_ASCII);
     private static final RespError LIMIT_BY_RANK =
             RespError.of(
                     "ERR syntax error, LIMIT is only supported in combination with either BYSCORE or"
@@ -150,6 +154,15 @@ final class SortedSetRangeCommands {
         if (set != null) {
             ranks.find(set, request.backwards);
             ranks.limit(request);
+            if (ctx.effects().listening() && ranks.dependOnLayout(set)) {
+                ranks.addTo(
+                        ctx.effects()
+                                .rewrite()
+                                .argument(args, 0)
+                                .argument(args, 1)
+                                .argument(args, 2),
+                        request.backwards);
+            }
             SortedSetValue limits = ctx.values().sortedSets();
             // Begin with the small encoding, unless the range is given by ranks and known to be too
             // long for it. Redis does the same.
@@ -204,6 +217,10 @@ final class SortedSetRangeCommands {
         if (set != null) {
             ranks.find(set, false);
             if (ranks.count > 0) {
+                if (ctx.effects().listening() && ranks.dependOnLayout(set)) {
+                    ranks.addTo(
+                            ctx.effects().rewrite().word(ZREMRANGEBYRANK).argument(args, 1), false);
+                }
                 if (ranks.count == set.count()) {
                     // This way the elements of a large set are freed in slices.
                     ctx.delete(args, 1, set.ref(), ranks.count);
@@ -275,6 +292,24 @@ final class SortedSetRangeCommands {
             }
             count = from < to ? (int) (to - from) : 0;
             first = (int) (backwards ? to - 1 : from);
+        }
+
+        /// {@return whether a copy of the set could find other ranks} Members are in order only if all scores are
+        /// equal. Otherwise a search ends where the encoding and the shape of the tree lead it.
+        boolean dependOnLayout(SortedSetValue set) {
+            if (by != By.LEX) {
+                return false;
+            }
+            set.showAt(0);
+            double lowest = set.score();
+            set.showAt(set.count() - 1);
+            return set.score() != lowest;
+        }
+
+        /// Adds the lowest and the highest rank that were found, or an empty range.
+        void addTo(LoggedForm command, boolean backwards) {
+            long lowest = count == 0 ? 1 : backwards ? first - count + 1 : first;
+            command.number(lowest).number(lowest + count - 1);
         }
 
         /// Applies LIMIT.

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Compares sorted sets with a real server's, in cases that random commands reach too rarely.
+/// Sorted sets, in cases that random commands reach too rarely.
 class SortedSetCommandsTest {
 
     @Test
@@ -28,6 +28,34 @@ class SortedSetCommandsTest {
                 assertThat(ours.call(client, command))
                         .as("%s", command)
                         .isEqualTo(theirs.call(command));
+            }
+        }
+    }
+
+    @Test
+    void givenUnequalScores_whenARangeOfMembersIsWritten_thenTheLogGivesTheSameInAnotherEncoding() {
+        for (String write :
+                List.of(
+                        "ZREMRANGEBYLEX z - [m1",
+                        "ZRANGESTORE z z - [m1 BYLEX",
+                        "ZRANGESTORE z z [m1 + BYLEX",
+                        "ZRANGESTORE z z [m1 - BYLEX REV LIMIT 1 1")) {
+            try (var primary = new CommandHarness(false);
+                    var replica = new CommandHarness(false)) {
+                for (String command :
+                        List.of(
+                                "CONFIG SET zset-max-listpack-entries 0",
+                                "ZADD z 2 m2 3 f3",
+                                write)) {
+                    primary.call(primary.client(), command.split(" ", -1));
+                }
+                for (String logged : primary.takeLog()) {
+                    replica.call(replica.client(), logged.substring("0: ".length()).split(" ", -1));
+                }
+
+                assertThat(replica.call(replica.client(), "ZRANGE", "z", "0", "-1"))
+                        .as(write)
+                        .isEqualTo(primary.call(primary.client(), "ZRANGE", "z", "0", "-1"));
             }
         }
     }
