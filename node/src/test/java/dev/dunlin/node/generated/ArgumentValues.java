@@ -89,6 +89,8 @@ final class ArgumentValues {
             case "stream threshold" -> draw.percent(70) ? integer() : streamId();
             case "sorted-set min", "sorted-set max", "sorted-set start", "sorted-set stop" ->
                     rangeBound();
+            case "geo radius", "geo width", "geo height" ->
+                    unusual() ? draw.boundaryDecimal() : draw.word("0 100 1000 500000 3e7");
             case "vector start", "vector end" -> lexicalBound();
             case "vector expression" ->
                     draw.of(
@@ -144,7 +146,16 @@ final class ArgumentValues {
                             : draw.usualDecimal();
             case "error", "error_rate", "probability", "decay", "quantile", "low", "high" ->
                     unusual() ? draw.boundaryDecimal() : draw.word("0.001 0.01 0.1 0.5 0.9 0.99");
-            case "capacity", "compression", "numlinks" -> integer("1 2 4 5 16 100");
+            case "capacity", "compression", "numlinks" -> integer("1 4 4 5 8 16 100");
+            case "bucketsize",
+                    "maxiterations",
+                    "width",
+                    "depth",
+                    "topk",
+                    "size",
+                    "build-exploration-factor",
+                    "dim" ->
+                    integer("1 2 2 3 20");
             default -> null;
         };
     }
@@ -211,7 +222,12 @@ final class ArgumentValues {
 
     private String rangeBound() {
         String name = command.name();
-        int kind = name.contains("lex") ? 0 : name.contains("score") ? 1 : rangeKind;
+        int kind =
+                name.contains("lex")
+                        ? 0
+                        : name.contains("score")
+                                ? 1
+                                : name.matches(".*(rank|revrange)") ? 2 : rangeKind;
         return switch (kind) {
             case 0 -> lexicalBound();
             case 1 -> draw.percent(30) ? draw.word("-inf +inf") : exclusive() + decimal();

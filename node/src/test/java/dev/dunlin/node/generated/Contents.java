@@ -99,7 +99,12 @@ final class Contents {
     /// A stream without idempotent ids is saved in an older format, which lacks the count of its earlier ones.
     private static String stream(Reply info, Detail detail) {
         String text = DataSetText.stream(info, detail);
-        return detail == Detail.EXACT ? text : text.replaceFirst("\\$\"iids-added\", :\\d+, ", "");
+        return detail == Detail.EXACT ? text : withoutCounts(text, "iids-added");
+    }
+
+    /// Removes the numbers of XINFO whose names match a regular expression.
+    static String withoutCounts(String line, String names) {
+        return line.replaceAll("\\$\"" + names + "\", :\\d+, ", "");
     }
 
     /// The small encoding stores -0 as 0, as in Redis.

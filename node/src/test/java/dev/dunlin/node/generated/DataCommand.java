@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// A row of the command table that reads or changes data, with its documented arguments.
 ///
@@ -26,6 +27,8 @@ record DataCommand(Command row, String family, List<Argument> arguments) {
     private static final Set<String> NOT_DRAWN = Set.of("exec", "lolwut", "pfselftest");
 
     static final Map<String, DataCommand> ALL = read();
+    private static final Map<String, List<DataCommand>> BY_FAMILY =
+            ALL.values().stream().collect(Collectors.groupingBy(DataCommand::family));
 
     private static Map<String, DataCommand> read() {
         Map<String, Argument.Syntax> documented = Argument.documented();
@@ -67,7 +70,7 @@ record DataCommand(Command row, String family, List<Argument> arguments) {
     }
 
     static List<DataCommand> ofFamily(String family) {
-        return ALL.values().stream().filter(command -> command.family.equals(family)).toList();
+        return requireNonNull(BY_FAMILY.get(family));
     }
 
     String name() {

@@ -7,6 +7,7 @@ import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.SplittableRandom;
 
 /// The random choices of one series: numbers, sizes and strings, which are either usual or at a boundary.
 ///
@@ -21,16 +22,23 @@ final class Draw {
     private final Random random;
     private final int boundaryPercent;
     private final int names;
+    private final long seed;
 
     Draw(long seed) {
+        this.seed = seed;
         // The first numbers of Random are alike for neighbouring seeds.
-        random = new Random(new java.util.SplittableRandom(seed).nextLong());
+        random = new Random(new SplittableRandom(seed).nextLong());
         boundaryPercent = of(List.of(3, 10, 10, 30));
         names = of(List.of(4, 12, 150, 1500));
     }
 
     int below(int bound) {
         return random.nextInt(bound);
+    }
+
+    /// {@return a number that is the same for a topic all through the series}
+    int constant(String topic, int bound) {
+        return new SplittableRandom(31 * seed + topic.hashCode()).nextInt(bound);
     }
 
     boolean percent(int chance) {

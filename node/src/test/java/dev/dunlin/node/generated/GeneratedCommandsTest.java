@@ -23,7 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// repeats one. With both, the run begins at that seed.
 @CheckedNodes
 class GeneratedCommandsTest {
-    private static final int SEEDS = Repetition.of(16, 200);
+    private static final int SEEDS =
+            SeriesGenerator.DISTINCT_FAMILIES.size() * Repetition.of(1, 12);
     private static final int ATTEMPTS_MAX = 30;
     private static final Duration SHRINKING = Duration.ofSeconds(90);
     private static final Duration PROGRESS = Duration.ofSeconds(30);

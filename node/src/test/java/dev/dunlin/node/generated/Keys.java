@@ -12,6 +12,14 @@ record Keys(Draw draw, List<String> families) {
     /// The slot of [#TAG]. Walks through the keyspace reach it at once.
     static final String SLOT = "0";
 
+    static boolean is(String word) {
+        return word.startsWith(TAG) && !word.contains("*");
+    }
+
+    static String family(String key) {
+        return key.substring(TAG.length(), key.indexOf(':'));
+    }
+
     /// {@return mostly a key that only this family writes}
     String of(String family) {
         boolean any = family.equals(DataCommand.GENERIC) || draw.percent(3);

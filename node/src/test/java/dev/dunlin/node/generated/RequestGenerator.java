@@ -18,6 +18,9 @@ final class RequestGenerator {
 
     private final int optionPercent;
 
+    /// Whether it has the options that are usual in this series. Some must equal those that created the value.
+    private final boolean usualOptions;
+
     private RequestGenerator(Keys keys, DataCommand command) {
         this.keys = keys;
         this.draw = keys.draw();
@@ -26,7 +29,8 @@ final class RequestGenerator {
                 draw.percent(4)
                         ? draw.threshold(command.writes() ? 9 : 5)
                         : draw.of(List.of(1, 1, 1, 2, 2, 3, 5));
-        optionPercent = draw.of(List.of(10, 35, 70));
+        usualOptions = draw.percent(50);
+        optionPercent = usualOptions ? 30 : draw.of(List.of(10, 35, 70));
         values = new ArgumentValues(keys, command, repetitions);
     }
 
@@ -49,6 +53,10 @@ final class RequestGenerator {
         return List.copyOf(words);
     }
 
+    private int choose(String topic, int bound) {
+        return usualOptions ? draw.constant(command.name() + topic, bound) : draw.below(bound);
+    }
+
     private void argument(Argument argument) {
         if (argument.name().equals("arg")) {
             // The scripts run their arguments as a command.
@@ -57,7 +65,10 @@ final class RequestGenerator {
         }
         boolean isOption =
                 !argument.token().isEmpty() || (!argument.parts().isEmpty() && !argument.repeats());
-        if (argument.isOptional() && !draw.percent(isOption ? optionPercent : 85)) {
+        // GEOSEARCH needs its `from` with all shapes but one.
+        isOption &= !argument.name().equals("from");
+        if (argument.isOptional()
+                && choose(argument.name() + "?", 100) >= (isOption ? optionPercent : 85)) {
             return;
         }
         for (int i = 0; i < (argument.repeats() ? repetitions : 1); i++) {
@@ -67,7 +78,10 @@ final class RequestGenerator {
             }
             switch (argument.type()) {
                 case "pure-token" -> {}
-                case "oneof" -> argument(draw.of(argument.parts()));
+                case "oneof" ->
+                        argument(
+                                argument.parts()
+                                        .get(choose(argument.name() + i, argument.parts().size())));
                 case "block" -> argument.parts().forEach(this::argument);
                 default -> words.addAll(values.of(argument, words.getLast()));
             }

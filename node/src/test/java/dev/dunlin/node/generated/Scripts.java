@@ -11,9 +11,16 @@ final class Scripts {
     /// Runs its arguments as one command.
     static final String ONE = "return redis.pcall(unpack(ARGV))";
 
-    /// Runs several commands, each of which follows the number of its words.
+    /// Runs several commands, each of which follows the number of its words. With a key, that must be missing.
     static final String SEVERAL =
-            "local i = 1 while ARGV[i] do redis.pcall(unpack(ARGV, i + 1, i + ARGV[i])) i = i + 1 + ARGV[i] end";
+            """
+            if KEYS[1] and redis.call('exists', KEYS[1]) == 1 then return end
+            local i = 1
+            while ARGV[i] do
+              redis.pcall(unpack(ARGV, i + 1, i + ARGV[i]))
+              i = i + 1 + ARGV[i]
+            end
+            """;
 
     static final String LIBRARY =
             """

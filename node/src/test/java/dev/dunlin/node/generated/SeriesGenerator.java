@@ -4,37 +4,22 @@ package dev.dunlin.node.generated;
 import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.node.command.args.Flag;
-import dev.dunlin.node.type.TypeSample;
-import dev.dunlin.store.keyspace.ValueType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Draws the series of a seed. A series keeps to a few families and a part of their commands, so that values get a
 /// long history, and some grow without being deleted.
 final class SeriesGenerator {
-    private static final int STEPS = 500;
+    private static final int STEPS = 550;
 
     /// A family is in this list once for each of its writes, and some times more.
     private static final List<String> FAMILIES = weightedFamilies();
 
-    /// The first sample of each command is the small one.
-    private static final List<TypeSample> BYSTANDERS =
-            TypeSample.ALL.stream()
-                    .collect(
-                            Collectors.toMap(
-                                    sample -> sample.add().split(" ", -1)[0],
-                                    sample -> sample,
-                                    (first, _) -> first,
-                                    TreeMap::new))
-                    .values()
-                    .stream()
-                    .filter(sample -> !sample.add().startsWith("setrange"))
-                    .toList();
+    static final List<String> DISTINCT_FAMILIES = FAMILIES.stream().distinct().toList();
 
     /// The limits of encodings. Low ones are crossed all the time.
     private static final Map<String, String> LIMITS =
@@ -63,14 +48,18 @@ final class SeriesGenerator {
 
     private final Draw draw;
     private final Keys keys;
+    private final InitialValues values;
     private final List<DataCommand> commands = new ArrayList<>();
     private final List<DataCommand> generic = DataCommand.ofFamily(DataCommand.GENERIC);
     private final int genericPercent;
+    private final int deletePercent;
     private final List<Step> steps = new ArrayList<>();
 
     private SeriesGenerator(Draw draw, List<String> families) {
         this.draw = draw;
         keys = new Keys(draw, families);
+        values = new InitialValues(keys, draw);
+        deletePercent = draw.of(List.of(0, 2, 10));
         genericPercent = draw.of(List.of(2, 10, 25));
         for (String family : families) {
             for (DataCommand command : DataCommand.ofFamily(family)) {
@@ -99,15 +88,26 @@ final class SeriesGenerator {
     /// Consecutive seeds take each family in turn, and draw further ones.
     static Series of(long seed) {
         var draw = new Draw(seed);
-        List<String> all = FAMILIES.stream().distinct().toList();
-        List<String> families = new ArrayList<>(List.of(all.get(Math.floorMod(seed, all.size()))));
+
+        List<String> families =
+                new ArrayList<>(
+                        List.of(
+                                DISTINCT_FAMILIES.get(
+                                        Math.floorMod(seed, DISTINCT_FAMILIES.size()))));
         for (int i = draw.below(3); i > 0; i--) {
             families.add(draw.of(FAMILIES));
         }
         var generator = new SeriesGenerator(draw, families);
         generator.begin();
         for (int i = 0; i < STEPS; i++) {
-            generator.steps.add(draw.percent(85) ? generator.send() : generator.event());
+            if (draw.percent(89)) {
+                generator.add(generator.send());
+            } else {
+                generator.steps.add(generator.event());
+            }
+        }
+        if ((seed - 1) / DISTINCT_FAMILIES.size() % 3 == 0) {
+            generator.changeLargeValue(families.getFirst());
         }
         return new Series(draw.percent(30), generator.steps);
     }
@@ -129,11 +129,12 @@ final class SeriesGenerator {
                                     command.family().equals(DataCommand.GENERIC)
                                             ? draw.of(FAMILIES)
                                             : command.family()));
-            steps.add(generator.sample());
+            steps.add(generator.values.sample());
             for (int i = 0; i < 15; i++) {
-                steps.add(Step.Send.of(generator.request(command)));
-                steps.add(Step.Send.of(generator.request(generator.command())));
+                generator.add(Step.Send.of(generator.request(command)));
+                generator.add(Step.Send.of(generator.request(generator.command())));
             }
+            steps.addAll(generator.steps);
         }
         return new Series(seed % 2 == 0, steps);
     }
@@ -149,9 +150,29 @@ final class SeriesGenerator {
         steps.add(new Step.Configure("rdbcompression", draw.word("yes no")));
         steps.add(new Step.Configure("aof-use-rdb-preamble", draw.word("yes yes no")));
         for (int i = 0; i < 3 * keys.families().size(); i++) {
-            steps.add(bystander());
+            steps.add(values.bystander());
             if (draw.percent(60)) {
-                steps.add(sample());
+                steps.add(values.sample());
+            }
+        }
+    }
+
+    /// Changes a large value while it is saved, defragmented and migrated. It comes last, because it slows all checks.
+    private void changeLargeValue(String family) {
+        steps.addAll(
+                List.of(
+                        Step.Compare.REPLICA,
+                        Step.Background.BGREWRITEAOF,
+                        values.large(family),
+                        new Step.Snapshot(0),
+                        draw.of(List.of(Step.Migrate.values()))));
+        List<DataCommand> writes =
+                DataCommand.ofFamily(family).stream().filter(DataCommand::writes).toList();
+        for (int i = 1; i <= 60; i++) {
+            steps.add(Step.Send.of(request(draw.of(writes))));
+            if (i % 10 == 0) {
+                steps.addAll(
+                        List.of(new Step.Defragment(1 + draw.below(600)), new Step.Snapshot(1)));
             }
         }
     }
@@ -165,10 +186,33 @@ final class SeriesGenerator {
         return RequestGenerator.next(keys, command);
     }
 
-    private Step send() {
+    /// Adds commands. Often their keys are created first, and sometimes deleted.
+    private void add(Step.Send send) {
+        List<String> first = send.commands().getFirst();
+        boolean creates = first.getFirst().matches(".*\\.(reserve|create|init|loadchunk).*");
+        for (String key : first.stream().filter(Keys::is).distinct().toList()) {
+            if (draw.percent(creates ? 25 : deletePercent)) {
+                steps.add(Step.Send.of(List.of("del", key)));
+            }
+            if (!creates && draw.percent(send.times() > 1 ? 90 : 45)) {
+                steps.add(values.ifMissing(key));
+            }
+        }
+        steps.add(send);
+    }
+
+    private Step.Send send() {
         DataCommand command = command();
         if (command.row().has(Flag.BLOCKING)) {
-            return new Step.Send(draw.of(List.of(Step.Via.values())), List.of(request(command)), 1);
+            return new Step.Send(
+                    draw.of(
+                            List.of(
+                                    Step.Via.PLAIN,
+                                    Step.Via.MULTI,
+                                    Step.Via.SCRIPT,
+                                    Step.Via.WAITING)),
+                    List.of(request(command)),
+                    1);
         }
         if (draw.percent(10)) {
             return new Step.Send(
@@ -206,8 +250,8 @@ final class SeriesGenerator {
             case 0, 1, 2, 3 ->
                     new Step.PassTime(
                             draw.of(List.of(1, 10, 1000, 1001, 6000, 200_000)), draw.percent(40));
-            case 4, 5 -> sample();
-            case 6 -> bystander();
+            case 4, 5 -> values.sample();
+            case 6 -> values.bystander();
             case 7 ->
                     draw.percent(50)
                             ? new Step.Session("HELLO", 2 + draw.below(2))
@@ -244,39 +288,5 @@ final class SeriesGenerator {
 
     private Step configure(String limit) {
         return new Step.Configure(limit, draw.word(requireNonNull(LIMITS.get(limit))));
-    }
-
-    private Step bystander() {
-        return new Step.Bystander(TypeSample.ALL.indexOf(draw.of(BYSTANDERS)));
-    }
-
-    /// {@return a value whose size is at a threshold, or a command for a family that has no sample}
-    private Step sample() {
-        String family = draw.of(keys.families());
-        List<TypeSample> samples =
-                TypeSample.ALL.stream()
-                        .filter(sample ->
-                                DataCommand.of(List.of(sample.add().split(" ", -1)))
-                                        .orElseThrow()
-                                        .family()
-                                        .equals(family))
-                        .toList();
-        if (samples.isEmpty()) {
-            return send();
-        }
-        TypeSample sample =
-                draw.percent(samples.getFirst().type() == ValueType.SKETCH ? 90 : 30)
-                        ? samples.getFirst()
-                        : draw.of(samples);
-        if (sample.count() > TypeSample.FEW && draw.percent(6)) {
-            // Such a value is saved and migrated in slices.
-            return new Step.Sample(keys.of(family), TypeSample.ALL.indexOf(sample), 600, 2000);
-        }
-        int elements =
-                sample.growsFast()
-                        ? 1 + draw.below(TypeSample.FEW)
-                        : draw.threshold(draw.percent(80) ? 7 : 10);
-        return new Step.Sample(
-                keys.of(family), TypeSample.ALL.indexOf(sample), elements, draw.threshold(6) - 2);
     }
 }

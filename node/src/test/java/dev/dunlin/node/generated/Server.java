@@ -105,7 +105,7 @@ final class Server implements AutoCloseable {
     /// A script or a replica may have dropped the reply.
     void requireNoInternalError() {
         Violation.Kind.INTERNAL_ERROR.unless(
-                !info("stats", "internal_errors").matches("[1-9].*"),
+                number("stats", "internal_errors") == 0,
                 () -> "INFO counts one on " + directory.getFileName());
     }
 

@@ -31,8 +31,10 @@ final class Shrinker {
         if (failure.series().clustered()) {
             shrinker.fails(new Series(false, failure.series().steps()));
         }
-        // Most failures need only the writes.
-        shrinker.failsWithout(step -> !(step instanceof Step.Send || step instanceof Step.Sample));
+        // Most failures need few kinds of steps, and no reads.
+        for (Class<?> kind : Step.class.getPermittedSubclasses()) {
+            shrinker.failsWithout(kind::isInstance);
+        }
         shrinker.failsWithout(step ->
                 step instanceof Step.Send send
                         && send.commands().stream()

@@ -71,7 +71,14 @@ final class SlicedSnapshot {
         Io.run(() -> Files.write(spare.directory.resolve("dump.rdb"), file.toByteArray()));
         long nowMs = spare.clockMs.getAndSet(cutMs);
         Violation.Kind.SNAPSHOT.unlessOk(spare.admin.call(List.of("DEBUG", "RELOAD", "NOSAVE")));
-        Violation.Kind.SNAPSHOT.unlessEqual(Contents.of(spare, Detail.EXACT), atCut);
+        Map<String, String> loaded = Contents.of(spare, Detail.EXACT);
+        if (nowMs > cutMs) {
+            // A snapshot does not keep the idempotent ids that expire meanwhile.
+            for (Map<String, String> lines : List.of(loaded, atCut)) {
+                lines.replaceAll((_, line) -> Contents.withoutCounts(line, "[pi]ids-tracked"));
+            }
+        }
+        Violation.Kind.SNAPSHOT.unlessEqual(loaded, atCut);
         spare.clockMs.set(nowMs);
     }
 }

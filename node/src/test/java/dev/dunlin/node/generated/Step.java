@@ -12,6 +12,8 @@ sealed interface Step {
         PLAIN,
         MULTI,
         SCRIPT,
+        /// In a script, and only if the first key of the commands does not exist.
+        IF_MISSING,
         /// From a client of its own, which stays blocked until a later command serves it.
         WAITING
     }

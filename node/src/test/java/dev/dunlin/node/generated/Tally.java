@@ -17,6 +17,7 @@ final class Tally {
 
     void replied(List<String> request, Reply reply) {
         add("commands", 1);
+
         add("refused", reply.isError() ? 1 : 0);
         DataCommand.of(request)
                 .ifPresent(command -> {

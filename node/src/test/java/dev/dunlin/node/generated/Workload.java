@@ -55,14 +55,25 @@ final class Workload implements AutoCloseable {
                                                 List.of(List.of("EXEC")))
                                         .flatMap(List::stream)
                                         .toList());
-                case SCRIPT -> add(List.of(script(commands)));
+                case SCRIPT -> add(List.of(script(List.of(), commands)));
+                case IF_MISSING ->
+                        add(
+                                List.of(
+                                        script(
+                                                commands.stream()
+                                                        .flatMap(List::stream)
+                                                        .filter(Keys::is)
+                                                        .limit(1)
+                                                        .toList(),
+                                                commands)));
                 case WAITING -> block(commands);
             }
         }
     }
 
-    private static List<String> script(List<List<String>> commands) {
-        List<String> request = new ArrayList<>(List.of("EVAL", Scripts.SEVERAL, "0"));
+    private static List<String> script(List<String> keys, List<List<String>> commands) {
+        List<String> request = new ArrayList<>(List.of("EVAL", Scripts.SEVERAL, "" + keys.size()));
+        request.addAll(keys);
         for (List<String> command : commands) {
             request.add("" + command.size());
             request.addAll(command);
