@@ -3,7 +3,7 @@ package dev.dunlin.node.config;
 
 import static dev.dunlin.node.config.SettingTypes.longInteger;
 import static dev.dunlin.node.config.SettingTypes.oneOf;
-import static dev.dunlin.node.config.SettingTypes.text;
+import static dev.dunlin.node.config.SettingTypes.pathName;
 import static dev.dunlin.node.config.SettingTypes.yesNo;
 
 import java.util.List;
@@ -13,13 +13,13 @@ public final class AccessDirectives {
     // spotless:off
     private static final Topic USERS = new Topic("Users");
 
-    public static final Setting<String> ACL_FILE = USERS.fixed("aclfile", text(), "",
+    public static final Setting<String> ACL_FILE = USERS.fixed("aclfile", pathName(), "",
             "file with [users](security.md), instead of `user` lines");
     public static final Setting<Boolean> ACL_FILE_AUTO_RELOAD = USERS.fixed("aclfile-auto-reload", yesNo(), false,
             "load `aclfile` again when it has changed. Not in Redis");
-    public static final Setting<String> REQUIRE_PASS_FILE = USERS.fixed("requirepass-file", text(), "",
+    public static final Setting<String> REQUIRE_PASS_FILE = USERS.fixed("requirepass-file", pathName(), "",
             "file with passwords of the user `default`, one on each line; read again when it has changed. Not in Redis");
-    public static final Setting<String> MASTER_AUTH_FILE = USERS.fixed("masterauth-file", text(), "",
+    public static final Setting<String> MASTER_AUTH_FILE = USERS.fixed("masterauth-file", pathName(), "",
             "file whose first line is `masterauth`; read again when it has changed. Not in Redis");
     public static final Setting<Long> ACL_LOG_MAX_LEN = USERS.mutable("acllog-max-len", longInteger(0, Long.MAX_VALUE), 128L,
             "entries that ACL LOG keeps, 10,000 at most");

@@ -6,6 +6,7 @@ import static dev.dunlin.node.config.SettingTypes.integer;
 import static dev.dunlin.node.config.SettingTypes.longInteger;
 import static dev.dunlin.node.config.SettingTypes.memory;
 import static dev.dunlin.node.config.SettingTypes.oneOf;
+import static dev.dunlin.node.config.SettingTypes.pathName;
 import static dev.dunlin.node.config.SettingTypes.secret;
 import static dev.dunlin.node.config.SettingTypes.text;
 import static dev.dunlin.node.config.SettingTypes.words;
@@ -144,7 +145,7 @@ public final class Directives {
 
     private static final Topic DUMP_FILE = topic("The dump file");
 
-    public static final Setting<String> DIR = DUMP_FILE.guarded("dir", text(), ".",
+    public static final Setting<String> DIR = DUMP_FILE.guarded("dir", pathName(), ".",
             "directory of all files of the node");
     public static final Setting<String> DUMP_FILE_NAME = DUMP_FILE.guarded("dbfilename", SpecialTypes.fileName("dbfilename", "filename"), "dump.rdb",
             "name of the dump file");
@@ -275,7 +276,7 @@ public final class Directives {
             "finished slot migrations that CLUSTER GETSLOTMIGRATIONS still lists. As in Valkey");
     public static final Setting<List<String>> CLUSTER_SLOT_STATS = CLUSTER.mutable("cluster-slot-stats-enabled", SpecialTypes.slotMetrics(), List.of(),
             "what CLUSTER SLOT-STATS reports besides the number of keys: CPU time, network bytes, memory. `yes` is all three");
-    public static final Setting<String> CLUSTER_CONFIG_FILE = CLUSTER.fixed("cluster-config-file", text(), "nodes.conf",
+    public static final Setting<String> CLUSTER_CONFIG_FILE = CLUSTER.fixed("cluster-config-file", pathName(), "nodes.conf",
             "file with the node's identity and what it knows of the cluster; the node alone writes it");
     public static final Setting<Long> CLUSTER_NODE_TIMEOUT = CLUSTER.mutable("cluster-node-timeout", longInteger(0, Long.MAX_VALUE), 15000L,
             "milliseconds without an answer after which a node counts as failed");

@@ -5,6 +5,7 @@ import static dev.dunlin.node.config.SettingTypes.integer;
 import static dev.dunlin.node.config.SettingTypes.longInteger;
 import static dev.dunlin.node.config.SettingTypes.octal;
 import static dev.dunlin.node.config.SettingTypes.oneOf;
+import static dev.dunlin.node.config.SettingTypes.pathName;
 import static dev.dunlin.node.config.SettingTypes.secret;
 import static dev.dunlin.node.config.SettingTypes.text;
 import static dev.dunlin.node.config.SettingTypes.yesNo;
@@ -28,13 +29,13 @@ public final class NetworkDirectives {
             "seconds of silence after which the system checks whether a peer is still there; 0 for never");
     public static final Setting<String> BIND_SOURCE_ADDR = SOCKETS.mutable("bind-source-addr", text(), "",
             "address from which the node connects to others; empty for the one that the system chooses");
-    public static final Setting<String> UNIX_SOCKET = SOCKETS.fixed("unixsocket", text(), "",
+    public static final Setting<String> UNIX_SOCKET = SOCKETS.fixed("unixsocket", pathName(), "",
             "path of a Unix socket for clients; empty for none");
     public static final Setting<Integer> UNIX_SOCKET_PERM = SOCKETS.fixed("unixsocketperm", octal(0777), 0,
             "permissions of that socket; 0 for those that the umask gives");
     public static final Setting<String> UNIX_SOCKET_GROUP = SOCKETS.fixed("unixsocketgroup", text(), "",
             "group of that socket. As in Valkey");
-    public static final Setting<String> CLUSTER_BUS_SECRET_FILE = SOCKETS.mutable("cluster-bus-secret-file", text(), "",
+    public static final Setting<String> CLUSTER_BUS_SECRET_FILE = SOCKETS.mutable("cluster-bus-secret-file", pathName(), "",
             "file with secrets, one on each line; another node must know one of them to use the cluster bus. Not in Redis");
     public static final Setting<Boolean> CLUSTER_BUS_PROTECTED_MODE = SOCKETS.mutable(
             "cluster-bus-port-protected-mode", yesNo(), false,
@@ -84,21 +85,21 @@ public final class NetworkDirectives {
 
     public static final Setting<Integer> TLS_PORT = TLS.mutable("tls-port", integer(0, 65535), 0,
             "port for clients with [TLS](tls.md); 0 for none");
-    public static final Setting<String> TLS_CERT_FILE = TLS.mutable("tls-cert-file", text(), "",
+    public static final Setting<String> TLS_CERT_FILE = TLS.mutable("tls-cert-file", pathName(), "",
             "the node's certificate, followed by those of intermediate CAs");
-    public static final Setting<String> TLS_KEY_FILE = TLS.mutable("tls-key-file", text(), "",
+    public static final Setting<String> TLS_KEY_FILE = TLS.mutable("tls-key-file", pathName(), "",
             "the key of that certificate");
     public static final Setting<String> TLS_KEY_FILE_PASS = TLS.mutable("tls-key-file-pass", secret(), "",
             "the passphrase of that key");
-    public static final Setting<String> TLS_CLIENT_CERT_FILE = TLS.mutable("tls-client-cert-file", text(), "",
+    public static final Setting<String> TLS_CLIENT_CERT_FILE = TLS.mutable("tls-client-cert-file", pathName(), "",
             "certificate for connections that the node opens; empty for `tls-cert-file`");
-    public static final Setting<String> TLS_CLIENT_KEY_FILE = TLS.mutable("tls-client-key-file", text(), "",
+    public static final Setting<String> TLS_CLIENT_KEY_FILE = TLS.mutable("tls-client-key-file", pathName(), "",
             "the key of that certificate");
     public static final Setting<String> TLS_CLIENT_KEY_FILE_PASS = TLS.mutable("tls-client-key-file-pass", secret(), "",
             "the passphrase of that key");
-    public static final Setting<String> TLS_CA_CERT_FILE = TLS.mutable("tls-ca-cert-file", text(), "",
+    public static final Setting<String> TLS_CA_CERT_FILE = TLS.mutable("tls-ca-cert-file", pathName(), "",
             "certificates of the CAs that sign the certificates of clients and other nodes");
-    public static final Setting<String> TLS_CA_CERT_DIR = TLS.mutable("tls-ca-cert-dir", text(), "",
+    public static final Setting<String> TLS_CA_CERT_DIR = TLS.mutable("tls-ca-cert-dir", pathName(), "",
             "directory with more CA certificates");
     public static final Setting<String> TLS_AUTH_CLIENTS = TLS.mutable("tls-auth-clients", oneOf("no", "yes", "optional"), "yes",
             "whether clients must show a certificate; on the cluster bus, nodes always must");

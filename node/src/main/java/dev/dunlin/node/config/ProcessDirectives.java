@@ -2,6 +2,7 @@
 package dev.dunlin.node.config;
 
 import static dev.dunlin.node.config.SettingTypes.oneOf;
+import static dev.dunlin.node.config.SettingTypes.pathName;
 import static dev.dunlin.node.config.SettingTypes.text;
 import static dev.dunlin.node.config.SettingTypes.yesNo;
 
@@ -17,7 +18,7 @@ public final class ProcessDirectives {
             "go to the background, unless systemd supervises the process");
     public static final Setting<String> SUPERVISED = PROCESS.fixed("supervised", oneOf("upstart", "systemd", "auto", "no"), "no",
             "notify systemd when the process is ready and when it stops; `auto` does so if NOTIFY_SOCKET is set. Upstart is not notified");
-    public static final Setting<String> PID_FILE = PROCESS.fixed("pidfile", text(), "",
+    public static final Setting<String> PID_FILE = PROCESS.fixed("pidfile", pathName(), "",
             "file with the id of the process; empty for none, or in the background for `/var/run/redis.pid`");
     public static final Setting<List<String>> SHUTDOWN_ON_SIGINT = PROCESS.mutable("shutdown-on-sigint", SpecialTypes.shutdownOptions(), List.of(),
             "SHUTDOWN options that apply on SIGINT");
@@ -30,9 +31,9 @@ public final class ProcessDirectives {
 
     private static final Topic LOG = new Topic("The log");
 
-    public static final Setting<String> LOG_FILE = LOG.fixed("logfile", text(), "",
+    public static final Setting<String> LOG_FILE = LOG.fixed("logfile", pathName(), "",
             "file of the log; empty for the standard output");
-    public static final Setting<String> AUDIT_LOG_FILE = LOG.fixed("audit-logfile", text(), "",
+    public static final Setting<String> AUDIT_LOG_FILE = LOG.fixed("audit-logfile", pathName(), "",
             "file of the [audit log](security.md#the-audit-log), or `stdout`; empty for none. Not in Redis");
     public static final Setting<Boolean> AUDIT_LOGINS = LOG.fixed("audit-logins", yesNo(), false,
             "record successful logins in the audit log too. Not in Redis");
@@ -48,7 +49,7 @@ public final class ProcessDirectives {
             "program name in syslog");
     public static final Setting<String> SYSLOG_FACILITY = LOG.fixed("syslog-facility", oneOf("user", "local0", "local1", "local2", "local3", "local4", "local5", "local6", "local7"), "local0",
             "syslog facility");
-    public static final Setting<String> SYSLOG_SOCKET = LOG.fixed("syslog-socket", text(), "/dev/log",
+    public static final Setting<String> SYSLOG_SOCKET = LOG.fixed("syslog-socket", pathName(), "/dev/log",
             "datagram socket on which syslog listens. Not in Redis");
     // spotless:on
 

@@ -27,6 +27,23 @@ final class SettingTypes {
         return new Text(allowed, check, false);
     }
 
+    /// The name of a file or directory.
+    static SettingType<String> pathName() {
+        return text("text", SettingTypes::requirePath);
+    }
+
+    static String requirePath(String name) {
+        if (name.indexOf(0) >= 0) {
+            throw new IllegalArgumentException("a path can't contain a NUL character");
+        }
+        return name;
+    }
+
+    /// {@return a word as a line has it: in quotes, unless it is a plain name or address}
+    static String inLine(String word) {
+        return word.matches("[\\w.:%*-]+") ? word : ConfigWords.quote(word);
+    }
+
     /// A password or the name of a user.
     static SettingType<String> secret() {
         return new Text("text", word -> word, true);
@@ -76,7 +93,10 @@ final class SettingTypes {
             @Override
             public List<FileLine> lines(
                     String name, List<String> value, List<String> defaultValue) {
-                String text = value.isEmpty() ? "\"\"" : format(value);
+                String text =
+                        value.isEmpty()
+                                ? "\"\""
+                                : format(value.stream().map(SettingTypes::inLine).toList());
                 return List.of(new FileLine(name + " " + text, !value.equals(defaultValue)));
             }
         };
@@ -219,7 +239,7 @@ final class SettingTypes {
 
         @Override
         public List<FileLine> lines(String name, String value, String defaultValue) {
-            return value.isEmpty()
+            return value.isEmpty() && defaultValue.isEmpty()
                     ? List.of()
                     : List.of(
                             new FileLine(

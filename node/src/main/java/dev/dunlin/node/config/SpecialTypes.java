@@ -3,11 +3,9 @@ package dev.dunlin.node.config;
 
 import dev.dunlin.clusterbus.model.ExternalAddress;
 import dev.dunlin.clusterbus.model.NodeAddress;
-import dev.dunlin.formats.codec.ConfigWords;
 import dev.dunlin.node.config.SettingTypes.Single;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Types with rules of a single directive.
@@ -15,7 +13,7 @@ final class SpecialTypes {
     private static final int HOSTNAME_CHARS_MAX = 256;
     private static final int HZ_MIN = 1;
     private static final int HZ_MAX = 500;
-    private static final Pattern PLAIN_HOST = Pattern.compile("[\\w.:%-]+");
+
     private static final List<String> TITLE_VARIABLES =
             List.of(
                     "title",
@@ -147,7 +145,7 @@ final class SpecialTypes {
                         throw new IllegalArgumentException(
                                 directive + " can't be a path, just a " + what);
                     }
-                    return name;
+                    return SettingTypes.requirePath(name);
                 });
     }
 
@@ -245,7 +243,7 @@ final class SpecialTypes {
                 int port = value.lastIndexOf(' ');
                 String host = value.substring(0, port);
                 // REPLICAOF takes any text for a host, even one that would be several lines here.
-                String word = PLAIN_HOST.matcher(host).matches() ? host : ConfigWords.quote(host);
+                String word = SettingTypes.inLine(host);
                 return List.of(new FileLine(name + " " + word + value.substring(port), true));
             }
         };
