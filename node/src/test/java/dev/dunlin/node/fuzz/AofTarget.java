@@ -174,9 +174,10 @@ final class AofTarget implements FuzzTarget {
         } catch (ManifestException _) {
             return false;
         }
-        // A node writes a manifest again only if its files exist.
-        if (manifest.toLoad().stream()
-                .allMatch(each -> each.name().getBytes(UTF_8).length <= 255)) {
+        // A node writes a manifest again only if its files exist. The numbers end somewhere.
+        if (manifest.nextIncrement("a").sequence() < Long.MAX_VALUE
+                && manifest.toLoad().stream()
+                        .allMatch(each -> each.name().getBytes(UTF_8).length <= 255)) {
             AofManifest next = manifest.withoutHistory().withIncrement(manifest.nextIncrement("a"));
             assertThat(ManifestText.parse(ManifestText.format(next))).isEqualTo(next);
         }

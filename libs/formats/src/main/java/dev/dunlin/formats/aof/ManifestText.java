@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// `# checksum <crc32c of the other lines>`. Redis ignores all three. Without that line the two fields do not count, so a person who edits
 /// the files deletes it. The field `redis-bytes` counts in any case.
 ///
-/// Otherwise reading is exactly as strict as in Redis. If only one of the two accepted a manifest, its owner could not switch to the other.
+/// Reading is as strict as in Redis, except for a NUL in a name and a sequence number that overflows.
+/// If only one of the two accepted a manifest, its owner could not switch to the other.
 public final class ManifestText {
     private static final String INVALID = "Invalid AOF manifest file format";
 
@@ -162,6 +163,10 @@ public final class ManifestText {
             if (name.isEmpty() || sequence == 0 || type.isEmpty()) {
                 throw wrong(INVALID);
             }
+            if (name.indexOf(0) >= 0 || sequence == Long.MAX_VALUE) {
+                // No file has such a name, and no file could follow such a number.
+                throw wrong(INVALID);
+            }
             FileSum sum =
                     text.startsWith(CHECKSUM) && crc.matches("[0-9a-f]{8}")
                             ? new FileSum(bytes, HexFormat.fromHexDigits(crc))
@@ -201,13 +206,17 @@ public final class ManifestText {
             throw wrong(INVALID);
         }
 
-        /// Parses a number like C does: up to the first character that is not a digit.
+        /// Parses a number like C does: up to the first character that is not a digit, and at most the largest long.
         private static long leadingNumber(String word) {
-            int end = 0;
-            while (end < word.length() && Character.isDigit(word.charAt(end)) && end < 18) {
-                end++;
+            long number = 0;
+            for (int i = 0; i < word.length() && Character.isDigit(word.charAt(i)); i++) {
+                int digit = Character.digit(word.charAt(i), 10);
+                number =
+                        number > (Long.MAX_VALUE - digit) / 10
+                                ? Long.MAX_VALUE
+                                : 10 * number + digit;
             }
-            return end == 0 ? 0 : Long.parseLong(word.substring(0, end));
+            return number;
         }
 
         private ManifestException wrong(String reason) {

@@ -59,6 +59,8 @@ class ManifestTextTest {
                 "'file a seq 1\n' | Invalid AOF manifest file format",
                 "'file a seq 1 type b x\n' | Invalid AOF manifest file format",
                 "'file a seq 0 type b\n' | Invalid AOF manifest file format",
+                "'file a seq 9223372036854775808 type i\n' | Invalid AOF manifest file format",
+                "'file \"a\\x00\" seq 1 type b\n' | Invalid AOF manifest file format",
                 "'file a seq 1 x y\n' | Invalid AOF manifest file format",
                 "'file a/b seq 1 type b\n' | File can't be a path, just a filename",
                 "'file a seq 1 type x\n' | Unknown AOF file type",
