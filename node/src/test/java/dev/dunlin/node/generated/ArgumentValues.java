@@ -111,7 +111,7 @@ final class ArgumentValues {
         return switch (argument.name()) {
             case "numkeys", "numfields", "numids", "num-vertices" ->
                     draw.percent(2) ? draw.boundaryInteger() : "" + repetitions;
-            case "slot", "startslot", "endslot" -> integer("0 0 1 16383");
+            case "slot", "startslot", "endslot" -> integer("0 0 1 16383 16383");
             case "source" -> key();
             case "host" -> Placeholders.ADDRESS;
             case "timeout" -> Placeholders.SECONDS;
@@ -182,7 +182,12 @@ final class ArgumentValues {
     }
 
     private String key() {
-        return keys.of(command.family());
+
+        List<String> taken =
+                command.name().startsWith("sort")
+                        ? List.of("list", "set", "sorted-set")
+                        : List.of(command.family());
+        return keys.of(draw.of(taken));
     }
 
     private String integer() {

@@ -121,13 +121,8 @@ class GeneratedCommandsTest {
         String steps = failure.series().text();
         Path file = Files.writeString(directory.resolve("series.txt"), steps);
         throw new AssertionError(
-                "%s%n%n%.20000s%nthese %d steps are in %s%n%s"
-                        .formatted(
-                                failure.violation().getMessage(),
-                                steps,
-                                failure.series().steps().size(),
-                                file,
-                                repeat),
+                "%s%n%n%.20000s%nthe steps are also in %s%n%s"
+                        .formatted(failure.violation().getMessage(), steps, file, repeat),
                 failure.violation());
     }
 

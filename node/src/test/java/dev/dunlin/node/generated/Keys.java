@@ -23,6 +23,10 @@ record Keys(Draw draw, List<String> families) {
     /// {@return mostly a key that only this family writes}
     String of(String family) {
         boolean any = family.equals(DataCommand.GENERIC) || draw.percent(3);
+        if (family.equals("sorted-set") && draw.percent(8)) {
+            // Their unions and intersections take sets too.
+            return of("set");
+        }
         return TAG + (any ? draw.of(families) : family) + ":" + draw.word("0 0 0 0 1 1 1 2 2 3");
     }
 }

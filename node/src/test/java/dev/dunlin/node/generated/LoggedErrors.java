@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.joining;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
 import org.slf4j.LoggerFactory;
@@ -29,10 +30,14 @@ final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoClos
     @Override
     protected void append(ILoggingEvent event) {
         if (first.isEmpty() && event.getLevel().isGreaterOrEqual(Level.ERROR)) {
+            IThrowableProxy cause = event.getThrowableProxy();
+            while (cause != null && cause.getCause() != null) {
+                cause = cause.getCause();
+            }
             first =
                     event.getFormattedMessage()
                             + "\n"
-                            + ThrowableProxyUtil.asString(event.getThrowableProxy())
+                            + ThrowableProxyUtil.asString(cause)
                                     .lines()
                                     .limit(15)
                                     .collect(joining("\n"));

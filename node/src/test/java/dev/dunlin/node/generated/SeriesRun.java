@@ -30,7 +30,7 @@ final class SeriesRun implements AutoCloseable {
         this.nodes = nodes;
         this.tally = tally;
         workload = new Workload(nodes, tally);
-        nodes.servers().forEach(server -> server.clockMs.set(Series.START_MS));
+        nodes.servers().forEach(server -> server.setClock(Series.START_MS));
         for (Shard shard : nodes.shards()) {
             shard.primary.admin.require("SCRIPT LOAD {}", Scripts.ONE);
             shard.primary.admin.require("FUNCTION LOAD REPLACE {}", Scripts.LIBRARY);
@@ -153,7 +153,7 @@ final class SeriesRun implements AutoCloseable {
     }
 
     private void passTime(int ms, boolean expires) {
-        nodes.servers().forEach(server -> server.clockMs.addAndGet(ms));
+        nodes.servers().forEach(server -> server.setClock(server.clockMs.get() + ms));
         if (expires) {
             long nowMs = primary().clockMs.get();
             primary().admin.require("DEBUG SET-ACTIVE-EXPIRE 1");

@@ -68,6 +68,12 @@ final class Server implements AutoCloseable {
         emptyBytes = usedBytes();
     }
 
+    void setClock(long unixMs) {
+        clockMs.set(unixMs);
+        // Otherwise a replica applies writes with the old time until its next tick.
+        admin.require("TIME");
+    }
+
     boolean clustered() {
         return node.services().clusterEnabled();
     }
