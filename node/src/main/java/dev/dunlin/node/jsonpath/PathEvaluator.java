@@ -223,6 +223,9 @@ final class PathEvaluator {
     }
 
     private boolean anyPair(Operand left, Condition.Operator operator, Operand right, int node) {
+        if (!hasSeveral(left) && !hasSeveral(right)) {
+            return comparisons.holds(value(left, node), operator, value(right, node));
+        }
         return any(
                 left,
                 node,

@@ -13,6 +13,8 @@ import dev.dunlin.formats.memory.Memory;
 ///
 /// Thread: stateless.
 final class JsonBounds {
+    private static final String OUTSIDE = "a JSON reference leaves its document";
+
     private JsonBounds() {}
 
     /// {@return the address of a node's word}
@@ -31,11 +33,20 @@ final class JsonBounds {
         Invariant.check(
                 tag(word) == JsonLayout.PLAIN_STRING || tag(word) == JsonLayout.ESCAPED_STRING,
                 "a JSON node is no string");
-        long body = range(base, offset(word), 1);
-        if (!JsonLayout.isLongString(body)) {
-            return range(base, offset(word), 1L + JsonLayout.stringBytes(body));
-        }
-        range(base, offset(word), JsonLayout.LONG_STRING_HEADER_BYTES);
+        return string(base, end(base), word);
+    }
+
+    /// Same for a name, or a word whose tag is known.
+    static long string(long base, long end, int word) {
+        long body = before(end, base + offset(word), 1);
+        int bytes = Memory.getByte(body) & 0xFF;
+        return bytes == JsonLayout.LONG_STRING
+                ? longString(base, word)
+                : before(end, body, 1L + bytes);
+    }
+
+    private static long longString(long base, int word) {
+        long body = range(base, offset(word), JsonLayout.LONG_STRING_HEADER_BYTES);
         long capacity = Integer.toUnsignedLong(JsonLayout.stringCapacity(body));
         Invariant.check(
                 Integer.toUnsignedLong(JsonLayout.stringBytes(body)) <= capacity,
@@ -56,6 +67,19 @@ final class JsonBounds {
         return container(base, word);
     }
 
+    /// {@return the address after the document's last body}
+    static long end(long base) {
+        return base + Memory.getInt(base + JsonLayout.USED);
+    }
+
+    /// For loops that keep the document's [#end]. No offset is negative, so a body cannot begin before the document.
+    ///
+    /// @return the address
+    static long before(long end, long address, long bytes) {
+        Invariant.check(bytes >= 0 && address + bytes <= end, OUTSIDE);
+        return address;
+    }
+
     /// {@return the position, which must be that of a child of the container with this body}
     static int position(long body, int position) {
         Invariant.check(
@@ -68,7 +92,7 @@ final class JsonBounds {
         Invariant.check(
                 offset >= JsonLayout.HEADER_BYTES
                         && offset + bytes <= Memory.getInt(base + JsonLayout.USED),
-                "a JSON reference leaves its document");
+                OUTSIDE);
         return base + offset;
     }
 }

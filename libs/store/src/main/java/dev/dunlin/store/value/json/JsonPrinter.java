@@ -42,6 +42,9 @@ public final class JsonPrinter {
 
     private int level;
 
+    /// The end of the document that is being printed.
+    private long end;
+
     public JsonPrinter(ScratchRegion region) {
         this.region = region;
     }
@@ -84,6 +87,7 @@ public final class JsonPrinter {
     }
 
     public void value(JsonDocument document, int node) {
+        end = JsonBounds.end(document.base());
         word(document.base(), document.word(node));
     }
 
@@ -145,8 +149,8 @@ public final class JsonPrinter {
             case SMALL_INTEGER -> integer(JsonLayout.smallInteger(word));
             case SMALL_DECIMAL -> smallDecimal(word);
             case NUMBER -> number(JsonBounds.number(base, word));
-            case ARRAY -> array(base, JsonBounds.container(base, word));
-            case OBJECT -> object(base, JsonBounds.container(base, word));
+            case ARRAY -> array(base, base + JsonLayout.offset(word));
+            case OBJECT -> object(base, base + JsonLayout.offset(word));
             default -> string(base, word);
         }
     }
@@ -164,8 +168,14 @@ public final class JsonPrinter {
         }
     }
 
+    private int size(long body, long childBytes) {
+        int size = JsonLayout.size(JsonBounds.before(end, body, WORD_BYTES));
+        JsonBounds.before(end, body + WORD_BYTES, size * childBytes);
+        return size;
+    }
+
     private void array(long base, long body) {
-        int size = JsonLayout.size(body);
+        int size = size(body, WORD_BYTES);
         open('[');
         for (int i = 0; i < size; i++) {
             child(i);
@@ -175,7 +185,7 @@ public final class JsonPrinter {
     }
 
     private void object(long base, long body) {
-        int size = JsonLayout.size(body);
+        int size = size(body, MEMBER_BYTES);
         open('{');
         for (int i = 0; i < size; i++) {
             long member = Memory.getLong(body + WORD_BYTES + (long) i * MEMBER_BYTES);
@@ -188,9 +198,14 @@ public final class JsonPrinter {
     }
 
     private void string(long base, int word) {
-        long body = JsonBounds.string(base, word);
-        long address = JsonLayout.stringAddress(body);
-        int bytes = JsonLayout.stringBytes(body);
+        long body = JsonBounds.before(end, base + JsonLayout.offset(word), 1);
+        long address = body + 1;
+        int bytes = Memory.getByte(body) & 0xFF;
+        if (bytes == JsonLayout.LONG_STRING) {
+            address = JsonLayout.stringAddress(JsonBounds.string(base, word));
+            bytes = JsonLayout.stringBytes(body);
+        }
+        JsonBounds.before(end, address, bytes);
         if (tag(word) != PLAIN_STRING) {
             escaped(address, bytes);
             return;

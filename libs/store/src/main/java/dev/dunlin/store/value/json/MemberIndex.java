@@ -139,7 +139,9 @@ final class MemberIndex {
 
     private static long name(long base, long object, long position) {
         return JsonBounds.string(
-                base, Memory.getInt(object + WORD_BYTES + position * MEMBER_BYTES));
+                base,
+                JsonBounds.end(base),
+                Memory.getInt(object + WORD_BYTES + position * MEMBER_BYTES));
     }
 
     private static int home(long base, long object, int position) {
