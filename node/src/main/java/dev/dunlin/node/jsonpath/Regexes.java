@@ -25,7 +25,8 @@ final class Regexes {
     /// The errors of RE2/J for what is invalid in Redis too.
     private static final Pattern INVALID =
             Pattern.compile(
-                    "missing |trailing backslash|unexpected \\)|stack underflow|internal error|repeat count|range: `[^\\\\]|`\\(\\?<?[=!]|`\\\\[^uUxb]`");
+                    "missing |trailing backslash|unexpected \\)|stack underflow|internal error"
+                            + "|repeat count|range: `[^\\\\]|`\\(\\?<?[=!]|`\\\\[^uUxb]`");
 
     private static final Pattern IGNORES_CASE = Pattern.compile("\\(\\?[a-zA-Z]*i");
 

@@ -109,7 +109,10 @@ public final class JsonValue {
     }
 
     private void grow(long neededBytes) {
-        JsonLimits.BLOCK.requireBytes(neededBytes);
+        if (neededBytes > BLOCK_BYTES_MAX) {
+            // Not a refusal, because a change has begun. Only a logged command has so much room.
+            throw new IllegalStateException("a JSON document has outgrown its block");
+        }
         int bytes = (int) Math.min(BLOCK_BYTES_MAX, neededBytes + neededBytes / SPARE_PART);
         ref = database.resizeValue(slot, ref, keyHash, bytes);
         writer.moved(address(), bytes);
