@@ -3,16 +3,26 @@ package dev.dunlin.node.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.feed.FeedMarks;
 import dev.dunlin.formats.codec.Crc64;
 import dev.dunlin.formats.rdb.DumpPayload;
+import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbReader;
 import dev.dunlin.formats.rdb.RdbRecord;
 import dev.dunlin.formats.rdb.RdbSource;
 import dev.dunlin.formats.rdb.RdbText;
+import dev.dunlin.store.keyspace.MigratingSlots;
+import dev.dunlin.store.keyspace.OpenSlots;
+import dev.dunlin.testkit.Checkout;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,6 +30,8 @@ import java.util.List;
 final class RdbTarget implements FuzzTarget {
     private static final RdbLimits LIMITS = new RdbLimits(1 << 20, CheckedNode.DATABASES, false);
     private static final long USED_BYTES_ANYWAY = 1 << 20;
+    private static final int AUX = 0xfa;
+    private static final int EOF = 0xff;
 
     private final CheckedNode node = new CheckedNode();
 
@@ -32,6 +44,17 @@ final class RdbTarget implements FuzzTarget {
         }
         all.addAll(Samples.hex("redis-8-files.txt", ".*-(all|file)"));
         all.addAll(Samples.ofRelease(".*rdb"));
+        all.add(fileWithField(MigratingSlots.NAME, "0-5 8"));
+        all.add(fileWithField(MigratingSlots.REDIS_TASK, "id:a:b:import:completed:0-5"));
+        all.add(fileWithField(OpenSlots.NAME, "7>" + "a".repeat(40) + " 8"));
+        Path feed = Checkout.path("libs/base/src/test/resources/golden/feed");
+        all.add(
+                fileWithField(
+                        FeedMarks.STATE, Files.readString(feed.resolve("state.txt")).strip()));
+        all.add(
+                fileWithField(
+                        FeedMarks.POSITION,
+                        Files.readString(feed.resolve("position.txt")).strip()));
         // A hash template, and a hash that refers to it.
         all.add(
                 RdbText.unhex(
@@ -47,6 +70,14 @@ final class RdbTarget implements FuzzTarget {
                                 .formatted(
                                         payload[footer], text.charAt(0), text.substring(1, footer))
                         + "\0".repeat(Crc64.BYTES));
+    }
+
+    private static byte[] fileWithField(String name, String value) {
+        ByteBuf out = Unpooled.buffer().writeBytes(Samples.bytes("REDIS0011")).writeByte(AUX);
+        for (String text : List.of(name, value)) {
+            new RdbEncoder(false).string(out, Samples.bytes(text), 0, text.length());
+        }
+        return ByteBufUtil.getBytes(out.writeByte(EOF).writeLong(0));
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.formats.codec.Crc64;
 import dev.dunlin.formats.rdb.DumpPayload;
+import dev.dunlin.formats.rdb.FunctionPayload;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbValue;
@@ -14,8 +15,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
-/// An input is a DUMP payload without its checksum, which is added here.
+/// An input is a payload of DUMP or FUNCTION DUMP without its checksum, which is added here.
 final class RestoreTarget implements FuzzTarget {
     private static final String NOT_INTACT = "ERR DUMP payload version or checksum are wrong";
     private static final RdbLimits LIMITS = new RdbLimits(1 << 20, 1, true);
@@ -24,7 +26,8 @@ final class RestoreTarget implements FuzzTarget {
 
     @Override
     public List<byte[]> samples() throws IOException {
-        return ValueSamples.payloads().stream()
+        byte[] library = FunctionPayload.write(List.of(Samples.bytes("#!lua name=a\nreturn")));
+        return Stream.concat(ValueSamples.payloads().stream(), Stream.of(library))
                 .map(payload -> Arrays.copyOf(payload, payload.length - Crc64.BYTES))
                 .toList();
     }
@@ -41,6 +44,7 @@ final class RestoreTarget implements FuzzTarget {
         if (intact) {
             HeapUse.check(2L * payload.length, () -> decode(payload));
         }
+        HeapUse.check(payload.length, () -> readLibraries(payload));
         return node.withoutLeak(() -> restore(payload, intact));
     }
 
@@ -53,6 +57,14 @@ final class RestoreTarget implements FuzzTarget {
             return;
         }
         value.drain();
+    }
+
+    private static void readLibraries(byte[] payload) throws IOException {
+        try {
+            FunctionPayload.read(payload, _ -> {});
+        } catch (RdbFormatException e) {
+            assertThat(e.reason()).isNotEmpty();
+        }
     }
 
     private boolean restore(byte[] payload, boolean intact) throws IOException {
