@@ -19,8 +19,8 @@ import java.util.List;
 
 /// A client that pipelines. A reply that does not come is a failure.
 final class Connection implements AutoCloseable {
-    /// Far longer than a busy machine stops a process.
-    private static final int TIMEOUT_MS = 60_000;
+    /// Far longer than a busy machine stops a process, and than a pipeline of the slowest commands takes.
+    private static final int TIMEOUT_MS = 120_000;
 
     private final Socket socket;
     private final DataInputStream in;

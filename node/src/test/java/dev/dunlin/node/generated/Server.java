@@ -8,6 +8,7 @@ import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.NodeAccess;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.InfoField;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -102,6 +103,12 @@ final class Server implements AutoCloseable {
             }
             return ctx.keyspace().usedBytes();
         });
+    }
+
+    /// {@return the CPU time of the loop, which does not depend on how busy the machine is}
+    long cpuMs() {
+        return onLoop(
+                _ -> ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() / 1_000_000);
     }
 
     long dataBytes() {

@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 /// The clients of a series. They send its commands in pipelines, and follow ASK.
 final class Workload implements AutoCloseable {
     static final int PIPELINE = 32;
+    private static final int REPETITION_BYTES_MAX = 96 << 10;
+    private static final int REPETITION_CPU_MS_MAX = 300;
 
     private final Deployment nodes;
     private final Tally tally;
@@ -44,30 +46,51 @@ final class Workload implements AutoCloseable {
                                         nodes.spare.node.port(),
                                         this::ask))
                         .toList();
-        for (int i = 0; i < step.times(); i++) {
-            switch (step.via()) {
-                case PLAIN -> commands.forEach(command -> add(List.of(command)));
-                case MULTI ->
-                        add(
-                                Stream.of(
-                                                List.of(List.of("MULTI")),
-                                                commands,
-                                                List.of(List.of("EXEC")))
-                                        .flatMap(List::stream)
-                                        .toList());
-                case SCRIPT -> add(List.of(script(List.of(), commands)));
-                case IF_MISSING ->
-                        add(
-                                List.of(
-                                        script(
-                                                commands.stream()
-                                                        .flatMap(List::stream)
-                                                        .filter(Keys::is)
-                                                        .limit(1)
-                                                        .toList(),
-                                                commands)));
-                case WAITING -> block(commands);
+        if (step.times() == 1) {
+            send(step.via(), commands);
+        } else {
+            repeat(step.via(), commands, step.times());
+        }
+    }
+
+    /// Stops early if it gets expensive. A write to all nodes of a document multiplies its size each time.
+    private void repeat(Step.Via via, List<List<String>> commands, int times) {
+        send(via, commands);
+        flush();
+        Server primary = nodes.owner().primary;
+        long bytesMax = primary.usedBytes() + REPETITION_BYTES_MAX;
+        long cpuMsMax = primary.cpuMs() + REPETITION_CPU_MS_MAX;
+        for (int sent = 2; sent <= times; sent++) {
+            send(via, commands);
+            if (sent == 3 || Integer.bitCount(sent) == 1) {
+                flush();
+                if (primary.usedBytes() > bytesMax || primary.cpuMs() > cpuMsMax) {
+                    return;
+                }
             }
+        }
+    }
+
+    private void send(Step.Via via, List<List<String>> commands) {
+        switch (via) {
+            case PLAIN -> commands.forEach(command -> add(List.of(command)));
+            case MULTI ->
+                    add(
+                            Stream.of(List.of(List.of("MULTI")), commands, List.of(List.of("EXEC")))
+                                    .flatMap(List::stream)
+                                    .toList());
+            case SCRIPT -> add(List.of(script(List.of(), commands)));
+            case IF_MISSING ->
+                    add(
+                            List.of(
+                                    script(
+                                            commands.stream()
+                                                    .flatMap(List::stream)
+                                                    .filter(Keys::is)
+                                                    .limit(1)
+                                                    .toList(),
+                                            commands)));
+            case WAITING -> block(commands);
         }
     }
 
