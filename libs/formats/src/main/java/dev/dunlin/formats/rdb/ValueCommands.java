@@ -33,6 +33,7 @@ public final class ValueCommands {
     private boolean streamHasEntries;
     private StreamPart.@Nullable Facts streamFacts;
     private boolean inexact;
+    private boolean streamHasPending;
 
     public ValueCommands(Sink sink) {
         this.sink = sink;
@@ -124,6 +125,7 @@ public final class ValueCommands {
             throws IOException {
         streamHasEntries = false;
         inexact = false;
+        streamHasPending = false;
         try {
             for (StreamPart part : taken) {
                 part(key, part);
@@ -135,6 +137,11 @@ public final class ValueCommands {
             deliveries.clear();
         }
         return inexact;
+    }
+
+    /// {@return whether the last stream had pending entries}
+    public boolean streamHadPending() {
+        return streamHasPending;
     }
 
     private void part(byte[] key, StreamPart part) throws IOException {
@@ -150,6 +157,7 @@ public final class ValueCommands {
             case StreamPart.Group group -> group(key, group);
             case StreamPart.Pending pending -> {
                 inexact |= mayBeDeleted(pending.ids()[0], pending.ids()[1]);
+                streamHasPending = true;
                 deliveries.add(pending);
             }
             case StreamPart.Consumer consumer ->

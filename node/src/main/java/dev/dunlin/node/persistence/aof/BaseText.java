@@ -29,13 +29,20 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Converts an RDB file into commands that create the same data, as in the append-only files of Redis 6 and older: `SET`,
 /// `RPUSH`, `SADD`, `ZADD`, `HMSET`, `XADD`... with up to 64 items each, and `PEXPIREAT` after each key that expires.
 ///
-/// Thread: one that may wait for the disk. Memory: one command, and the pending deliveries of one group of a stream.
+/// Thread: one that may wait for the disk. Memory: one command, one payload, and the pending
+/// deliveries of one group of a stream.
 public final class BaseText {
+    private static final Logger LOG = LoggerFactory.getLogger(BaseText.class);
     private static final int BUFFER_BYTES = 256 << 10;
+
+    /// The longest stream that is written with RESTORE too. Its payload is in the Java heap.
+    private static final int PAYLOAD_BYTES_MAX = 4 << 20;
 
     /// The fields of a file that a mark in the log can set too.
     private static final Set<String> OF_DATA_SET =
@@ -44,6 +51,7 @@ public final class BaseText {
     private final Path rdb;
     private final OutputStream out;
     private final ValueCommands commands = new ValueCommands(this::append);
+    private long inexactStreams;
 
     private BaseText(Path rdb, OutputStream out) {
         this.rdb = rdb;
@@ -66,7 +74,15 @@ public final class BaseText {
             out.write(annotation.getBytes(US_ASCII));
             var limits = new RdbLimits(RdbLimits.STRING_BYTES_MAX, databases, true, true);
             try (var reader = new RdbReader(RdbSource.of(input, Files.size(rdb)), limits)) {
-                new BaseText(rdb, out).write(reader);
+                reader.keepPayloads(PAYLOAD_BYTES_MAX);
+                var base = new BaseText(rdb, out);
+                base.write(reader);
+                if (base.inexactStreams > 0) {
+                    LOG.warn(
+                            "the rewritten file may lack pending entries and idempotent ids of large streams;"
+                                    + " set aof-use-rdb-preamble to yes streams={}",
+                            base.inexactStreams);
+                }
             }
             out.flush();
             file.force(true);
@@ -79,7 +95,7 @@ public final class BaseText {
                 case RdbRecord.SelectDb(int db) -> commands.command("SELECT", db);
                 case RdbRecord.Function(byte[] source) ->
                         commands.command("FUNCTION", "LOAD", source);
-                case RdbRecord.Entry entry -> entry(entry);
+                case RdbRecord.Entry entry -> entry(entry, reader);
                 case RdbRecord.End _ -> {
                     return;
                 }
@@ -90,7 +106,7 @@ public final class BaseText {
         }
     }
 
-    private void entry(RdbRecord.Entry entry) throws IOException {
+    private void entry(RdbRecord.Entry entry, RdbReader reader) throws IOException {
         byte[] key = entry.key();
         switch (entry.value()) {
             case RdbValue.StringBytes(byte[] value) -> commands.command("SET", key, value);
@@ -103,12 +119,25 @@ public final class BaseText {
             case RdbValue.Json json -> commands.restore(key, DumpPayload.of(json));
             case VectorElements elements -> commands.restore(key, elements.payload(rdb));
             case RdbValue.Collection collection -> commands.collection(key, collection);
-            case RdbValue.StreamParts parts -> commands.stream(key, List.of(), parts);
+            case RdbValue.StreamParts parts -> stream(key, parts, reader);
             case RdbValue.Opaque value ->
                     throw new IOException("a value of type " + value.type() + " has no commands");
         }
         if (entry.expireAtMs() != RdbRecord.Entry.NEVER) {
             commands.command("PEXPIREAT", key, entry.expireAtMs());
+        }
+    }
+
+    /// Only RESTORE creates pending entries and idempotent ids of deleted entries. It follows the commands, because
+    /// those parts are read last. XSETID can hide a deletion, so any pending entry counts.
+    private void stream(byte[] key, RdbValue.StreamParts parts, RdbReader reader)
+            throws IOException {
+        boolean inexact = commands.stream(key, List.of(), parts);
+        byte[] payload = inexact || commands.streamHadPending() ? reader.payload() : null;
+        if (payload != null) {
+            commands.command("RESTORE", key, 0, payload, "REPLACE");
+        } else if (inexact) {
+            inexactStreams++;
         }
     }
 

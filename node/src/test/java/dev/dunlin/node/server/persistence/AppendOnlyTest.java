@@ -42,6 +42,34 @@ class AppendOnlyTest {
         return manifestWithoutChecksums(dir);
     }
 
+    @Test
+    void givenReferencesToDeletedEntries_whenRewrittenAsCommands_thenAStartHasThem()
+            throws Exception {
+        String id;
+        try (Node node = start("aof-use-rdb-preamble no")) {
+            for (String command :
+                    List.of(
+                            "XGROUP CREATE pending g 0 MKSTREAM",
+                            "XADD pending 1-1 f v",
+                            "XADD pending 2-1 f v",
+                            "XREADGROUP GROUP g c STREAMS pending >",
+                            "XDEL pending 2-1",
+                            "XSETID pending 2-1 MAXDELETEDID 0-1",
+                            "XADD ids 1-1 f v",
+                            "XCFGSET ids IDMP-DURATION 86400")) {
+                assertThat(TestNodes.line(node, command)).doesNotStartWith("-");
+            }
+            id = TestNodes.line(node, "XADD ids IDMP producer one * f v");
+            ask(node, "XDEL", "ids", id.substring(1));
+            ask(node, "BGREWRITEAOF");
+            TestNodes.awaitRewritten(node);
+        }
+        try (Node node = start()) {
+            assertThat(ask(node, "XACK", "pending", "g", "1-1", "2-1")).isEqualTo(":2");
+            assertThat(TestNodes.line(node, "XADD ids IDMP producer one * f v")).isEqualTo(id);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"always", "everysec", "no"})
     void givenWrites_whenTheNodeIsClosedAndStarted_thenAllAreThere(String policy) throws Exception {
