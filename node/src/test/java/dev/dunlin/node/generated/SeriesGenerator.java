@@ -95,7 +95,9 @@ final class SeriesGenerator {
                                 DISTINCT_FAMILIES.get(
                                         Math.floorMod(seed, DISTINCT_FAMILIES.size()))));
         for (int i = draw.below(3); i > 0; i--) {
-            families.add(draw.of(FAMILIES));
+
+            // Paths and documents give JSON far more cases than it has commands.
+            families.add(draw.percent(25) ? "json" : draw.of(FAMILIES));
         }
         var generator = new SeriesGenerator(draw, families);
         generator.begin();
@@ -199,6 +201,10 @@ final class SeriesGenerator {
             }
         }
         steps.add(send);
+        // Otherwise later commands often replace the value before it is checked.
+        if (send.times() > 50 && draw.percent(40)) {
+            steps.add(Step.Compare.DUMP_AND_RESTORE);
+        }
     }
 
     private Step.Send send() {
@@ -271,7 +277,7 @@ final class SeriesGenerator {
                                     "pexpire",
                                     keys.of(DataCommand.GENERIC),
                                     draw.word("1 1000 1000000")));
-            case 15, 16 -> Step.Compare.DUMP_AND_RESTORE;
+            case 15 -> Step.Compare.DUMP_AND_RESTORE;
             case 23 ->
                     Step.Send.of(
                             List.of(
