@@ -32,8 +32,8 @@ record JsonPathTexts(Draw draw, JsonTexts json) {
         if (draw.percent(45)) {
             return (descends ? ".." : ".") + (draw.percent(30) ? "*" : json.name());
         }
-        int kind = draw.below(7);
-        return Stream.generate(() -> selector(draw.percent(80) ? kind : draw.below(7), nesting))
+        int kind = draw.below(9);
+        return Stream.generate(() -> selector(draw.percent(80) ? kind : draw.below(9), nesting))
                 .limit(draw.percent(80) ? 1 : 2 + draw.below(3))
                 .collect(joining(",", descends ? "..[" : draw.percent(5) ? ".[" : "[", "]"));
     }
