@@ -7,6 +7,7 @@ import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.server.Families;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.node.testkit.CheckedNodes;
 import dev.dunlin.testkit.Words;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What must hold for every row of the command table.
+@CheckedNodes
 class EveryCommandTest {
     @TempDir private Path dir;
 

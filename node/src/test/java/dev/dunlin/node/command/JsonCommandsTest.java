@@ -9,6 +9,7 @@ import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.node.testkit.CheckedNodes;
 import dev.dunlin.node.testkit.SnapshotFiles;
 import dev.dunlin.testkit.Seeds;
 import io.netty.buffer.ByteBuf;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What JSON commands do beyond Redis, and their limits. `RecordedRepliesTest` has the replies of Redis.
+@CheckedNodes
 class JsonCommandsTest {
     private static final String MEBIBYTE = "\"" + "x".repeat(1 << 20) + "\"";
 

@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.testkit.CheckedNodes;
 import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Runs random commands here and on Redis 8.8, with a client on each that subscribes to all keyspace notifications, and compares what
 /// these clients hear of each command.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@CheckedNodes
 class KeyEventsDifferentialTest {
     private static final int COMMANDS = Integer.getInteger("events.commands", 1000);
     private static final int BATCH = 20;

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.server.Families;
+import dev.dunlin.node.testkit.CheckedNodes;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@CheckedNodes
 class KeyEventsTest {
     /// Their handlers name the event, because it depends on the arguments.
     private static final String NAMED_BY_HANDLER =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.node.testkit.CheckedNodes;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.RedisServer;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A step of a script is a client's name and its command. `...` at the end means that the client must block before the next step
 /// begins, `~` that the next step begins at once. A name alone means that the client gets its reply now, and a name with `!` that
 /// it disconnects. `$a` is the id of client `a`.
+@CheckedNodes
 class KeyWaitTest {
 
     @TempDir static Path folder;

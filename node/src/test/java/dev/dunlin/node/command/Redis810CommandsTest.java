@@ -4,6 +4,7 @@ package dev.dunlin.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.node.testkit.CheckedNodes;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Judge;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The commands and options of Redis 8.10. No judge has them, so they are compared with the older commands that
 /// they stand for.
+@CheckedNodes
 class Redis810CommandsTest {
     @AutoClose private final CommandHarness node = new CommandHarness(false);
     private final Client client = node.client();

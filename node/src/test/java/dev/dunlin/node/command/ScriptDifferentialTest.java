@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import dev.dunlin.node.testkit.CheckedNodes;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs the same scripts here and on Redis 8.8, and compares what comes back to the last byte: values, the order of tables, the texts
 /// of errors and the lines that they name.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@CheckedNodes
 class ScriptDifferentialTest {
     private static final int PROGRAMS = Repetition.of("scripts", 600, 3000);
     private static final int PROGRAMS_AT_ONCE = 50;

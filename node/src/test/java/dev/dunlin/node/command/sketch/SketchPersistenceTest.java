@@ -7,6 +7,7 @@ import dev.dunlin.node.command.Reply;
 import dev.dunlin.node.command.RespConnection;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.node.testkit.CheckedNodes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// `sketches.txt` has commands that create a key each, followed by what DUMP returned for it on Redis 8.2 with RedisBloom. There is
 /// a `-` in its place if the payload depends on chance.
+@CheckedNodes
 class SketchPersistenceTest {
     private static final Path EXAMPLES = Path.of("src/test/resources/sketches.txt");
 

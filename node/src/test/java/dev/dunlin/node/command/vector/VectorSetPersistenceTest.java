@@ -8,6 +8,7 @@ import dev.dunlin.node.command.RespConnection;
 import dev.dunlin.node.command.sketch.Payloads;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.node.testkit.CheckedNodes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Vector sets leave a node and come back: in DUMP payloads, files and full syncs.
 ///
 /// `vector-sets.txt` has commands that create a key each, followed by what DEBUG DIGEST-VALUE and DUMP returned for it on Redis 8.2.
+@CheckedNodes
 class VectorSetPersistenceTest {
     private static final Path EXAMPLES = Path.of("src/test/resources/vector-sets.txt");
 

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.node.testkit.CheckedNodes;
 import dev.dunlin.node.tools.CheckRdb;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Files that release 1.1.0 wrote and could not load; `release-1.1.0-unloadable.txt` says how they were made.
+@CheckedNodes
 class RepairedValuesTest {
     @TempDir private Path dir;
 

@@ -16,6 +16,7 @@ import dev.dunlin.clusterbus.wire.MessageFlags;
 import dev.dunlin.clusterbus.wire.Ping;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.node.testkit.CheckedNodes;
 import dev.dunlin.node.testkit.JsonDialectWrite;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.ExpectedErrors;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// JSON writes beside an earlier release, and from primaries of other products.
+@CheckedNodes
 class JsonPeersTest {
     private static final NodeId MYSELF = new NodeId("a".repeat(40));
     private static final NodeId MEMBER = new NodeId("b".repeat(40));
