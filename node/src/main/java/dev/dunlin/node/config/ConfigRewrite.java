@@ -176,6 +176,10 @@ public final class ConfigRewrite {
             blank = line.isEmpty();
             text.append(line).append('\n');
         }
+        if (text.lastIndexOf("\0", 1) >= 0) {
+            // With a NUL in its first two bytes, the file would be read as UTF-16.
+            text.insert(0, "#\n");
+        }
         return text.toString();
     }
 }
