@@ -552,6 +552,7 @@ public final class Database {
     /// @return the entry's reference, which may have changed
     int moveEntry(int ref) {
         int moved = allocator.move(ref);
+        keyspace.reportMove(ref, moved);
         long entry = allocator.address(moved);
         if (Entry.expires(entry)) {
             expiring.set(Entry.expiryPosition(entry), moved);

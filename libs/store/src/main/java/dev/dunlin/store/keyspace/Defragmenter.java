@@ -19,7 +19,7 @@ import java.util.function.IntUnaryOperator;
 /// ```
 ///
 /// Some things are not moved: consumer groups, nodes that a running snapshot has pinned and, while there is a snapshot, the roots
-/// of values' tables. Contents do not change and marks move along, so a snapshot does not have to be told.
+/// of values' tables. Contents do not change and marks move along, so a snapshot only learns where an entry is now.
 ///
 /// Thread: owned by the node's loop.
 public final class Defragmenter {

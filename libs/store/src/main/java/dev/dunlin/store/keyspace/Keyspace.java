@@ -376,11 +376,16 @@ public final class Keyspace implements AutoCloseable {
 
     /// Frees the block that an entry has moved out of.
     void moved(int ref, int newRef) {
+        reportMove(ref, newRef);
+        allocator.free(ref);
+    }
+
+    /// Notifies a running snapshot, which reads a long value from its entry.
+    void reportMove(int ref, int newRef) {
         SnapshotHook hook = snapshot;
         if (hook != null) {
             hook.moved(ref, newRef);
         }
-        allocator.free(ref);
     }
 
     /// Frees the block of an entry, or leaves it to a running snapshot that still needs it.
