@@ -5,6 +5,7 @@ import dev.dunlin.formats.aof.AofChecksum;
 import dev.dunlin.formats.aof.AofFormatException;
 import dev.dunlin.formats.aof.AofManifest.AofFile;
 import dev.dunlin.formats.aof.AofReader;
+import dev.dunlin.formats.aof.ByteRange;
 import dev.dunlin.formats.aof.CommandBlock;
 import dev.dunlin.formats.rdb.LoadBatch;
 import dev.dunlin.formats.rdb.LoadBatches;
@@ -110,8 +111,8 @@ final class AofLoad {
 
     private int streamDb;
 
-    /// Whether another server has written all files. Used by the background thread only.
-    private boolean foreign;
+    /// Used by the background thread only.
+    private final LoadChecksums checksums;
 
     private AofLoad(
             NodeLoop loop,
@@ -124,6 +125,7 @@ final class AofLoad {
             Consumer<Result> onDone) {
         this.loop = loop;
         this.files = files;
+        this.checksums = new LoadChecksums(files);
         this.dump = dump;
         this.commands = commands;
         this.loaders = loaders;
@@ -179,10 +181,8 @@ final class AofLoad {
         }
         progressBegins(total);
         List<AofFile> all = files.manifest().toLoad();
-        var checksums = new LoadChecksums(files);
         checksums.verifyAll();
-        foreign = checksums.areForeign();
-        if (foreign) {
+        if (checksums.areForeign()) {
             submit(commands::ofOtherServer);
         }
         for (AofFile file : all) {
@@ -328,7 +328,7 @@ final class AofLoad {
             }
         }
         awaitApplied();
-        if (loader[0].isOfValkey() && foreign) {
+        if (loader[0].isOfValkey() && checksums.areForeign()) {
             submit(commands::ofValkey);
         }
         loader[0]
@@ -353,7 +353,7 @@ final class AofLoad {
                             track.annotation(at, text);
                             return true;
                         });
-        long redisBytes = foreign ? bytes : file.redisBytes();
+        ByteRange redisBytes = checksums.redisBytes(file);
         boolean marked = false;
         try {
             for (CommandBlock block = reader.next(); block != null; block = reader.next()) {
@@ -378,7 +378,7 @@ final class AofLoad {
         } finally {
             reader.drop();
         }
-        files.noteRedisBytes(file, marked ? Math.min(redisBytes, reader.validBytes()) : 0);
+        files.noteRedisBytes(file, marked ? redisBytes.below(reader.validBytes()) : ByteRange.NONE);
         track.endFile(reader.validBytes());
         if (track.isShifted()) {
             files.noteEdit();

@@ -10,6 +10,7 @@ import dev.dunlin.formats.aof.AofFormatException;
 import dev.dunlin.formats.aof.AofManifest.AofFile;
 import dev.dunlin.formats.aof.AofReader;
 import dev.dunlin.formats.aof.AofVerifier;
+import dev.dunlin.formats.aof.ByteRange;
 import dev.dunlin.formats.aof.CommandBlock;
 import dev.dunlin.formats.aof.FileSum;
 import dev.dunlin.formats.aof.ManifestException;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class FileInput implements Input {
     private static final int MANIFEST_BYTES_MAX = 1 << 20;
 
-    private record Part(Path path, FileChannel file, long bytes, long redisBytes) {}
+    private record Part(Path path, FileChannel file, long bytes, ByteRange redisBytes) {}
 
     private final Path path;
     private final Progress progress;
@@ -60,21 +61,25 @@ public final class FileInput implements Input {
                         "name an RDB file or an append-only file, or a running server with --from HOST:PORT");
             }
             FileChannel file = open.add(FileChannel.open(part));
-            parts.add(new Part(part, file, file.size(), listed.redisBytes()));
-            if (listed.sum() != null || !part.toString().endsWith(".rdb")) {
-                verify(parts.getLast(), listed.sum());
-            }
+            var found = new Part(part, file, file.size(), listed.redisBytes());
+            boolean mayHaveSums = listed.sum() != null || !part.toString().endsWith(".rdb");
+            parts.add(mayHaveSums ? verified(found, listed.sum()) : found);
         }
         if (bytes() == 0) {
             throw damaged(path, "it is empty");
         }
     }
 
-    private void verify(Part part, @Nullable FileSum expected) throws IOException {
+    private Part verified(Part part, @Nullable FileSum expected) throws IOException {
         try {
             var verifier = new AofVerifier(part.file(), part.bytes(), expected);
             while (verifier.next()) {}
             ofDunlin |= expected != null || verifier.hasMatched();
+            return new Part(
+                    part.path(),
+                    part.file(),
+                    part.bytes(),
+                    part.redisBytes().span(verifier.appendedByRedis()));
         } catch (AofFormatException e) {
             throw damaged(part.path(), e.reason());
         }
@@ -180,7 +185,8 @@ public final class FileInput implements Input {
         try {
             for (CommandBlock block = reader.next(); block != null; block = reader.next()) {
                 try {
-                    block.markRedisJson(ofDunlin ? part.redisBytes() : part.bytes());
+                    block.markRedisJson(
+                            ofDunlin ? part.redisBytes() : new ByteRange(0, part.bytes()));
                     while (block.nextCommand()) {
                         if (block.beginsTransaction()) {
                             log.beginTransaction();

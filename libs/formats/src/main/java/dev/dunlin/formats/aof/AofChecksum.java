@@ -69,6 +69,10 @@ public final class AofChecksum {
         return annotation.startsWith(PREFIX);
     }
 
+    static boolean isLine(byte[] block, int at) {
+        return Arrays.equals(block, at, at + POSITION_AT, BLANK, 0, POSITION_AT);
+    }
+
     /// {@return whether a checksum line stands where it was written} If not, bytes before it were added or removed.
     ///
     /// @param annotation without its line feed
@@ -82,8 +86,7 @@ public final class AofChecksum {
     /// @param offset where these bytes are in the file
     static long stated(byte[] block, int at, long offset) {
         boolean placed =
-                Arrays.equals(block, at, at + POSITION_AT, BLANK, 0, POSITION_AT)
-                        && number(block, at + POSITION_AT) == (offset & LOW_BITS);
+                isLine(block, at) && number(block, at + POSITION_AT) == (offset & LOW_BITS);
         return placed ? number(block, at + CRC_AT) : NO_LINE;
     }
 

@@ -21,10 +21,10 @@ public record AofManifest(@Nullable AofFile base, List<AofFile> history, List<Ao
     /// @param name within the directory
     /// @param sequence from 1 on, counted separately for bases and increments
     /// @param sum of a file that is not written any more; null if it is not known
-    /// @param redisBytes how much of its start Redis has written, if that part has JSON commands; otherwise 0 (ADR 88)
-    public record AofFile(String name, long sequence, @Nullable FileSum sum, long redisBytes) {
+    /// @param redisBytes what Redis has written, if that part has JSON commands (ADR 88)
+    public record AofFile(String name, long sequence, @Nullable FileSum sum, ByteRange redisBytes) {
         public AofFile(String name, long sequence) {
-            this(name, sequence, null, 0);
+            this(name, sequence, null, ByteRange.NONE);
         }
 
         public AofFile withSum(@Nullable FileSum known) {
@@ -77,7 +77,7 @@ public record AofManifest(@Nullable AofFile base, List<AofFile> history, List<Ao
     }
 
     /// Same for [AofFile#redisBytes].
-    public AofManifest withRedisBytes(AofFile file, long bytes) {
+    public AofManifest withRedisBytes(AofFile file, ByteRange bytes) {
         return changed(file, each -> new AofFile(each.name(), each.sequence(), each.sum(), bytes));
     }
 

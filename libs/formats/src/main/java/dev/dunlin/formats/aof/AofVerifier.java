@@ -2,12 +2,14 @@
 package dev.dunlin.formats.aof;
 
 import static dev.dunlin.formats.aof.AofChecksum.LINE_BYTES;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Compares one file of an append-only file with its checksum lines ([AofChecksum]), and with the size and checksum in the manifest.
@@ -21,6 +23,11 @@ public final class AofVerifier {
 
     private static final long NONE = -1;
 
+    /// After a start, Redis logs this before its first write.
+    private static final Pattern REDIS_START =
+            Pattern.compile(
+                    "(#TS:\\d+\r\n)?(\\*1\r\n\\$5\r\nMULTI\r\n)?\\*2\r\n\\$6\r\nSELECT\r\n");
+
     private final FileChannel file;
     private final long fileBytes;
     private final AofChecksum checksum = new AofChecksum();
@@ -33,6 +40,9 @@ public final class AofVerifier {
     private long intactBytes;
 
     private long mismatchAt = NONE;
+
+    /// The end of the last line, even if an edit has moved it.
+    private long lastLineEnd;
 
     /// @param fileBytes how much of the file to read
     /// @param expected what the file must begin with, if that is known
@@ -64,6 +74,15 @@ public final class AofVerifier {
         return intactBytes > 0;
     }
 
+    /// {@return the end of the file if Redis has appended it, as after a rollback} Call this after the last block.
+    public ByteRange appendedByRedis() throws IOException {
+        long start = Math.max(intactBytes, lastLineEnd);
+        String head = new String(block, 0, read(start), ISO_8859_1);
+        return REDIS_START.matcher(head).lookingAt()
+                ? new ByteRange(start, fileBytes)
+                : ByteRange.NONE;
+    }
+
     /// Verifies one block.
     ///
     /// @return whether there are more
@@ -78,6 +97,9 @@ public final class AofVerifier {
         for (int at = view.indexOf(0, searched, (byte) '#');
                 at >= 0;
                 at = view.indexOf(at + 1, searched, (byte) '#')) {
+            if (AofChecksum.isLine(block, at)) {
+                lastLineEnd = start + at + LINE_BYTES;
+            }
             long stated = AofChecksum.stated(block, at, start + at);
             if (stated != AofChecksum.NO_LINE) {
                 addUpTo(start, start + at);

@@ -94,15 +94,17 @@ public final class CommandBlock {
         return endOffset;
     }
 
-    /// Gives the [RedisJsonMark] to the JSON commands that begin before this offset in the file.
+    /// Gives the [RedisJsonMark] to the JSON commands that begin in this part of the file.
     ///
     /// @return whether there were any
-    public boolean markRedisJson(long beforeOffset) {
+    public boolean markRedisJson(ByteRange range) {
         boolean any = false;
         for (int i = 0;
-                i < sealed && startOffset + words[i + 1] < beforeOffset;
+                i < sealed && startOffset + words[i + 1] < range.end();
                 i += 1 + 2 * words[i]) {
-            any |= RedisJsonMark.put(bytes, words[i + 1], words[i + 2]);
+            any |=
+                    range.contains(startOffset + words[i + 1])
+                            && RedisJsonMark.put(bytes, words[i + 1], words[i + 2]);
         }
         return any;
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A file that is not written any more has its [FileSum] in two more fields: `bytes 1024 crc32c 1a2b3c4d`. Such a manifest begins with
 /// `# checksum <crc32c of the other lines>`. Redis ignores all three. Without that line the two fields do not count, so a person who edits
-/// the files deletes it. The field `redis-bytes` counts in any case.
+/// the files deletes it. The fields `redis-start` and `redis-end` count in any case.
 ///
 /// Reading is as strict as in Redis, except for a NUL in a name and a sequence number that overflows.
 /// If only one of the two accepted a manifest, its owner could not switch to the other.
@@ -64,8 +64,9 @@ public final class ManifestText {
             text.append(" bytes ").append(bytes);
             text.append(" crc32c ").append(HexFormat.of().toHexDigits(crc));
         }
-        if (file.redisBytes() > 0) {
-            text.append(" redis-bytes ").append(file.redisBytes());
+        if (!file.redisBytes().isEmpty()) {
+            text.append(" redis-start ").append(file.redisBytes().start());
+            text.append(" redis-end ").append(file.redisBytes().end());
         }
         text.append('\n');
     }
@@ -138,7 +139,8 @@ public final class ManifestText {
             long sequence = 0;
             String type = "";
             long bytes = 0;
-            long redisBytes = 0;
+            long redisStart = 0;
+            long redisEnd = 0;
             String crc = "";
             for (int i = 0; i < words.size(); i += 2) {
                 String value = words.get(i + 1);
@@ -153,7 +155,8 @@ public final class ManifestText {
                     case "type" -> type = value;
                     case "bytes" -> bytes = leadingNumber(value);
                     case "crc32c" -> crc = value;
-                    case "redis-bytes" -> redisBytes = leadingNumber(value);
+                    case "redis-start" -> redisStart = leadingNumber(value);
+                    case "redis-end" -> redisEnd = leadingNumber(value);
                     default -> {
                         // Later versions have more fields, which do not
                         // change what the files are for.
@@ -171,6 +174,8 @@ public final class ManifestText {
                     text.startsWith(CHECKSUM) && crc.matches("[0-9a-f]{8}")
                             ? new FileSum(bytes, HexFormat.fromHexDigits(crc))
                             : null;
+            ByteRange redisBytes =
+                    redisStart < redisEnd ? new ByteRange(redisStart, redisEnd) : ByteRange.NONE;
             add(new AofFile(name, sequence, sum, redisBytes), type.charAt(0));
         }
 

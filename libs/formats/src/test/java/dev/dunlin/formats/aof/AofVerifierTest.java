@@ -130,7 +130,8 @@ class AofVerifierTest {
         AofManifest manifest =
                 AofManifest.EMPTY
                         .withBase(
-                                new AofManifest.AofFile("a.1.base.rdb", 1, new FileSum(9, -2), 0),
+                                new AofManifest.AofFile(
+                                        "a.1.base.rdb", 1, new FileSum(9, -2), ByteRange.NONE),
                                 0)
                         .withIncrement(new AofManifest.AofFile("a.1.incr.aof", 1));
         byte[] text = ManifestText.format(manifest);

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.dunlin.formats.aof.AofManifest;
 import dev.dunlin.formats.aof.AofManifest.AofFile;
+import dev.dunlin.formats.aof.ByteRange;
 import dev.dunlin.formats.aof.FileSum;
 import dev.dunlin.formats.aof.ManifestException;
 import dev.dunlin.formats.aof.ManifestText;
@@ -167,7 +168,7 @@ public final class AofFiles {
     }
 
     /// Same for [AofFile#redisBytes].
-    public void noteRedisBytes(AofFile file, long bytes) {
+    public void noteRedisBytes(AofFile file, ByteRange bytes) {
         AofManifest changed = manifest.withRedisBytes(file, bytes);
         unsettled |= !changed.equals(manifest);
         manifest = changed;

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import dev.dunlin.formats.aof.AofChecksum;
 import dev.dunlin.formats.aof.AofManifest.AofFile;
 import dev.dunlin.formats.aof.AofVerifier;
+import dev.dunlin.formats.aof.ByteRange;
 import dev.dunlin.formats.aof.FileSum;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class LoadChecksums {
     private final AofFiles files;
     private final Map<String, AofChecksum> byName = new HashMap<>();
+    private final Map<String, ByteRange> appendedByRedis = new HashMap<>();
     private boolean found;
 
     public LoadChecksums(AofFiles files) {
@@ -42,6 +44,13 @@ public final class LoadChecksums {
         return !found;
     }
 
+    /// {@return the part of a file whose JSON commands have the rules of Redis (ADR 88)}
+    public ByteRange redisBytes(AofFile file) {
+        return areForeign()
+                ? new ByteRange(0, checksumOf(file).bytes())
+                : file.redisBytes().span(requireNonNull(appendedByRedis.get(file.name())));
+    }
+
     private AofChecksum verify(AofFile file, @Nullable FileSum expected) throws IOException {
         Path path = files.path(file);
         try (FileChannel channel = FileChannel.open(path)) {
@@ -49,6 +58,7 @@ public final class LoadChecksums {
                 var verifier = new AofVerifier(channel, channel.size(), expected);
                 while (verifier.next()) {}
                 found |= expected != null || verifier.hasMatched();
+                appendedByRedis.put(file.name(), verifier.appendedByRedis());
                 return verifier.checksum();
             } catch (IOException e) {
                 throw new DamagedFileException(

@@ -172,6 +172,31 @@ class JsonPeersTest {
     }
 
     @Test
+    void givenARollbackToRedis_whenANodeOpensTheFileAgain_thenTheWritesOfRedisKeepTheirResults()
+            throws Exception {
+        try (Node node = TestNodes.ready(dir, "appendonly yes")) {
+            line(node, "SET before 1");
+        }
+        try (RedisServer redis =
+                Judge.REDIS_8_8.start(dir, "--appendonly", "yes", "--appendfsync", "always")) {
+            assertThat(
+                            redis.ask(
+                                    "EVAL",
+                                    "redis.call('incr', 'before') return redis.call('incr', 'before')",
+                                    "0"))
+                    .contains("3");
+        }
+        append(dir, String.join(";", recordedWrites()));
+
+        for (int start = 0; start < 2; start++) {
+            try (Node node = TestNodes.ready(dir, "appendonly yes")) {
+                assertDocuments(node, JsonDialectWrite::inRedis);
+                line(node, "INCR after");
+            }
+        }
+    }
+
+    @Test
     void givenAFileOfRedis_whenWritesOfAnEarlierReleaseFollow_thenEachKeepsItsResult()
             throws Exception {
         String writes = String.join(";", recordedWrites());
