@@ -118,6 +118,8 @@ class JsonDialectTest {
             delimiterString = " -> ",
             textBlock =
                     """
+                    {"a":null} -> JSON.MSET j $.a {} j $.a.b 1 -> {"a":{}} -> {"a":{"b":1}}
+                    [] -> jSOn.MSET j $ {} j $.b 1 -> {"b":1} -> {"b":1}
                     2 -> JSON.DEL j $[?(@==2)] -> nil -> 2
                     [1,2,3,4] -> jSOn.DEL j $[0,0,3,3] -> [3] -> [2,3]
                     [[1],[2],1] -> jSOn.DEL j $[?(@[?(@==$[0])])] -> [1] -> [[1],[2],1]

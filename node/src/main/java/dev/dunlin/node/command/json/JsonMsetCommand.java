@@ -5,6 +5,7 @@ import static dev.dunlin.node.command.args.CommandException.check;
 
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.jsonpath.Dialect;
 import dev.dunlin.node.jsonpath.JsonPath;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.store.keyspace.Database;
@@ -138,6 +139,12 @@ final class JsonMsetCommand {
         int entry = call.value().ref();
         Placement placement = Placement.find(call, path, true, true);
         boolean repeated = addedBytes.containsKey(entry);
+        if (placement == Placement.NOWHERE && repeated && call.matches().count() > 0) {
+            // The parent is no object yet, but an earlier value may make it one. Dunlin 1.1.0 left
+            // the value out.
+            call.ambiguity().note();
+            placement = call.ambiguity().is(Dialect.DUNLIN_LOG) ? placement : Placement.NEW_MEMBER;
+        }
         call.changes().toReplace();
         long added =
                 addedBytes.merge(
