@@ -15,6 +15,7 @@ final class RedisRegex {
     private static final int COUNT_MAX = 1000;
 
     private static final Pattern COUNT = Pattern.compile("\\{(\\d{1,9})(,(\\d{1,9})?)?\\}");
+    private static final Pattern SPACED_COUNT = Pattern.compile("\\{[\\d,]*\\s[\\d\\s,]*\\}");
     private static final Pattern FLAGS = Pattern.compile("\\(\\?([a-zA-Z]*)(-[a-zA-Z]*)?([:)])");
     private static final Pattern ESCAPE =
             Pattern.compile("(?s)\\\\(?:[pPx]\\{[^}]*\\}|[pP].|x[0-9a-fA-F]{2}|.)?");
@@ -86,6 +87,9 @@ final class RedisRegex {
         }
         text.append(source, from, at);
         certain &= first != '{';
+        if (SPACED_COUNT.matcher(source).region(from, source.length()).lookingAt()) {
+            unsupported = "spaces in a count";
+        }
         switch (first) {
             case '(' -> groups.push(here);
             case ')' -> atom = groups.isEmpty() ? here : groups.pop();
@@ -98,6 +102,8 @@ final class RedisRegex {
     private void flags(Matcher flags, Position here) {
         String wanted = flags.group(1).replace("u", "") + Objects.toString(flags.group(2), "");
         boolean opens = flags.group(3).equals(":");
+        // Only RE2/J accepts an empty list of flags.
+        certain &= !flags.group().equals("(?)");
         if (opens) {
             groups.push(here);
         }
@@ -117,11 +123,11 @@ final class RedisRegex {
         while (at < source.length() && source.charAt(at) != ']') {
             if (take(NAMED_CLASS) == null) {
                 if (source.startsWith("&&", at)
-                        || source.startsWith("--[", at)
+                        || source.startsWith("--", at)
                         || source.startsWith("~~", at)) {
                     unsupported = "operations on classes";
                 }
-                certain &= source.charAt(at) != '[' && !source.startsWith("--", at);
+                certain &= source.charAt(at) != '[';
                 skipCharacter();
             }
         }

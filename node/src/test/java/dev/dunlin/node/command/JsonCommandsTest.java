@@ -152,6 +152,23 @@ class JsonCommandsTest {
     }
 
     @Test
+    void givenAPathThatRepeatsALargeMatch_whenEachWouldBeListed_thenItIsRefused() {
+        call("JSON.SET j $ [" + array("0", 200_000) + ",\"" + "x".repeat(1 << 20) + "\"]");
+
+        assertRefused("JSON.OBJKEYS j $" + array("0", 1000), "steps");
+        assertRefused("JSON.RESP j $" + array("1", 1000), "steps");
+    }
+
+    @Test
+    void givenAnExpressionThatRe2ReadsOtherwise_whenAFilterHasIt_thenItIsAnError() {
+        call("JSON.SET j $ [\"a\"]");
+
+        assertThat(node.call(client, "JSON.DEL", "j", "$[?(@=~'a{ 1 }')]").string())
+                .contains("spaces in a count");
+        assertRefused("JSON.DEL j $[?(@=~'[a-z--b]')]", "operations on classes");
+    }
+
+    @Test
     void givenALimitAfterSomeKeys_whenReadInATransaction_thenTheReplyIsOnlyTheError() {
         call("JSON.SET j $ " + array("0", 200_000));
         call("MULTI");
