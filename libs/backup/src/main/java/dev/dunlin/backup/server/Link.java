@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -155,7 +156,9 @@ public final class Link implements Closeable {
                     new BackupException(
                             BackupException.Kind.FAILED,
                             text,
-                            "see that server's version, settings and log");
+                            text.toUpperCase(Locale.ROOT).contains(" JSON.")
+                                    ? "if this write comes from a log of Redis, import a snapshot instead; see \"Logs of Redis\" in docs/json.md"
+                                    : "see that server's version, settings and log");
         };
     }
 
