@@ -138,6 +138,7 @@ final class SeriesRun implements AutoCloseable {
         if (limited) {
             limited = false;
             nodes.shards().forEach(Shard::liftLimits);
+            nodes.shards().forEach(Shard::deleteHugeValues);
         }
         if (policyBeforeEviction != null) {
             configure("maxmemory-policy", policyBeforeEviction);

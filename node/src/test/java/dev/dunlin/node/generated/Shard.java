@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.generated;
 
+import dev.dunlin.node.command.Reply;
 import dev.dunlin.node.server.NodeAccess;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.InfoField;
+import java.util.List;
 
 /// A primary with an append-only file, and its replica.
 final class Shard {
@@ -11,6 +13,7 @@ final class Shard {
     static final int ARGUMENT_BYTES_MAX = 1 << 20;
 
     private static final int MEMORY_BYTES_MAX = 4 << 20;
+    private static final int VALUE_BYTES_MAX = 16 << 20;
 
     final Server primary;
     final Server replica;
@@ -32,6 +35,22 @@ final class Shard {
     /// Lets the primary accept any value, and evict nothing.
     void liftLimits() {
         primary.admin.require("CONFIG SET maxmemory 0 proto-max-bulk-len 512mb");
+    }
+
+    /// One command can grow a filter or a document far beyond `maxmemory`. Each comparison would then take seconds,
+    /// and several copies of the value in the test's heap.
+    void deleteHugeValues() {
+        if (primary.onLoop(ctx -> ctx.keyspace().usedBytes()) <= VALUE_BYTES_MAX) {
+            return;
+        }
+        for (int database = 0; database < Server.DATABASES; database++) {
+            for (String key : Contents.select(primary, database, "*")) {
+                Reply bytes = primary.admin.call(List.of("MEMORY", "USAGE", key));
+                if (bytes.type() == ':' && bytes.integer() > VALUE_BYTES_MAX) {
+                    primary.admin.require("DEL {}", key);
+                }
+            }
+        }
     }
 
     /// Makes the replica of a standalone node copy all data again.
