@@ -157,6 +157,8 @@ class JsonCommandsTest {
 
         assertRefused("JSON.OBJKEYS j $" + array("0", 1000), "steps");
         assertRefused("JSON.RESP j $" + array("1", 1000), "steps");
+        client.resp3(true);
+        assertRefused("JSON.GET j FORMAT EXPAND $" + array("1", 1000), "steps");
     }
 
     @Test

@@ -22,6 +22,7 @@ import dev.dunlin.store.value.json.JsonMatches;
 import dev.dunlin.store.value.json.JsonParser;
 import dev.dunlin.store.value.json.JsonPrinter;
 import dev.dunlin.store.value.json.JsonValue;
+import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 final class JsonCall {
     /// For the work on matches, beside that of the path. A step reads a node, or moves 64 bytes.
     private static final long STEPS_MAX = 100_000_000;
+
+    /// For writing one node into a reply.
+    private static final int REPLY_STEPS = 4;
 
     private static final RespError TOO_MUCH_WORK =
             RespError.of(
@@ -54,6 +58,7 @@ final class JsonCall {
 
     private boolean limited;
     private long steps;
+    private boolean repliesWithMatch;
 
     JsonCall(CommandContext ctx) {
         this.ctx = ctx;
@@ -90,6 +95,7 @@ final class JsonCall {
     private void limit(boolean on) {
         limited = on;
         steps = 0;
+        repliesWithMatch = false;
         paths.begin(on);
     }
 
@@ -259,6 +265,22 @@ final class JsonCall {
 
     LogRoom logRoom() {
         return logRoom;
+    }
+
+    /// Counts the nodes of the matches that a reply will have, because a path can repeat a large match thousands of
+    /// times. The first match of a command is free, so any document can be read.
+    void spendOnReply(IntToLongFunction nodesOfMatch) {
+        for (int i = 0; i < matches.count(); i++) {
+            if (repliesWithMatch) {
+                spend(REPLY_STEPS * nodesOfMatch.applyAsLong(matches.node(i)));
+            }
+            repliesWithMatch = true;
+        }
+    }
+
+    /// Same, for a reply with all that is below each match.
+    void spendOnWholeMatches() {
+        spendOnReply(node -> document().treeBytes(node) / Integer.BYTES);
     }
 
     void spend(long more) {

@@ -100,6 +100,7 @@ final class JsonGetCommands {
             reply.array(paths.size());
             for (int path : paths) {
                 JsonMatches matches = call.select(call.path(args, path));
+                call.spendOnWholeMatches();
                 reply.array(matches.count());
                 for (int i = 0; i < matches.count(); i++) {
                     JsonReplies.formatted(call, matches.node(i), format, style, reply);

@@ -11,7 +11,6 @@ import dev.dunlin.store.value.json.JsonDocument;
 import dev.dunlin.store.value.json.JsonKind;
 import dev.dunlin.store.value.json.JsonMatches;
 import java.util.function.IntConsumer;
-import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The commands that describe nodes. A JSONPath gets a result for each match, and a legacy path one for the first.
@@ -22,9 +21,6 @@ final class JsonReadCommands {
 
     /// What a node takes in its parent.
     private static final int NODE_BYTES = 4;
-
-    /// For writing one node into a reply.
-    private static final int REPLY_STEPS = 4;
 
     private JsonReadCommands() {}
 
@@ -94,17 +90,10 @@ final class JsonReadCommands {
         JsonPath path = call.path(args, 2);
         if (read(call, args, path, JsonErrors.NO_KEY) && select(call, path)) {
             check(!path.isLegacy() || firstKind(call) == JsonKind.OBJECT, JsonErrors.NO_OBJECT);
-            spendOnReply(call, call.document()::size);
+            call.spendOnReply(call.document()::size);
             each(call, path, JsonKind.OBJECT, reply, node -> names(call.document(), node, reply));
         } else {
             reply.nil();
-        }
-    }
-
-    /// A path can repeat a large match thousands of times. One match can always be read.
-    private static void spendOnReply(JsonCall call, IntToLongFunction nodes) {
-        for (int i = 1; i < call.matches().count(); i++) {
-            call.spend(REPLY_STEPS * nodes.applyAsLong(call.matches().node(i)));
         }
     }
 
@@ -151,7 +140,7 @@ final class JsonReadCommands {
         JsonPath path = call.path(args, 2);
         if (call.read(args, 1)) {
             check(select(call, path), JsonErrors.NO_PATH);
-            spendOnReply(call, node -> call.document().treeBytes(node) / NODE_BYTES);
+            call.spendOnWholeMatches();
             each(
                     call,
                     path,
