@@ -182,7 +182,7 @@ final class AofLoad {
         progressBegins(total);
         List<AofFile> all = files.manifest().toLoad();
         checksums.verifyAll();
-        if (checksums.areForeign()) {
+        if (checksums.haveForeignWrites()) {
             submit(commands::ofOtherServer);
         }
         for (AofFile file : all) {

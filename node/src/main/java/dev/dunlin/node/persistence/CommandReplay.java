@@ -11,7 +11,7 @@ public interface CommandReplay {
     /// The next command is the first of a file. Each file begins in database 0.
     void beginFile();
 
-    /// Says that no Dunlin node has written or loaded the files.
+    /// Says that the files have writes of another server that no Dunlin node has loaded yet.
     void ofOtherServer();
 
     /// Says that Valkey has written all commands.

@@ -46,6 +46,8 @@ public final class FileInput implements Input {
     /// Whether any part has the checksums that a Dunlin node adds.
     private boolean ofDunlin;
 
+    private boolean foreignManifest;
+
     /// @param path a file, the manifest of an append-only file, or its folder
     /// @param open closes the files
     public FileInput(Path path, Resources open, Progress progress) throws IOException {
@@ -102,18 +104,20 @@ public final class FileInput implements Input {
         }
     }
 
-    private static List<AofFile> filesOf(Path named) throws IOException {
+    private List<AofFile> filesOf(Path named) throws IOException {
         return isManifest(named)
                 ? listedIn(named)
                 : List.of(new AofFile(String.valueOf(named.getFileName()), 1));
     }
 
-    private static List<AofFile> listedIn(Path manifest) throws IOException {
+    private List<AofFile> listedIn(Path manifest) throws IOException {
         if (Files.size(manifest) > MANIFEST_BYTES_MAX) {
             throw damaged(manifest, "it is too long for a manifest");
         }
         try {
-            return ManifestText.parse(Files.readAllBytes(manifest)).toLoad();
+            byte[] text = Files.readAllBytes(manifest);
+            foreignManifest = ManifestText.isForeign(text);
+            return ManifestText.parse(text).toLoad();
         } catch (ManifestException e) {
             throw damaged(manifest, e.brief());
         }
@@ -186,7 +190,9 @@ public final class FileInput implements Input {
             for (CommandBlock block = reader.next(); block != null; block = reader.next()) {
                 try {
                     block.markRedisJson(
-                            ofDunlin ? part.redisBytes() : new ByteRange(0, part.bytes()));
+                            ofDunlin && !foreignManifest
+                                    ? part.redisBytes()
+                                    : new ByteRange(0, part.bytes()));
                     while (block.nextCommand()) {
                         if (block.beginsTransaction()) {
                             log.beginTransaction();

@@ -34,6 +34,11 @@ public final class ManifestText {
 
     private ManifestText() {}
 
+    /// {@return whether another server has written a manifest} Redis rewrites it when it stops, without our fields.
+    public static boolean isForeign(byte[] bytes) {
+        return !new String(bytes, ISO_8859_1).contains(" crc32c ");
+    }
+
     /// {@return the bytes of the file}
     public static byte[] format(AofManifest manifest) {
         var text = new StringBuilder();

@@ -45,6 +45,8 @@ public final class AofFiles {
     /// Whether the manifest on disk may differ from ours, because a change has failed or it was missing.
     private boolean unsettled;
 
+    private boolean foreignManifest;
+
     /// Whether the increment that is being written waits for its first base, so that the manifest does not name it.
     private boolean isWaiting;
 
@@ -122,6 +124,7 @@ public final class AofFiles {
         try {
             byte[] text = disk.read(manifestPath(), ManifestText.FILE_BYTES_MAX);
             manifest = ManifestText.parse(text);
+            foreignManifest = ManifestText.isForeign(text);
             // The background check compares the file with this form.
             unsettled = !Arrays.equals(text, ManifestText.format(manifest));
         } catch (ManifestException e) {
@@ -172,6 +175,11 @@ public final class AofFiles {
         AofManifest changed = manifest.withRedisBytes(file, bytes);
         unsettled |= !changed.equals(manifest);
         manifest = changed;
+    }
+
+    /// {@return whether another server was the last to use the files that were found}
+    boolean hadForeignManifest() {
+        return foreignManifest;
     }
 
     private void findWithoutManifest() throws IOException {

@@ -44,9 +44,16 @@ public final class LoadChecksums {
         return !found;
     }
 
+    /// {@return whether the files have writes of another server that no node has loaded yet}
+    public boolean haveForeignWrites() {
+        return areForeign()
+                || appendedByRedis.values().stream().anyMatch(range -> !range.isEmpty());
+    }
+
     /// {@return the part of a file whose JSON commands have the rules of Redis (ADR 88)}
     public ByteRange redisBytes(AofFile file) {
-        return areForeign()
+        // The last clients have then seen the results of Redis for all commands.
+        return areForeign() || files.hadForeignManifest()
                 ? new ByteRange(0, checksumOf(file).bytes())
                 : file.redisBytes().span(requireNonNull(appendedByRedis.get(file.name())));
     }

@@ -197,6 +197,36 @@ class JsonPeersTest {
     }
 
     @Test
+    void
+            givenAFileOfRedisThatANodeHasContinued_whenRedisHasRewrittenTheManifest_thenItsResultsStay()
+                    throws Exception {
+        Path files = filesOf(Judge.REDIS_8_8, String.join(";", recordedWrites()));
+        Path manifest = files.resolve("appendonlydir/appendonly.aof.manifest");
+        byte[] ofRedis = Files.readAllBytes(manifest);
+        try (Node node = TestNodes.ready(files, "appendonly yes")) {
+            line(node, "SET own 1");
+        }
+        Files.write(manifest, ofRedis);
+
+        try (Node node = TestNodes.ready(files, "appendonly yes")) {
+            assertDocuments(node, JsonDialectWrite::inRedis);
+        }
+    }
+
+    @Test
+    @ExpectedErrors({"== CRITICAL ==", "not loaded", "not started"})
+    void givenARollbackToRedis_whenOneOfItsWritesFailsHere_thenTheStartIsRefused()
+            throws Exception {
+        try (Node node = TestNodes.ready(dir, "appendonly yes")) {
+            line(node, "SET own 1");
+        }
+        append(dir, "SELECT 0;JSON.SET k $ 2026-04-01");
+
+        assertThatThrownBy(() -> TestNodes.ready(dir, "appendonly yes").close())
+                .hasMessageContaining("aof-load-failed-json");
+    }
+
+    @Test
     void givenAFileOfRedis_whenWritesOfAnEarlierReleaseFollow_thenEachKeepsItsResult()
             throws Exception {
         String writes = String.join(";", recordedWrites());
