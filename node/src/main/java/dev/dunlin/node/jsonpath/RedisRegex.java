@@ -22,6 +22,13 @@ final class RedisRegex {
     private static final Pattern CLASS_START = Pattern.compile("\\[\\^?\\]?");
     private static final Pattern NAMED_CLASS = Pattern.compile("\\[:\\^?[a-z]+:\\]");
 
+    /// What the two engines read differently, or only one accepts: a range from `]`, a count with a leading zero, a
+    /// group's name that begins with a digit, and flags that are empty, named twice or repeated.
+    private static final Pattern DISPUTED =
+            Pattern.compile(
+                    "\\[\\^?\\]-|[{,]0\\d|\\(\\?P?<\\d|\\(\\?\\)"
+                            + "|\\(\\?[a-zA-Z-]{0,8}([a-zA-Z])[a-zA-Z-]{0,8}\\1|\\(\\?[a-zA-Z-]*\\)[*+?{]");
+
     /// A place in the translation, and the size up to there.
     private record Position(int index, long size) {}
 
@@ -63,7 +70,9 @@ final class RedisRegex {
     /// {@return whether Redis is known to find the same matches} Redis 8.8 finds none if the path has an escape or a
     /// quote in the expression, and its `\w` is not limited to ASCII.
     boolean isCertain() {
-        return certain && source.chars().noneMatch(c -> c == '\\' || c == '"' || c == '\'');
+        return certain
+                && !DISPUTED.matcher(source).find()
+                && source.chars().noneMatch(c -> c == '\\' || c == '"' || c == '\'');
     }
 
     private void next(int sizeMax) {
@@ -102,8 +111,6 @@ final class RedisRegex {
     private void flags(Matcher flags, Position here) {
         String wanted = flags.group(1).replace("u", "") + Objects.toString(flags.group(2), "");
         boolean opens = flags.group(3).equals(":");
-        // Only RE2/J accepts an empty list of flags.
-        certain &= !flags.group().equals("(?)");
         if (opens) {
             groups.push(here);
         }

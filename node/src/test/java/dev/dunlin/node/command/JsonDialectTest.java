@@ -105,6 +105,19 @@ class JsonDialectTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"[]-a]", "a{01}", "(?)a", "(?ii)a", "(?i-i)a", "(?P<1>a)", "a(?i)*"})
+    void givenAnExpressionThatTheEnginesDisagreeOn_whenLogged_thenNoCopyEvaluatesIt(String regex) {
+        String write = "DEL j $[?(@=~'" + regex + "'||@==1)]";
+        assertThat(logOf("[\"a\",\"-\",1,2]", "JSON." + write))
+                .isNotEmpty()
+                .noneMatch(logged -> logged.contains("=~"));
+
+        call("JSON.SET j $ [\"a\"]");
+        client.fromPrimary(true);
+        assertThat(call("jSOn." + write)).contains("other matches in Redis");
+    }
+
     @Test
     void givenManyElements_whenDeleted_thenFewCommandsAreLogged() {
         assertThat(logOf("[" + "1,2,".repeat(2001) + PADDING + "]", "JSON.DEL j $..[?(@==1)]"))

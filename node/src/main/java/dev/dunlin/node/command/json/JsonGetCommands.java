@@ -151,7 +151,10 @@ final class JsonGetCommands {
         text.open('[');
         for (int i = 0; i < matches.count(); i++) {
             text.child(i);
+            long bytesBefore = text.bytes();
             text.value(call.document(), matches.node(i));
+            // A path can repeat a large match thousands of times. One can always be read.
+            call.spend(i == 0 ? 0 : (text.bytes() - bytesBefore) / Integer.BYTES);
         }
         text.close(']', matches.count());
         return true;
