@@ -30,10 +30,10 @@ public final class Observation {
     private final SlotCounters slotCounters = new SlotCounters();
     private final Promotions promotions = new Promotions();
     private final Flushes flushes = new Flushes();
-    private final FreeDisk freeDisk = new FreeDisk();
     private @Nullable HotKeySession hotKeys;
     private long peakBytes;
     private long startupBytes;
+    private long freeDiskBytes = -1;
     private boolean warmingUp;
 
     /// @param transport how sockets are watched
@@ -58,8 +58,13 @@ public final class Observation {
         warmingUp = yes;
     }
 
-    public FreeDisk freeDisk() {
-        return freeDisk;
+    /// {@return the free space on the disk of `dir`; -1 if that is not known}
+    public long freeDiskBytes() {
+        return freeDiskBytes;
+    }
+
+    public void freeDiskBytes(long bytes) {
+        freeDiskBytes = bytes;
     }
 
     /// Samples the memory in use, and counters that only rise. Called at each tick.

@@ -5,10 +5,13 @@ import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.disk.DiskBudget;
+import dev.dunlin.node.disk.DiskClaim;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.persistence.api.AppendOnly.Done;
 import dev.dunlin.node.persistence.api.SetAsideCopies;
+import dev.dunlin.node.persistence.aside.SetAsideRules;
 import dev.dunlin.node.persistence.aside.SetAsideRules.Room;
 import dev.dunlin.node.persistence.aside.SetAsideStore;
 import dev.dunlin.node.persistence.aside.StoredCopy;
@@ -81,6 +84,7 @@ public final class SetAside implements SetAsideCopies {
     private final Snapshots snapshots;
     private final LoadProgress progress;
     private final SetAsideFiles files;
+    private final DiskBudget diskBudget;
     private final Host host;
     private final Executor background;
 
@@ -103,6 +107,7 @@ public final class SetAside implements SetAsideCopies {
             Snapshots snapshots,
             LoadProgress progress,
             SetAsideFiles files,
+            DiskBudget diskBudget,
             Host host,
             Executor background) {
         this.loop = loop;
@@ -111,6 +116,7 @@ public final class SetAside implements SetAsideCopies {
         this.snapshots = snapshots;
         this.progress = progress;
         this.files = files;
+        this.diskBudget = diskBudget;
         this.host = host;
         this.background = background;
         progress.files().setAside(this::facts);
@@ -144,9 +150,10 @@ public final class SetAside implements SetAsideCopies {
             var begun = new Attempt(reason);
             begun.waiting.add(onDone);
             attempt = begun;
+            DiskClaim claim = diskBudget.claim(SetAsideRules.diskUse(reason));
             files.run(
                     store -> {
-                        Room room = store.room();
+                        Room room = store.room(claim);
                         return () -> measured(begun, room);
                     },
                     this::end);

@@ -5,6 +5,7 @@ import dev.dunlin.base.Invariant;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.disk.DiskBudget;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
 import dev.dunlin.node.persistence.snapshot.SnapshotForm;
@@ -41,6 +42,7 @@ public final class Snapshots {
     private final NodeLoop loop;
     private final Keyspace keyspace;
     private final Settings settings;
+    private final DiskBudget diskBudget;
     private final Executor background;
     private final Runnable onRoom;
     private final SnapshotPace aheadPace = new SnapshotPace(System.nanoTime());
@@ -63,11 +65,13 @@ public final class Snapshots {
             NodeLoop loop,
             Keyspace keyspace,
             Settings settings,
+            DiskBudget diskBudget,
             Executor background,
             Runnable onRoom) {
         this.loop = loop;
         this.keyspace = keyspace;
         this.settings = settings;
+        this.diskBudget = diskBudget;
         this.background = background;
         this.onRoom = onRoom;
         this.rules = rules(settings);
@@ -111,9 +115,7 @@ public final class Snapshots {
         }
         reserved.remove(forUse);
         Path directory = Path.of(settings.get(Directives.DIR));
-        var file =
-                new SpillFile(
-                        directory, directory.toFile()::getUsableSpace, background, loop::submit);
+        var file = new SpillFile(directory, diskBudget, background, loop::submit);
         rules = rules(settings);
         var oldValues = new Spill(rules.heldBytesMax(), file, this::spilled);
         KeyspaceSnapshot opened =

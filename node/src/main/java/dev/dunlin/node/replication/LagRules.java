@@ -27,9 +27,6 @@ final class LagRules {
     private static final long FILE_BYTES_MIN = 1 << 20;
     private static final long FILE_BYTES_MAX = 1 << 30;
 
-    /// For the growth of the append-only file.
-    private static final long FREE_DISK_BYTES_MIN = 256 << 20;
-
     private LagRules() {}
 
     /// {@return how many bytes to write to disk now; 0 for none}
@@ -45,11 +42,6 @@ final class LagRules {
     /// {@return the size of one file} Disk space is freed in whole files, and each takes a file descriptor.
     static long fileBytes(LogReaderLimit limit) {
         return Math.clamp(limit.spillBytes() / FILES, FILE_BYTES_MIN, FILE_BYTES_MAX);
-    }
-
-    /// {@return the disk space that must stay free} A save or a rewrite needs room for a copy of the data.
-    static long freeDiskBytesMin(long dataBytes) {
-        return dataBytes + FREE_DISK_BYTES_MIN;
     }
 
     /// {@return whether a replica lags too much} A lag that memory alone could hold is always allowed.

@@ -2,6 +2,7 @@
 package dev.dunlin.node.replication;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.node.disk.DiskUse;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -208,7 +209,7 @@ final class LogSpill implements AutoCloseable {
         file.write(
                 offset,
                 slices,
-                LagRules.freeDiskBytesMin(host.dataBytes()),
+                host.diskBudget().claim(DiskUse.OPTIONAL),
                 () -> onWritten(from, until),
                 this::onWriteError);
     }

@@ -244,8 +244,10 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
         }
     }
 
-    private static boolean wantsMark(PrimaryFeed feed, ReplicationConfig config) {
-        return config.disklessSync() && feed.options().eof();
+    /// A lack of disk space must not keep a replica from its data, so the sync is then diskless whatever the setting.
+    private boolean wantsMark(PrimaryFeed feed, ReplicationConfig config) {
+        return feed.options().eof()
+                && (config.disklessSync() || !host.diskBudget().fitsCopyOfData());
     }
 
     /// Starts the next full sync if it is due. Called for each new replica and at each tick.
@@ -309,7 +311,9 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
         DataFormat format = host.formatFor(waiting.getFirst().options()).orElseThrow();
         SnapshotSource source = host.openSnapshot(cut, format);
         if (!marked && source.totalBytes() == SnapshotSink.UNKNOWN_BYTES) {
-            source = new SnapshotSpool(source, host, loop);
+            // For a replica that could do without the file, wantsMark has found room.
+            boolean limited = !waiting.getFirst().options().eof();
+            source = new SnapshotSpool(source, limited, host, loop);
         }
         String mark = ReplicationId.random(state.random()).hex();
         FullSync sync =

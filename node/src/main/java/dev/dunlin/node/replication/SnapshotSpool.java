@@ -2,9 +2,12 @@
 package dev.dunlin.node.replication;
 
 import dev.dunlin.formats.replication.SnapshotSink;
+import dev.dunlin.node.disk.DiskBudget;
+import dev.dunlin.node.disk.DiskUse;
 import dev.dunlin.node.loop.NextTurn;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// Determines the size of a data set by writing all of it to a temporary file before it is sent.
@@ -16,6 +19,7 @@ final class SnapshotSpool implements SnapshotSource {
 
     private final SnapshotSource source;
     private final SpoolFile file;
+    private final @Nullable DiskBudget budget;
     private final SnapshotPace pace = new SnapshotPace(System.nanoTime());
     private final EventLoop loop;
     private Runnable callback = () -> {};
@@ -30,7 +34,9 @@ final class SnapshotSpool implements SnapshotSource {
     private boolean reading;
     private @Nullable ByteBuf ready;
 
-    SnapshotSpool(SnapshotSource source, ReplicationHost host, EventLoop loop) {
+    /// @param limited whether the [DiskBudget] is asked before each write
+    SnapshotSpool(SnapshotSource source, boolean limited, ReplicationHost host, EventLoop loop) {
+        this.budget = limited ? host.diskBudget() : null;
         this.source = source;
         this.loop = loop;
         this.file =
@@ -57,6 +63,12 @@ final class SnapshotSpool implements SnapshotSource {
         if (closed || finishing || file.full()) {
             return;
         }
+        IOException writeError = file.failure();
+        if (writeError != null) {
+            failure = writeError.toString();
+            callback.run();
+            return;
+        }
         int bytes = pace.begin(System.nanoTime());
         if (bytes == 0) {
             schedule();
@@ -71,7 +83,7 @@ final class SnapshotSpool implements SnapshotSource {
             return;
         }
         if (slice != null) {
-            file.write(slice);
+            file.write(slice, budget == null ? null : budget.claim(DiskUse.OPTIONAL));
         }
         pace.end(System.nanoTime());
         if (source.failure() != null) {

@@ -2,6 +2,7 @@
 package dev.dunlin.node.replication;
 
 import dev.dunlin.formats.memory.MappedBuffer;
+import dev.dunlin.node.disk.DiskClaim;
 import dev.dunlin.node.loop.Failures;
 import io.netty.buffer.ByteBuf;
 import java.io.EOFException;
@@ -56,17 +57,17 @@ final class SpillFile implements AutoCloseable {
         return endOffset;
     }
 
-    /// Writes the log from `offset` on, and releases the slices. It fails if less than `freeBytesMin` of the disk would stay free.
+    /// Writes the log from `offset` on, and releases the slices. It fails if the claim has no room.
     void write(
             long offset,
             List<ByteBuf> slices,
-            long freeBytesMin,
+            DiskClaim claim,
             Runnable onWritten,
             Consumer<String> onError) {
         use(() -> {
             Runnable result = onWritten;
             try {
-                writeOut(offset - startOffset, slices, freeBytesMin);
+                writeOut(offset - startOffset, slices, claim);
             } catch (IOException | OutOfMemoryError e) {
                 result = () -> onError.accept(e.toString());
             } finally {
@@ -131,17 +132,9 @@ final class SpillFile implements AutoCloseable {
         return opened;
     }
 
-    private void writeOut(long position, List<ByteBuf> slices, long freeBytesMin)
-            throws IOException {
+    private void writeOut(long position, List<ByteBuf> slices, DiskClaim claim) throws IOException {
         FileChannel out = open();
-        long freeBytes = directory.toFile().getUsableSpace();
-        if (freeBytes - slices.stream().mapToLong(ByteBuf::readableBytes).sum() < freeBytesMin) {
-            throw new IOException(
-                    "the disk has "
-                            + freeBytes
-                            + " bytes free, and saves and the append-only file need "
-                            + freeBytesMin);
-        }
+        claim.require(position, slices.stream().mapToLong(ByteBuf::readableBytes).sum());
         long at = position;
         for (ByteBuf slice : slices) {
             // A view of its own: the loop may send the same chunk meanwhile.

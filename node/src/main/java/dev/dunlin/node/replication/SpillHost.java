@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.node.disk.DiskBudget;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 
@@ -18,6 +19,6 @@ public interface SpillHost {
     /// {@return directory for data sets being received or prepared, and for the log of lagging replicas}
     Path snapshotDirectory();
 
-    /// {@return the memory that the keys take, as an estimate of the disk space that a save needs}
-    long dataBytes();
+    /// {@return what limits the files in that directory}
+    DiskBudget diskBudget();
 }

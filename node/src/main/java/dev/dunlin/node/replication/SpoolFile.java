@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.node.disk.DiskClaim;
 import dev.dunlin.node.loop.Failures;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -104,6 +105,11 @@ final class SpoolFile implements AutoCloseable {
 
     /// Appends `bytes` and releases it.
     void write(ByteBuf bytes) {
+        write(bytes, null);
+    }
+
+    /// Same, but it fails if there is a claim, and that has no room.
+    void write(ByteBuf bytes, @Nullable DiskClaim claim) {
         int length = bytes.readableBytes();
         if (closed || failure != null || length == 0) {
             bytes.release();
@@ -113,7 +119,7 @@ final class SpoolFile implements AutoCloseable {
         writtenBytes += length;
         full |= pendingBytes > PENDING_BYTES_HIGH;
         enqueue(() -> {
-            IOException error = writeOut(bytes);
+            IOException error = writeOut(bytes, claim);
             Failures.post(loop, () -> written(length, error), () -> {});
         });
     }
@@ -224,9 +230,12 @@ final class SpoolFile implements AutoCloseable {
         return opened;
     }
 
-    private @Nullable IOException writeOut(ByteBuf bytes) {
+    private @Nullable IOException writeOut(ByteBuf bytes, @Nullable DiskClaim claim) {
         try {
             FileChannel out = open();
+            if (claim != null) {
+                claim.require(out.position(), bytes.readableBytes());
+            }
             while (bytes.isReadable()) {
                 unsyncedBytes += bytes.readBytes(out, bytes.readableBytes());
             }

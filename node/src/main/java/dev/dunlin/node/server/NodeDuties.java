@@ -31,6 +31,7 @@ final class NodeDuties {
         var slowReaders = new SlowReaders(parts.clients::all);
         return new Duties()
                 .add("observation", this::observe)
+                .add("disk space", this::measureDisk)
                 .add("replication", () -> parts.replication.tick(parts.loop.steadyMs()))
                 .add("snapshots", parts.snapshots::tick)
                 .add("saving", parts.persistence::tick)
@@ -74,13 +75,13 @@ final class NodeDuties {
                 parts.replication.stats().bytesReceived(),
                 parts.replication.stats().bytesSent());
         parts.observation.loop().sample(parts.loop.steadyMs(), parts.loop.turns());
-        if (parts.clustered) {
-            parts.observation
-                    .freeDisk()
-                    .tick(
-                            parts.loop.steadyMs(),
-                            parts.settings.get(Directives.DIR),
-                            parts.background);
+    }
+
+    /// Only INFO of a cluster's node and a full sync from a file need the result.
+    private void measureDisk() {
+        if (parts.clustered || !parts.settings.get(Directives.REPL_DISKLESS_SYNC)) {
+            parts.diskBudget.tick(parts.loop.steadyMs(), parts.background);
+            parts.observation.freeDiskBytes(parts.diskBudget.freeBytes());
         }
     }
 

@@ -30,6 +30,7 @@ import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.disk.DiskBudget;
 import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.health.HttpPort;
@@ -151,6 +152,7 @@ final class NodeParts {
     final Defragmentation defragmentation;
 
     // Files
+    final DiskBudget diskBudget;
     final LoadProgress loadProgress = new LoadProgress();
     private final SetAsideFiles setAsideFiles;
     final SetAside setAside;
@@ -255,7 +257,12 @@ final class NodeParts {
             stop.run();
         });
 
-        snapshots = new Snapshots(loop, keyspace, settings, background, retries);
+        diskBudget =
+                new DiskBudget(
+                        () -> Path.of(settings.get(Directives.DIR)),
+                        keyspace::usedBytes,
+                        disk::space);
+        snapshots = new Snapshots(loop, keyspace, settings, diskBudget, background, retries);
         setAsideFiles = new SetAsideFiles(loop, settings, disk, background, wallClock::millis);
         setAside = newSetAside();
         dataSet = newDataSet();
@@ -423,6 +430,7 @@ final class NodeParts {
                 snapshots,
                 loadProgress,
                 setAsideFiles,
+                diskBudget,
                 newSetAsideHost(),
                 background);
     }
@@ -436,6 +444,7 @@ final class NodeParts {
                 loadProgress,
                 runner,
                 context.values(),
+                diskBudget,
                 background,
                 new FullSyncGuard(
                         settings,

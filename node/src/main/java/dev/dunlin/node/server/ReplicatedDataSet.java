@@ -15,6 +15,7 @@ import dev.dunlin.node.command.args.NativeCopy;
 import dev.dunlin.node.command.link.ClientLink;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.disk.DiskBudget;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.persistence.AppendOnlyFile;
 import dev.dunlin.node.persistence.DataSetCheck;
@@ -82,6 +83,7 @@ final class ReplicatedDataSet implements ReplicationHost {
     private final Snapshots snapshots;
     private final LoadProgress progress;
     private final CommandRunner runner;
+    private final DiskBudget diskBudget;
     private final Executor background;
     private final FullSyncGuard guard;
     private final Values values;
@@ -108,6 +110,7 @@ final class ReplicatedDataSet implements ReplicationHost {
             LoadProgress progress,
             CommandRunner runner,
             Values values,
+            DiskBudget diskBudget,
             Executor background,
             FullSyncGuard guard) {
         this.guard = guard;
@@ -118,6 +121,7 @@ final class ReplicatedDataSet implements ReplicationHost {
         this.progress = progress;
         this.runner = runner;
         this.values = values;
+        this.diskBudget = diskBudget;
         this.background = background;
         this.args = new Args(keyspace.index(), settings.get(Directives.CLUSTER_ENABLED));
         this.ahead = new StreamAhead(keyspace, args);
@@ -160,8 +164,8 @@ final class ReplicatedDataSet implements ReplicationHost {
     }
 
     @Override
-    public long dataBytes() {
-        return keyspace.usedBytes();
+    public DiskBudget diskBudget() {
+        return diskBudget;
     }
 
     @Override

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.node.disk.DiskBudget;
+import dev.dunlin.node.disk.DiskSpace;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
 import dev.dunlin.node.persistence.snapshot.Spill;
@@ -109,8 +111,7 @@ class OldValuesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"half of the free disk space", "NoSuchFileException", "it does not respond"})
+    @ValueSource(strings = {"must stay free", "NoSuchFileException", "it does not respond"})
     void givenADiskThatTakesNoMore_whenMemoryIsFullToo_thenTheSnapshotFailsAndNamesTheRemedy(
             String problem) {
         try (var node = new Server(problem.startsWith("NoSuch") ? dir.resolve("missing") : dir)) {
@@ -185,10 +186,13 @@ class OldValuesTest {
 
         Server(Path dir) {
             this.dir = dir;
+            var budget =
+                    new DiskBudget(
+                            () -> dir, () -> 1L << 30, _ -> new DiskSpace(freeBytes, 1L << 40));
             this.spill =
                     new Spill(
                             MEMORY_BYTES_MAX,
-                            new SpillFile(dir, () -> freeBytes, tasks::add, tasks::add),
+                            new SpillFile(dir, budget, tasks::add, tasks::add),
                             () -> {});
         }
 

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.dunlin.formats.replication.ReplicaStreamParser;
 import dev.dunlin.formats.replication.ReplicatedCommand;
 import dev.dunlin.formats.replication.SnapshotSink;
+import dev.dunlin.node.disk.DiskBudget;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -271,8 +272,8 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
     }
 
     @Override
-    public long dataBytes() {
-        return 0;
+    public DiskBudget diskBudget() {
+        return new DiskBudget(this::snapshotDirectory, () -> 0, DiskBudget::measure);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.dunlin.node.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.disk.DiskBudget;
 import dev.dunlin.node.replication.SyncFailure.Reason;
 import dev.dunlin.testkit.Seeds;
 import io.netty.buffer.ByteBuf;
@@ -248,8 +249,8 @@ class LogSpillTest {
         }
 
         @Override
-        public long dataBytes() {
-            return dataBytes;
+        public DiskBudget diskBudget() {
+            return new DiskBudget(this::snapshotDirectory, () -> dataBytes, DiskBudget::measure);
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.node.disk.DiskSpace;
 import dev.dunlin.node.persistence.aof.Disk;
 import dev.dunlin.node.persistence.aof.SystemDisk;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
 
 /// The real disk, until the test makes it fail.
 public final class FaultyDisk implements Disk {
@@ -15,6 +17,15 @@ public final class FaultyDisk implements Disk {
     public volatile String writeError = "";
     public volatile String syncError = "";
     public volatile CountDownLatch syncMayEnd = new CountDownLatch(0);
+
+    /// What the disk reports; null for its real space.
+    public volatile @Nullable DiskSpace space;
+
+    @Override
+    public DiskSpace space(Path directory) {
+        DiskSpace reported = space;
+        return reported == null ? disk.space(directory) : reported;
+    }
 
     @Override
     public OpenFile open(Path file, boolean empty) throws IOException {

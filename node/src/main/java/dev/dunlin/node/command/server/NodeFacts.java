@@ -416,7 +416,7 @@ public final class NodeFacts implements InfoFacts {
                                 !settings.get(Directives.MASTER_AUTH).isEmpty(),
                                 acceptsMasterauth()),
                         new Home(
-                                observation.freeDisk().bytes(),
+                                observation.freeDiskBytes(),
                                 settings.get(Directives.SAVE).size(),
                                 System.getenv(LocalNode.VARIABLE) != null),
                         new Backups(

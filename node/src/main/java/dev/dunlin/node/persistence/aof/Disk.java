@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.aof;
 
+import dev.dunlin.node.disk.DiskBudget;
+import dev.dunlin.node.disk.DiskSpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -46,6 +48,11 @@ public interface Disk {
     boolean exists(Path file);
 
     long size(Path file) throws IOException;
+
+    /// {@return the space of the file system that has this directory} Any thread but the node's loop.
+    default DiskSpace space(Path directory) {
+        return DiskBudget.measure(directory);
+    }
 
     /// {@return the names of the files in a directory, none when there is no such directory}
     List<String> names(Path directory) throws IOException;

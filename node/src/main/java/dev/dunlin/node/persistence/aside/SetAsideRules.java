@@ -2,7 +2,10 @@
 package dev.dunlin.node.persistence.aside;
 
 import dev.dunlin.base.cluster.SetAsideCopy;
+import dev.dunlin.node.disk.DiskClaim;
+import dev.dunlin.node.disk.DiskUse;
 import java.util.List;
+import java.util.Set;
 
 /// How much a node may set aside. Sizes are bytes.
 ///
@@ -13,8 +16,8 @@ public record SetAsideRules(long limitBytes) {
     /// Each copy is a line of INFO.
     static final int COPIES_MAX = 100;
 
-    /// So much of the disk stays free for the node's other files, or a tenth of a smaller disk.
-    private static final long RESERVE_BYTES_MAX = 1L << 30;
+    /// A reset of a lost node, a full sync and `clusterctl recover` give these reasons, and wait for the copy.
+    private static final Set<String> RECOVERY_REASONS = Set.of("lost", "replaced", "recovery");
 
     /// What is left for one more copy.
     ///
@@ -45,16 +48,19 @@ public record SetAsideRules(long limitBytes) {
                         + " bytes are in use; raise it, or delete a copy with clusterctl set-aside delete");
     }
 
+    /// {@return what a copy with this reason needs disk space for}
+    public static DiskUse diskUse(String reason) {
+        return RECOVERY_REASONS.contains(reason) ? DiskUse.RECOVERY : DiskUse.OPTIONAL;
+    }
+
     /// {@return the room for a copy that has yet to be written}
-    Room toWrite(List<SetAsideCopy> kept, long freeBytes, long diskBytes) {
+    Room toWrite(List<SetAsideCopy> kept, DiskClaim.Room onDisk) {
         Room room = underLimit(kept);
-        long usable = Math.max(0, freeBytes - Math.min(RESERVE_BYTES_MAX, diskBytes / 10));
-        return room.bytes() <= usable
+        return room.bytes() <= onDisk.bytes()
                 ? room
                 : new Room(
-                        usable,
-                        "the disk has only "
-                                + freeBytes
-                                + " bytes free; enlarge it, delete a copy with clusterctl set-aside delete, or give the data up with set-aside-max-size 0");
+                        onDisk.bytes(),
+                        onDisk.shortage()
+                                + "; enlarge it, delete a copy with clusterctl set-aside delete, or give the data up with set-aside-max-size 0");
     }
 }

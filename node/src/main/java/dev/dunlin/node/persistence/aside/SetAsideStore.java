@@ -3,6 +3,7 @@ package dev.dunlin.node.persistence.aside;
 
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.node.disk.DiskClaim;
 import dev.dunlin.node.persistence.aof.AofDirectory;
 import dev.dunlin.node.persistence.aof.Disk;
 import dev.dunlin.node.persistence.aof.FileKeeper;
@@ -103,9 +104,8 @@ public record SetAsideStore(Disk disk, Path root, AofDirectory appendOnly, Path 
     }
 
     /// {@return the room for a copy that has yet to be written}
-    public SetAsideRules.Room room() throws IOException {
-        var system = Files.getFileStore(home());
-        return owner.rules().toWrite(copies(), system.getUsableSpace(), system.getTotalSpace());
+    public SetAsideRules.Room room(DiskClaim claim) throws IOException {
+        return owner.rules().toWrite(copies(), claim.room(0));
     }
 
     public Path home() {

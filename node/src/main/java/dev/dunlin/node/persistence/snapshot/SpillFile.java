@@ -6,6 +6,9 @@ import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import dev.dunlin.node.disk.DiskBudget;
+import dev.dunlin.node.disk.DiskClaim;
+import dev.dunlin.node.disk.DiskUse;
 import io.netty.buffer.ByteBuf;
 import java.io.EOFException;
 import java.io.IOException;
@@ -16,14 +19,13 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The temporary file of a [Spill]. The first write creates it and removes its name, so a crash leaves nothing behind. It is never synced.
 ///
-/// It takes at most half of the disk space that would be free without it. The rest is for the files whose failure stops writes.
+/// The [DiskBudget] limits its size.
 ///
 /// Thread: called on the node's loop, one transfer at a time. Each transfer runs in the background, and owns the file until it has ended.
 public final class SpillFile {
@@ -43,33 +45,30 @@ public final class SpillFile {
     }
 
     private final Path directory;
-    private final LongSupplier freeBytes;
+    private final DiskBudget budget;
     private final Executor background;
     private final Executor loop;
     private @Nullable FileChannel channel;
     private boolean used;
 
-    /// @param freeBytes the free space in the directory; called in the background
     /// @param loop rejects tasks once the loop has ended
-    public SpillFile(Path directory, LongSupplier freeBytes, Executor background, Executor loop) {
+    public SpillFile(Path directory, DiskBudget budget, Executor background, Executor loop) {
         this.directory = directory;
-        this.freeBytes = freeBytes;
+        this.budget = budget;
         this.background = background;
         this.loop = loop;
     }
 
     /// @param extents in ascending order
     void write(List<Extent> extents, Done done) {
+        DiskClaim claim = budget.claim(DiskUse.OLD_VALUES);
         start(
                 extents,
                 done,
                 file -> {
                     long end = extents.getLast().position + extents.getLast().bytes.readableBytes();
-                    long bytesMax = (freeBytes.getAsLong() + file.size()) / 2;
-                    if (end > bytesMax) {
-                        throw new IOException(
-                                "the limit is " + bytesMax + " bytes, half of the free disk space");
-                    }
+                    long size = file.size();
+                    claim.require(size, end - size);
                     for (Extent extent : extents) {
                         ByteBuffer from = extent.bytes.nioBuffer();
                         for (long at = extent.position; from.hasRemaining(); ) {

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.node.disk.DiskBudget;
+import dev.dunlin.node.disk.DiskSpace;
+import dev.dunlin.node.disk.DiskUse;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +28,11 @@ class SetAsideRulesTest {
         List<SetAsideCopy> kept =
                 Collections.nCopies(copies, new SetAsideCopy("a", "lost", 1, 1, 1, 1, SlotSet.ALL));
 
-        SetAsideRules.Room room = new SetAsideRules(1000).toWrite(kept, freeBytes, 10_000);
+        var budget =
+                new DiskBudget(() -> Path.of("."), () -> 0, _ -> new DiskSpace(freeBytes, 10_000));
+
+        SetAsideRules.Room room =
+                new SetAsideRules(1000).toWrite(kept, budget.claim(DiskUse.RECOVERY).room(0));
 
         assertThat(room.bytes()).isEqualTo(roomBytes);
         assertThat(room.refusal()).contains(refusal, "clusterctl set-aside delete");
