@@ -68,6 +68,7 @@ final class GroupRunner {
     private void runUntilFailure(Sandbox sandbox, List<Scenario> left, ScaleReport report)
             throws IOException, InterruptedException {
         progress.accept(group.name() + " (" + variant.label() + "): starting and filling nodes");
+        long limitBytes = sandbox.deployment().settings().limitBytes();
         var setUp = new FutureTask<>(() -> group.setUp().create(sandbox, variant.size()));
         String failure = watch(sandbox, setUp, () -> group.name() + ": filling");
         if (!failure.isEmpty()) {
@@ -81,6 +82,7 @@ final class GroupRunner {
                                 0,
                                 0,
                                 peakResidentBytes,
+                                limitBytes,
                                 new Measurement().end(),
                                 "set-up: " + failure));
             }
@@ -104,6 +106,7 @@ final class GroupRunner {
                             bed.items(),
                             bed.usedBytes(),
                             peakResidentBytes,
+                            limitBytes,
                             measurement.end(),
                             failure));
         }
@@ -124,7 +127,8 @@ final class GroupRunner {
                 peakResidentBytes = Math.max(peakResidentBytes, sandbox.residentBytes());
                 sandbox.checkAlive();
                 if (ended) {
-                    return failureOf(task);
+                    String failure = failureOf(task);
+                    return failure.isEmpty() ? "" : failure + " (" + phase.get() + ")";
                 }
                 if (System.nanoTime() - reportedNanos > PROGRESS_PERIOD.toNanos()) {
                     reportedNanos = System.nanoTime();
@@ -133,7 +137,7 @@ final class GroupRunner {
                 }
             }
         } catch (IOException nodeEnded) {
-            return describe(nodeEnded);
+            return describe(nodeEnded) + " (" + phase.get() + ")";
         } finally {
             thread.interrupt();
             thread.join(INTERRUPT_MAX);

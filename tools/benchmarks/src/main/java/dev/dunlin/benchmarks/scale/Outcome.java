@@ -10,6 +10,7 @@ import dev.dunlin.benchmarks.scale.scenario.Scenario;
 /// @param items the keys or elements of the group's data set that have fitted; 0 without a data set
 /// @param usedBytes `used_memory` with that data set
 /// @param peakResidentBytes of the largest node, set-up and comparison included
+/// @param limitBytes the memory limit of each node
 /// @param failure why it did not finish with equal data; empty if it did
 record Outcome(
         String scenario,
@@ -18,6 +19,7 @@ record Outcome(
         int items,
         long usedBytes,
         long peakResidentBytes,
+        long limitBytes,
         Figures figures,
         String failure) {
     boolean finished() {

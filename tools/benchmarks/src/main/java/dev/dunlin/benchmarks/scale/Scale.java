@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -50,6 +51,9 @@ import picocli.CommandLine.Option;
                   - in a save, sync or migration in async mode, no client waits longer than 250 ms, or than with Redis;
                   - ten times the size takes at most 15 times as long;
                   - in the soak, resident memory, live heap, threads and open files do not grow after the warm-up.
+
+                In the group pressure, a seed draws the data, a crowd of clients and an event. No popped job may be lost.
+                Errors count only if Redis serves all clients 512 MB below the limit. Waits are reported, not judged.
                 """,
         footer =
                 """
@@ -63,18 +67,20 @@ import picocli.CommandLine.Option;
                 Exit status: 0 if Dunlin passed, 1 if it did not, 2 if the run could not begin.
 
                 Examples:
-                  bin/dev scale                                       everything but the soak
+                  bin/dev scale                                       everything but the soak and pressure
                   bin/dev scale full.sync --size 0.01                 a first look
                   bin/dev scale pending clients --server dunlin       two groups, without Redis
                   bin/dev scale save --size 1                         the save of every data set
                   bin/dev scale full.sync full.save full.start full.migration --pod 8Gi --durability async
                                                                       large nodes, and their seconds for each GB
+                  bin/dev scale pressure --seeds 1-40                 seeded crowds; --list shows what each seed draws
                   bin/dev scale soak --minutes 60                     look for leaks
                   bin/dev scale clients --checkout ../dunlin-1.0.0    another version, with its own chart\
                 """)
 public final class Scale implements Callable<Integer> {
     private static final double SIZE_MIN = 0.001;
     private static final int MINUTES_MAX = 7 * 24 * 60;
+    private static final int SEEDS_MAX = 10_000;
     private static final long TIMEOUT_SECONDS_PER_GIB = 300;
 
     /// The scenarios of a group that run in one variant.
@@ -85,7 +91,7 @@ public final class Scale implements Callable<Integer> {
             split = ",",
             hideParamSyntax = true,
             description =
-                    "A group (keys), a kind of work (save), or both (keys.save). Default: all but the soak.")
+                    "A group (keys), a kind of work (save), or both (keys.save). Default: all but soak and pressure.")
     List<String> names = new ArrayList<>();
 
     @Option(names = "--list", description = "List the scenarios, and run nothing.")
@@ -127,6 +133,14 @@ public final class Scale implements Callable<Integer> {
             paramLabel = "N",
             description = "The length of the soak. Default: 60.")
     int minutes = 60;
+
+    @Option(
+            names = "--seeds",
+            paramLabel = "N[-N],...",
+            split = ",",
+            hideParamSyntax = true,
+            description = "The seeds of the group pressure, such as 7 or 1-40. Default: 1-5.")
+    List<String> seeds = List.of("1-5");
 
     @Option(
             names = "--timeout",
@@ -213,22 +227,46 @@ public final class Scale implements Callable<Integer> {
     }
 
     private void printList() {
-        List<Group> all = Scenarios.all(minutes);
+        List<Group> all = groups();
+        String heading = "";
         for (Group group : names.isEmpty() ? all : Scenarios.choose(all, names)) {
-            out.println(group.name() + ": " + group.description());
+            if (!group.name().equals(heading)) {
+                heading = group.name();
+                out.println(group.name() + ": " + group.description());
+            }
             for (Scenario scenario : group.scenarios()) {
                 String judged =
                         switch (scenario.rule()) {
-                            case NONE -> "";
+                            case NONE, PRESSURE -> "";
                             case DURATION -> " [duration]";
                             case DURATION_AND_WAIT -> " [duration, wait]";
                         };
-                out.printf(
-                        "  %-21s %s%s%n", group.nameOf(scenario), scenario.description(), judged);
+                String description = scenario.description().replace("\n", "\n      ");
+                out.printf("  %-21s %s%s%n", group.nameOf(scenario), description, judged);
             }
         }
         out.printf(
                 "%nBrackets name the times that are judged. A data set ends where the node is full.%n");
+    }
+
+    private List<Group> groups() {
+        return Stream.concat(
+                        Scenarios.all(minutes).stream(),
+                        seeds.stream()
+                                .flatMapToInt(Scale::range)
+                                .distinct()
+                                .mapToObj(Scenarios::pressure))
+                .toList();
+    }
+
+    private static IntStream range(String seeds) {
+        String rule = "--seeds must be numbers from 1, or rising ranges of at most " + SEEDS_MAX;
+        require(seeds.matches("[1-9][0-9]{0,8}(-[1-9][0-9]{0,8})?"), rule);
+        String[] ends = seeds.split("-", 2);
+        int first = Integer.parseInt(ends[0]);
+        int last = Integer.parseInt(ends[ends.length - 1]);
+        require(first <= last && last - first < SEEDS_MAX, rule);
+        return IntStream.rangeClosed(first, last);
     }
 
     /// {@return what to run} Redis and smaller sizes come first, so that each run of Dunlin can be judged when it ends.
@@ -242,7 +280,7 @@ public final class Scale implements Callable<Integer> {
         require(timeoutSeconds == null || timeoutSeconds >= 1, "--timeout must be at least 1");
         require(pod.matches("[1-9][0-9]{0,5}[MG]i"), "--pod must be a size such as 1536Mi or 8Gi");
         List<Run> runs = new ArrayList<>();
-        for (Group group : Scenarios.choose(Scenarios.all(minutes), names)) {
+        for (Group group : Scenarios.choose(groups(), names)) {
             for (Variant variant : variants(group)) {
                 List<Scenario> scenarios =
                         group.scenarios().stream()
@@ -269,8 +307,7 @@ public final class Scale implements Callable<Integer> {
         return sizes.stream()
                 .distinct()
                 .sorted()
-                .filter(size ->
-                        !group.name().equals(Scenarios.SOAK) || size.equals(Collections.max(sizes)))
+                .filter(size -> !Scenarios.isOptional(group) || size.equals(Collections.max(sizes)))
                 .flatMap(size ->
                         Stream.of(
                                 new Variant(Server.REDIS, Durability.ASYNC, size),
@@ -299,14 +336,17 @@ public final class Scale implements Callable<Integer> {
         for (Run run : runs) {
             Deployment deployment =
                     Objects.requireNonNull(deployments.get(run.variant().deployment()));
-            Path logs =
-                    output.resolve(
-                            run.group().name() + "-" + run.variant().label().replace(' ', '-'));
+            Group group = run.group();
+            String name =
+                    group.name().equals(Scenarios.PRESSURE)
+                            ? group.nameOf(run.scenarios().getFirst())
+                            : group.name();
+            Path logs = output.resolve(name + "-" + run.variant().label().replace(' ', '-'));
             new GroupRunner(
-                            run.group(),
+                            group,
                             run.variant(),
                             () -> new Sandbox(deployment, parent, logs),
-                            timeout(run.group()),
+                            timeout(group),
                             text -> progress(report.count() + " of " + total + " done; " + text))
                     .run(run.scenarios(), report);
         }

@@ -100,6 +100,7 @@ final class ScaleReport {
                                 Collections.max(samples),
                                 samples.getLast()));
         problems.forEach(problem -> out.println("    " + problem));
+        VerdictRules.remarks(outcome, outcomes).forEach(remark -> out.println("    " + remark));
         out.flush();
         write(false);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.benchmarks.scale;
 
+import dev.dunlin.benchmarks.scale.scenario.Figures;
 import dev.dunlin.benchmarks.scale.scenario.Scenario;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,6 +12,11 @@ import java.util.Optional;
 /// What must hold for Dunlin. Redis is only the reference, and is not judged.
 final class VerdictRules {
     private static final double WAIT_MS_MAX = 250;
+    private static final int PRESSURE_WAIT_FACTOR = 3;
+
+    /// If Redis leaves this much of the limit, there is room for the same work and a JVM.
+    private static final long SPARE_BYTES = 512L << 20;
+
     private static final int SIZE_FACTOR = 10;
     private static final int DURATION_FACTOR_MAX = 15;
 
@@ -43,6 +49,9 @@ final class VerdictRules {
         if (outcome.variant().server() != Variant.Server.DUNLIN) {
             return List.of();
         }
+        if (outcome.rule() == Scenario.Rule.PRESSURE && easyReference(outcome, all).isEmpty()) {
+            return losses(outcome);
+        }
         List<String> found = new ArrayList<>(failures(outcome));
         List<Outcome> references =
                 all.stream()
@@ -62,18 +71,68 @@ final class VerdictRules {
 
     /// {@return what went wrong on any server, whatever the times were}
     static List<String> failures(Outcome outcome) {
+        List<String> found = new ArrayList<>(losses(outcome));
+        errors(outcome).ifPresent(found::add);
+        return found;
+    }
+
+    /// {@return what is reported about a seed on Dunlin, but is no failure}
+    static List<String> remarks(Outcome outcome, List<Outcome> all) {
+        if (outcome.rule() != Scenario.Rule.PRESSURE
+                || outcome.variant().server() != Variant.Server.DUNLIN) {
+            return List.of();
+        }
+        Optional<Outcome> redis = easyReference(outcome, all);
+        if (redis.isEmpty()) {
+            String reason =
+                    "not judged, because no run of Redis served all clients 512 MB below the limit: ";
+            return errors(outcome).map(errors -> reason + errors).stream().toList();
+        }
+        double waitMs = outcome.figures().longestWaitMs();
+        double goalMs =
+                Math.max(WAIT_MS_MAX, PRESSURE_WAIT_FACTOR * redis.get().figures().longestWaitMs());
+        return List.of(
+                String.format(
+                        Locale.ROOT,
+                        "the longest wait of a small client, %.0f ms, is %s the goal of %.0f ms",
+                        waitMs,
+                        waitMs <= goalMs ? "within" : "above",
+                        goalMs));
+    }
+
+    /// {@return the run of the same seed on Redis, if it served all clients with memory to spare}
+    private static Optional<Outcome> easyReference(Outcome outcome, List<Outcome> all) {
+        return all.stream()
+                .filter(other ->
+                        other.variant().server() == Variant.Server.REDIS
+                                && other.scenario().equals(outcome.scenario())
+                                && failures(other).isEmpty()
+                                && other.peakResidentBytes() <= other.limitBytes() - SPARE_BYTES)
+                .findFirst();
+    }
+
+    /// {@return what no load excuses: a node that was killed or failed over, data that differs, and lost jobs}
+    private static List<String> losses(Outcome outcome) {
         List<String> found = new ArrayList<>();
         if (!outcome.finished()) {
             found.add(outcome.failure());
         }
-        if (outcome.figures().errors() > 0) {
-            found.add(
-                    "clients got "
-                            + outcome.figures().errors()
-                            + " errors; the first: "
-                            + outcome.figures().firstError());
+        long lostJobs = outcome.figures().counts().getOrDefault(Figures.LOST_JOBS, 0L);
+        if (lostJobs > 0) {
+            found.add(lostJobs + " popped jobs reached no worker");
         }
         return found;
+    }
+
+    private static Optional<String> errors(Outcome outcome) {
+        Figures figures = outcome.figures();
+        return figures.errors() == 0
+                ? Optional.empty()
+                : Optional.of(
+                        "clients got "
+                                + figures.errors()
+                                + " errors; the first: "
+                                + figures.firstError());
     }
 
     private static Optional<String> longWait(Outcome outcome, List<Outcome> references) {

@@ -32,7 +32,20 @@ class ScaleTest {
         assertThat(plan("soak")).containsExactly("soak.churn dunlin async 1.0");
         assertThat(plan())
                 .contains("nodes.failover redis async 1.0")
-                .noneMatch(run -> run.startsWith("soak"));
+                .noneMatch(run -> run.startsWith("soak") || run.startsWith("pressure"));
+    }
+
+    @Test
+    void givenSeeds_whenPlanned_thenEachRunsOnRedisFirstAndAtOneSize() {
+        assertThat(plan("pressure", "--seeds=7-8"))
+                .containsExactly(
+                        "pressure.7 redis async 1.0",
+                        "pressure.7 dunlin async 1.0",
+                        "pressure.8 redis async 1.0",
+                        "pressure.8 dunlin async 1.0");
+        assertThat(plan("pressure", "--seeds=40,3", "--server=dunlin"))
+                .containsExactly("pressure.40 dunlin async 1.0", "pressure.3 dunlin async 1.0");
+        assertThat(plan("pressure", "--server=redis")).hasSize(5);
     }
 
     @Test
@@ -48,6 +61,10 @@ class ScaleTest {
                         "--pod must be",
                         "soak --minutes=0",
                         "--minutes must be",
+                        "pressure --seeds=0",
+                        "--seeds must be",
+                        "pressure --seeds=5-1",
+                        "--seeds must be",
                         "soak --server=redis",
                         "nothing to run",
                         "--checkout=/nonexistent",
@@ -64,7 +81,8 @@ class ScaleTest {
         assertThat(scale().commandLine().execute("--help")).isZero();
         assertThat(output.toString()).contains("250 ms", "--pod 8Gi");
         assertThat(scale().commandLine().execute("--list")).isZero();
-        assertThat(output.toString()).contains("pending.save", "soak.churn");
+        assertThat(output.toString())
+                .contains("pending.save", "soak.churn", "pressure.5", "of maxmemory");
     }
 
     private List<String> plan(String... arguments) {

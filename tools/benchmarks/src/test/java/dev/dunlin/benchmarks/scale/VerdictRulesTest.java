@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class VerdictRulesTest {
+    private static final long LIMIT_BYTES = 2048L << 20;
     private static final Variant DUNLIN = new Variant(Server.DUNLIN, Durability.ASYNC, 1);
     private static final Variant TENTH = new Variant(Server.DUNLIN, Durability.ASYNC, 0.1);
     private static final Variant LOSSLESS = new Variant(Server.DUNLIN, Durability.LOSSLESS, 1);
@@ -81,6 +82,76 @@ class VerdictRulesTest {
         assertThat(soak("threads", minute -> minute == 59 ? 30 : 20 + minute % 3)).isEmpty();
     }
 
+    @Test
+    void givenASeed_whenANodeOrAJobIsLost_thenItFailsWhateverRedisDid() {
+        Outcome killedRedis = seed(REDIS, 2048, 0, 0, "killed");
+
+        assertThat(judge(killedRedis, seed(DUNLIN, 2048, 0, 0, "killed"))).contains("killed");
+        assertThat(judge(killedRedis, seed(DUNLIN, 100, 0, 1, ""))).contains("1 popped jobs");
+        assertThat(judge(seed(DUNLIN, 100, 0, 1, ""))).contains("1 popped jobs");
+        assertThat(judge(killedRedis, seed(DUNLIN, 2047, 0, 0, ""))).isEmpty();
+    }
+
+    @Test
+    void givenAnUnservedClient_whenRedisServedAllWith512MbToSpare_thenOnlyThenItFails() {
+        Outcome unserved = seed(DUNLIN, 100, 1, 0, "");
+        Outcome otherSeed = outcome("pressure.2", Rule.PRESSURE, REDIS, times(1, 1, 1), "");
+
+        assertThat(judge(seed(REDIS, 1536, 0, 0, ""), unserved)).contains("1 errors");
+        for (Outcome redis :
+                List.of(
+                        seed(REDIS, 1537, 0, 0, ""),
+                        seed(REDIS, 100, 1, 0, ""),
+                        seed(REDIS, 100, 0, 1, ""),
+                        seed(REDIS, 100, 0, 0, "killed"),
+                        otherSeed)) {
+            assertThat(judge(redis, unserved)).isEmpty();
+            assertThat(VerdictRules.remarks(unserved, List.of(redis, unserved)))
+                    .singleElement()
+                    .asString()
+                    .contains("not judged", "1 errors");
+        }
+    }
+
+    @Test
+    void givenASeed_whenASmallClientWaits_thenThatIsReportedAndNoFailure() {
+        assertThat(waitRemark(10, 250)).endsWith("within the goal of 250 ms");
+        assertThat(waitRemark(10, 251)).endsWith("251 ms, is above the goal of 250 ms");
+        assertThat(waitRemark(100, 300)).endsWith("within the goal of 300 ms");
+        assertThat(waitRemark(100, 301)).endsWith("above the goal of 300 ms");
+    }
+
+    private static String waitRemark(double redisMs, double dunlinMs) {
+        Outcome redis = outcome("pressure.1", Rule.PRESSURE, REDIS, times(1, redisMs, 1), "");
+        Outcome dunlin = outcome("pressure.1", Rule.PRESSURE, DUNLIN, times(1, dunlinMs, 1), "");
+        assertThat(judge(redis, dunlin)).isEmpty();
+        return VerdictRules.remarks(dunlin, List.of(redis, dunlin)).getFirst();
+    }
+
+    private static Outcome seed(
+            Variant variant, long peakMb, long errors, long lostJobs, String failure) {
+        var figures =
+                new Figures(
+                        1,
+                        1,
+                        1,
+                        1,
+                        errors,
+                        "closed",
+                        Map.of(Figures.LOST_JOBS, lostJobs),
+                        Map.of());
+        return new Outcome(
+                "pressure.1",
+                Rule.PRESSURE,
+                variant,
+                0,
+                0,
+                peakMb << 20,
+                LIMIT_BYTES,
+                figures,
+                failure);
+    }
+
     private static String soak(String resource, IntUnaryOperator atMinute) {
         List<Long> samples = IntStream.range(0, 60).map(atMinute).asLongStream().boxed().toList();
         return judge(
@@ -107,6 +178,6 @@ class VerdictRulesTest {
 
     private static Outcome outcome(
             String name, Rule rule, Variant variant, Figures figures, String failure) {
-        return new Outcome(name, rule, variant, 0, 0, 0, figures, failure);
+        return new Outcome(name, rule, variant, 0, 0, 0, LIMIT_BYTES, figures, failure);
     }
 }

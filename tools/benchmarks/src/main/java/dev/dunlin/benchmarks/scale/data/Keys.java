@@ -4,7 +4,6 @@ package dev.dunlin.benchmarks.scale.data;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.base.cluster.Slot;
-import java.util.Arrays;
 import java.util.Random;
 
 /// Names and values. All keys are in the first of three equal shards, so that only one shard of a cluster needs memory.
@@ -16,7 +15,7 @@ public final class Keys {
 
     private static final int SLOT_STRIDE = 2003;
     private static final int NOISE_OFFSET_BITS = 20;
-    private static final int VALUE_BYTES_MAX = 1 << 16;
+    private static final int PERIOD_BYTES = 1 << 16;
     private static final String[] TAGS = tags();
     private static final byte[] NOISE = noise();
 
@@ -25,6 +24,11 @@ public final class Keys {
     /// {@return a key in [#FIRST_SLOT]}
     public static String named(String name) {
         return TAGS[FIRST_SLOT] + name;
+    }
+
+    /// {@return a key in slot 0, which must not be written}
+    public static String inEmptySlot() {
+        return TAGS[0];
     }
 
     public static String of(String prefix, int item) {
@@ -36,15 +40,19 @@ public final class Keys {
         return FIRST_SLOT + (int) ((long) (item / Shape.BLOCK_ITEMS) * SLOT_STRIDE % LAST_SLOT);
     }
 
-    /// {@return at most 64 KiB that do not compress}
+    /// {@return bytes that do not compress} A long value repeats after 64 KiB, which is beyond the window of LZF.
     public static byte[] value(int item, int version, int length) {
         int offset =
                 (item * 0x9E3779B1 + version * 0x85EBCA6B) >>> (Integer.SIZE - NOISE_OFFSET_BITS);
-        return Arrays.copyOfRange(NOISE, offset, offset + length);
+        byte[] value = new byte[length];
+        for (int at = 0; at < length; at += PERIOD_BYTES) {
+            System.arraycopy(NOISE, offset, value, at, Math.min(PERIOD_BYTES, length - at));
+        }
+        return value;
     }
 
     private static byte[] noise() {
-        byte[] noise = new byte[(1 << NOISE_OFFSET_BITS) + VALUE_BYTES_MAX];
+        byte[] noise = new byte[(1 << NOISE_OFFSET_BITS) + PERIOD_BYTES];
         new Random(1).nextBytes(noise);
         return noise;
     }

@@ -53,14 +53,20 @@ public final class Model {
     ///
     /// @throws IOException with the first difference
     public static void compare(Pipeline servers, List<Model> models) throws IOException {
-        long keys = 0;
+        compare(servers, models, 0);
+    }
+
+    /// @param otherKeys how many keys belong to none of the models
+    public static void compare(Pipeline servers, List<Model> models, int otherKeys)
+            throws IOException {
+        long keys = otherKeys;
         for (Model model : models) {
             for (int first = 0; first < model.items(); first += Shape.BLOCK_ITEMS) {
                 servers.send(model.read(first));
             }
             servers.send(
                     model.shape.count(model.items(), (int) Math.min(model.changes, model.items())));
-            keys += model.shape.keys(model.items());
+            keys += model.keys();
         }
         servers.finish();
         keys -= servers.evictedKeys();
@@ -72,6 +78,10 @@ public final class Model {
 
     public int items() {
         return versions.length;
+    }
+
+    public int keys() {
+        return shape.keys(items());
     }
 
     /// {@return the next write} The model counts it as done, so the caller must send it until it succeeds.

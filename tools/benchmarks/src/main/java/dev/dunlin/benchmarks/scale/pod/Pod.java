@@ -10,6 +10,7 @@ import dev.dunlin.formats.resp.Reply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -78,6 +79,15 @@ public final class Pod {
         program = null;
         stopping.terminate();
         stopping.awaitSuccess();
+    }
+
+    /// Stops the process for some time.
+    public void pause(Duration time) throws IOException, InterruptedException {
+        String pid = Long.toString(pid());
+        Program.run("sh", "-c", "kill -STOP $0", pid);
+        // After an interrupt, the runner kills the stopped process.
+        Thread.sleep(time);
+        Program.run("sh", "-c", "kill -CONT $0", pid);
     }
 
     public void kill() {

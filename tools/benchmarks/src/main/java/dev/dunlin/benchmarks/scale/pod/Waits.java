@@ -6,6 +6,9 @@ import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /// Waiting, and work in parallel. A scenario's timeout ends these waits with an interrupt.
 public final class Waits {
@@ -70,6 +73,29 @@ public final class Waits {
                 }
             }
             pause();
+        }
+    }
+
+    /// Runs an action in a virtual thread, and interrupts it after `limit`.
+    ///
+    /// @throws IOException its failure, or that it took too long
+    public static void within(Duration limit, Action action)
+            throws IOException, InterruptedException {
+        var task =
+                new FutureTask<>(() -> {
+                    action.run();
+                    return true;
+                });
+        Thread thread = Thread.startVirtualThread(task);
+        try {
+            task.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException failure ? failure : new IOException(e);
+        } catch (TimeoutException e) {
+            throw new IOException("not finished after " + limit.toSeconds() + " s", e);
+        } finally {
+            thread.interrupt();
+            thread.join();
         }
     }
 

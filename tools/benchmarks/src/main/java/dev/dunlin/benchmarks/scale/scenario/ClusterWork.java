@@ -32,25 +32,22 @@ final class ClusterWork {
             throws IOException, InterruptedException {
         bed.prepare(0);
         Pod target = bed.cluster.primaries().get(1);
-        timeMigration(
-                bed,
-                measurement,
-                target,
-                () -> {
-                    if (bed.sandbox.deployment().dunlin()) {
-                        bed.cluster
-                                .clusterctl(
-                                        "reshard",
-                                        "--to",
-                                        target.address(),
-                                        "--slots",
-                                        Keys.FIRST_SLOT + "-" + lastSlot,
-                                        "--yes")
-                                .awaitSuccess();
-                    } else {
-                        importAtomically(bed.cluster, target, lastSlot);
-                    }
-                });
+        timeMigration(bed, measurement, target, () -> moveSlots(bed, target, lastSlot));
+    }
+
+    /// Migrates the slots with keys, up to `lastSlot`.
+    static void moveSlots(Testbed bed, Pod target, int lastSlot)
+            throws IOException, InterruptedException {
+        if (!bed.sandbox.deployment().dunlin()) {
+            importAtomically(bed.cluster, target, lastSlot);
+            return;
+        }
+        String slots = Keys.FIRST_SLOT + "-" + lastSlot;
+        try (Program reshard =
+                bed.cluster.clusterctl(
+                        "reshard", "--to", target.address(), "--slots", slots, "--yes")) {
+            reshard.awaitSuccess();
+        }
     }
 
     static void addNode(Testbed bed, Measurement measurement)
@@ -171,19 +168,25 @@ final class ClusterWork {
                 Disruption.REDIRECTS,
                 () -> {
                     migration.run();
-                    Waits.retry(
-                            CLEAN_UP_MAX,
-                            () -> {
-                                if (countKeys(bed.cluster) > keys) {
-                                    throw new IOException("a source has kept migrated keys");
-                                }
-                            });
+                    awaitCleanUp(bed.cluster, keys);
                 });
         if (Arrays.equals(before, bed.cluster.owners())) {
             throw new IOException("no slot has migrated");
         }
         measurement.count("keys on the target", Long.parseLong(target.ask("DBSIZE")));
         bed.compare();
+    }
+
+    /// Waits until the sources have deleted the migrated keys.
+    static void awaitCleanUp(PodCluster cluster, long keys)
+            throws IOException, InterruptedException {
+        Waits.retry(
+                CLEAN_UP_MAX,
+                () -> {
+                    if (countKeys(cluster) > keys) {
+                        throw new IOException("a source has kept migrated keys");
+                    }
+                });
     }
 
     private static long countKeys(PodCluster cluster) throws IOException {

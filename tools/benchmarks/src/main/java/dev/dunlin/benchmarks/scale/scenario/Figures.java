@@ -8,7 +8,7 @@ import java.util.Map;
 ///
 /// @param seconds the duration of the work, without set-up and comparison
 /// @param writesPerSecond what the steady writer has achieved, of about 3,000
-/// @param errors unexpected error replies and disconnects of the steady clients
+/// @param errors unexpected error replies and disconnects of the steady clients, and the clients of a crowd that were not served
 /// @param counts further figures by name, such as the number of clients
 /// @param series the samples of the soak, by resource
 public record Figures(
@@ -20,6 +20,9 @@ public record Figures(
         String firstError,
         Map<String, Long> counts,
         Map<String, List<Long>> series) {
+    /// The count of the popped jobs that have reached no worker.
+    public static final String LOST_JOBS = "lost jobs";
+
     public double longestWaitMs() {
         return Math.max(longestReadMs, longestWriteMs);
     }

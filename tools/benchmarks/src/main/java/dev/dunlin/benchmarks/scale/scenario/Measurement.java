@@ -22,9 +22,11 @@ public final class Measurement {
 
     private final Map<String, Long> counts = new ConcurrentHashMap<>();
     private final Map<String, List<Long>> series = new ConcurrentHashMap<>();
+    private final List<String> unserved = new CopyOnWriteArrayList<>();
     private volatile @Nullable Clients clients;
     private volatile @Nullable Long endNanos;
     private volatile long startNanos;
+    private volatile String laterPhase = "comparing";
 
     /// Measures work during which clients must notice nothing.
     void time(Testbed bed, Waits.Action work) throws IOException, InterruptedException {
@@ -69,6 +71,17 @@ public final class Measurement {
         counts.put(name, value);
     }
 
+    /// Records a further client that was not served. Any thread may call this.
+    void unserved(String kind, String reason) {
+        counts.merge("unserved " + kind, 1L, Long::sum);
+        unserved.add(kind + ": " + reason);
+    }
+
+    /// Names what the scenario does after the timed work.
+    void enter(String phase) {
+        laterPhase = phase;
+    }
+
     void sample(String resource, long value) {
         series.computeIfAbsent(resource, _ -> new CopyOnWriteArrayList<>()).add(value);
     }
@@ -77,7 +90,7 @@ public final class Measurement {
         if (clients == null) {
             return "setting up";
         }
-        return endNanos == null ? "working" : "comparing";
+        return endNanos == null ? "working" : laterPhase;
     }
 
     /// Stops the clients if they still run.
@@ -94,8 +107,10 @@ public final class Measurement {
                 ran.reader.longestMs(),
                 ran.writer.longestMs(),
                 Math.round(ran.writer.answered() * 1e9 / (end - ran.startNanos)),
-                ran.reader.errors() + ran.writer.errors(),
-                (ran.writer.errors() > 0 ? ran.writer : ran.reader).firstError(),
+                ran.reader.errors() + ran.writer.errors() + unserved.size(),
+                unserved.isEmpty()
+                        ? (ran.writer.errors() > 0 ? ran.writer : ran.reader).firstError()
+                        : unserved.getFirst(),
                 new TreeMap<>(counts),
                 new TreeMap<>(series));
     }

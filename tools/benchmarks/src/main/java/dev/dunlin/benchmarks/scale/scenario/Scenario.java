@@ -11,7 +11,9 @@ public record Scenario(String name, Rule rule, boolean dunlinOnly, Work work, St
         /// The duration grows with the size, and not much faster.
         DURATION,
         /// A save, a sync or a migration: the longest wait is judged too.
-        DURATION_AND_WAIT
+        DURATION_AND_WAIT,
+        /// A seeded crowd: no popped job is lost, and errors count only if Redis serves the crowd with memory to spare.
+        PRESSURE
     }
 
     /// Measures the work, and compares the data. Any exception fails the scenario.

@@ -5,6 +5,8 @@ import static dev.dunlin.benchmarks.scale.scenario.Scenario.Rule.DURATION;
 import static dev.dunlin.benchmarks.scale.scenario.Scenario.Rule.DURATION_AND_WAIT;
 import static dev.dunlin.benchmarks.scale.scenario.Scenario.Rule.NONE;
 
+import dev.dunlin.benchmarks.scale.crowd.Draw;
+import dev.dunlin.benchmarks.scale.crowd.DrawRules;
 import dev.dunlin.benchmarks.scale.data.Keys;
 import dev.dunlin.benchmarks.scale.data.LargeKey;
 import dev.dunlin.benchmarks.scale.data.MixedKeys;
@@ -21,6 +23,9 @@ public final class Scenarios {
 
     /// The group that runs only if it is named, and at one size.
     public static final String SOAK = "soak";
+
+    /// The group of seeded crowds. It too runs only if it is named, and at one size.
+    public static final String PRESSURE = "pressure";
 
     private static final Scenario SYNC =
             new Scenario(
@@ -91,7 +96,28 @@ public final class Scenarios {
                                         "connections, scripts and keys change; a save every minute"))));
     }
 
-    /// {@return the groups with only the scenarios that are named} A name is `GROUP`, `WORK` or `GROUP.WORK`. No name stands for all but the soak.
+    /// {@return the group of one seed, whose scenario has the seed as its name} Each seed has its own data.
+    public static Group pressure(int seed) {
+        Draw draw = DrawRules.draw(seed);
+        return new Group(
+                PRESSURE,
+                "runs only if named, for each of --seeds",
+                PressureWork.setUp(draw),
+                List.of(
+                        new Scenario(
+                                Integer.toString(seed),
+                                Scenario.Rule.PRESSURE,
+                                (bed, measurement) ->
+                                        new PressureWork(bed, measurement, draw).run(),
+                                draw.describe())));
+    }
+
+    /// {@return whether a group runs only if it is named, and only at the largest size}
+    public static boolean isOptional(Group group) {
+        return group.name().equals(SOAK) || group.name().equals(PRESSURE);
+    }
+
+    /// {@return the groups with only the scenarios that are named} A name is `GROUP`, `WORK` or `GROUP.WORK`. No name stands for all but the optional groups.
     ///
     /// @throws IllegalArgumentException if a name matches nothing
     public static List<Group> choose(List<Group> all, List<String> names) {
@@ -102,9 +128,7 @@ public final class Scenarios {
             for (Scenario scenario : group.scenarios()) {
                 List<String> own = List.of(group.name(), scenario.name(), group.nameOf(scenario));
                 unknown.removeAll(own);
-                if (names.isEmpty()
-                        ? !group.name().equals(SOAK)
-                        : !Collections.disjoint(names, own)) {
+                if (names.isEmpty() ? !isOptional(group) : !Collections.disjoint(names, own)) {
                     scenarios.add(scenario);
                 }
             }

@@ -17,12 +17,12 @@ import java.util.function.Supplier;
 
 /// A cluster client that sends batches at a steady rate, and repeats each request until it succeeds.
 ///
-/// A wait lasts from a batch's first attempt to its last reply. The client gives up after [#ERRORS_MAX] unexpected errors.
+/// A wait lasts from a batch's first attempt to its last reply. The client gives up after [#FAILED_ATTEMPTS_MAX] attempts with unexpected errors.
 ///
 /// Thread: its own. Others read its figures.
 final class SteadyClient {
 
-    private static final int ERRORS_MAX = 10_000;
+    private static final int FAILED_ATTEMPTS_MAX = 10_000;
     private static final long IDLE = Long.MIN_VALUE;
 
     private final Connections connections = new Connections();
@@ -39,6 +39,7 @@ final class SteadyClient {
     private volatile String firstError = "";
     private volatile boolean stopping;
     private int reconnects;
+    private int failedAttempts;
 
     /// @param owners the port for each slot
     /// @param ports the nodes to ask after a connection has broken
@@ -107,18 +108,20 @@ final class SteadyClient {
         try {
             List<Request> open = batch;
             for (int attempt = 0; !open.isEmpty(); attempt++) {
-                if (errors() >= ERRORS_MAX) {
+                if (failedAttempts >= FAILED_ATTEMPTS_MAX) {
                     throw new IOException("a client has given up");
                 }
                 // The first retry follows a redirect at once.
                 if (attempt > 1) {
                     Waits.pause();
                 }
+                long errorsBefore = errors();
                 try {
                     open = send(open);
                 } catch (IOException e) {
                     reconnect(e);
                 }
+                failedAttempts += errors() > errorsBefore ? 1 : 0;
             }
             answered.addAndGet(batch.size());
         } finally {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.benchmarks.scale.scenario;
 
+import dev.dunlin.benchmarks.scale.crowd.Crowd;
+import dev.dunlin.benchmarks.scale.crowd.Load;
 import dev.dunlin.benchmarks.scale.data.Keys;
 import dev.dunlin.benchmarks.scale.data.Model;
 import dev.dunlin.benchmarks.scale.data.Pipeline;
@@ -36,6 +38,9 @@ public final class Testbed {
     final Sandbox sandbox;
     final PodCluster cluster;
     final double size;
+
+    /// Empty, except in the group `pressure`.
+    final Crowd crowd = new Crowd();
 
     /// One block in the first slot. A change of it shows when a copy has caught up.
     private final Model marker;
@@ -129,14 +134,44 @@ public final class Testbed {
         }
     }
 
-    /// Fills the primary faster, with one rewrite at the end instead of many.
+    /// Writes the data of a crowd, and then up to so many strings.
+    void load(List<Load> loads, Strings strings, int items)
+            throws IOException, InterruptedException {
+        withoutFiles(() -> {
+            crowd.add(loads, primary().port());
+            if (items > 0) {
+                dataSets.add(fill(strings, items, fullBytes()));
+            }
+        });
+        usedBytes = primary().number("memory", "used_memory");
+        cluster.applyDurability();
+    }
+
+    /// Fills the first shard faster, with one rewrite at the end instead of many.
     private void withoutFiles(Waits.Action filling) throws IOException, InterruptedException {
-        String appendOnly = primary().configure("appendonly", "no");
-        String savePoints = primary().configure("save", "");
+        List<Pod> shard = Stream.concat(Stream.of(primary()), cluster.replicas().stream()).toList();
+        String appendOnly = "";
+        String savePoints = "";
+        for (Pod pod : shard) {
+            appendOnly = pod.configure("appendonly", "no");
+            savePoints = pod.configure("save", "");
+        }
         filling.run();
-        primary().configure("appendonly", appendOnly);
-        FileWork.awaitRewrite(primary());
-        primary().configure("save", savePoints);
+        for (Pod replica : cluster.replicas()) {
+            awaitCaughtUp(replica);
+        }
+        for (Pod pod : shard) {
+            pod.configure("appendonly", appendOnly);
+        }
+        for (Pod pod : shard) {
+            FileWork.awaitRewrite(pod);
+            pod.configure("save", savePoints);
+        }
+    }
+
+    /// {@return how many keys the cluster must hold}
+    long keys() {
+        return expected().stream().mapToLong(Model::keys).sum() + crowd.keys();
     }
 
     /// {@return what the cluster must hold now}
@@ -196,19 +231,25 @@ public final class Testbed {
     /// Compares all data of the primaries.
     void compare() throws IOException {
         try (var pipeline = cluster.pipeline(false)) {
-            Model.compare(pipeline, expected());
+            crowd.compare(pipeline);
+            Model.compare(pipeline, expected(), crowd.keys());
         }
     }
 
     /// Compares all data of a replica or a standby.
     void compareCopy(Pod copy) throws IOException, InterruptedException {
         awaitCaughtUp(copy);
-        compare(copy, expected());
+        compare(copy, expected(), crowd);
     }
 
     static void compare(Pod pod, List<Model> expected) throws IOException {
+        compare(pod, expected, new Crowd());
+    }
+
+    private static void compare(Pod pod, List<Model> expected, Crowd crowd) throws IOException {
         try (var pipeline = readerOf(pod)) {
-            Model.compare(pipeline, expected);
+            crowd.compare(pipeline);
+            Model.compare(pipeline, expected, crowd.keys());
         } catch (IOException e) {
             throw new IOException(pod + ": " + e.getMessage(), e);
         }
