@@ -11,9 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
+import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,23 +21,21 @@ import org.slf4j.LoggerFactory;
 /// After a start, the data is as old as its files. But a start or a save also changes the files of a node that gets no writes. So while the data
 /// ages, its time is kept in `nodes.conf.data-time`.
 ///
-/// Thread: owned by the node's loop. The file is written in the background, one change at a time.
+/// Thread: owned by the node's loop.
 public final class DataTime {
     private static final Logger LOG = LoggerFactory.getLogger(DataTime.class);
 
+    private final StateFiles files;
     private final Path file;
-    private final ExecutorService background;
     private long timeMs;
     private boolean fromFiles = true;
 
     /// What the file says, or will say; 0 without one.
     private long storedMs;
 
-    private Future<?> writing = CompletableFuture.completedFuture(null);
-
     /// Call it before the node changes its data files.
-    public DataTime(Settings settings, ExecutorService background) {
-        this.background = background;
+    public DataTime(Settings settings, StateFiles files) {
+        this.files = files;
         file = Path.of(settings.path(Directives.CLUSTER_CONFIG_FILE) + ".data-time");
         if (!settings.get(Directives.CLUSTER_ENABLED)) {
             return;
@@ -97,22 +93,14 @@ public final class DataTime {
             fromFiles = false;
         }
         long wantedMs = current ? 0 : timeMs;
-        if (wantedMs != storedMs && writing.isDone()) {
-            storedMs = wantedMs;
-            writing = background.submit(() -> store(wantedMs));
+        if (wantedMs == storedMs) {
+            return;
         }
-    }
-
-    private void store(long unixMs) {
-        try {
-            if (unixMs == 0) {
-                Files.deleteIfExists(file);
-            } else {
-                Files.writeString(file, unixMs + "\n");
-            }
-        } catch (IOException e) {
-            LOG.warn(
-                    "cannot store the age of the data file={} reason=\"{}\"", file, e.getMessage());
+        storedMs = wantedMs;
+        if (wantedMs == 0) {
+            files.delete(file);
+        } else {
+            files.replace(file, List.of(Long.toString(wantedMs)));
         }
     }
 }

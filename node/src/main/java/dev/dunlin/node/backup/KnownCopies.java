@@ -19,17 +19,19 @@ import org.slf4j.LoggerFactory;
 
 /// The backups, archives and lost nodes that this node has heard of. They are kept in `nodes.conf.copies`, one in a line.
 ///
-/// The file is not synced, because clients would wait for that. Every node has one, so the loss of one does no harm.
+/// No reply waits for the file. Every node has one, so the loss of one node's last change does no harm.
 ///
 /// Thread: owned by the node's loop.
 public final class KnownCopies {
     private static final Logger LOG = LoggerFactory.getLogger(KnownCopies.class);
 
+    private final StateFiles files;
     private final Path file;
     private final LongSupplier unixMs;
     private List<KnownCopy> stored = List.of();
 
-    public KnownCopies(Settings settings, LongSupplier unixMs) {
+    public KnownCopies(Settings settings, StateFiles files, LongSupplier unixMs) {
+        this.files = files;
         this.unixMs = unixMs;
         file = Path.of(settings.path(Directives.CLUSTER_CONFIG_FILE) + ".copies");
         if (settings.get(Directives.CLUSTER_ENABLED) && Files.exists(file)) {
@@ -76,13 +78,6 @@ public final class KnownCopies {
             return;
         }
         stored = next;
-        try {
-            Files.write(file, next.stream().map(KnownCopy::toString).toList());
-        } catch (IOException e) {
-            LOG.warn(
-                    "cannot store the backups and lost nodes file={} reason=\"{}\"",
-                    file,
-                    e.getMessage());
-        }
+        files.replace(file, next.stream().map(KnownCopy::toString).toList());
     }
 }

@@ -8,6 +8,7 @@ import dev.dunlin.node.config.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -15,17 +16,19 @@ import org.slf4j.LoggerFactory;
 
 /// This node's [BackupStatus]. It is kept in `nodes.conf.last-backup`.
 ///
-/// The file is not synced, because clients would wait for that. Every node has one, so the loss of one does no harm.
+/// No reply waits for the file. Every node has one, so the loss of one node's last change does no harm.
 ///
 /// Thread: owned by the node's loop.
 public final class LastBackup {
     private static final Logger LOG = LoggerFactory.getLogger(LastBackup.class);
     private static final Pattern LINE = Pattern.compile("(\\d{1,18}) (\\d{1,18}) (.*)\n");
 
+    private final StateFiles files;
     private final Path file;
     private BackupStatus status = BackupStatus.NONE;
 
-    public LastBackup(Settings settings) {
+    public LastBackup(Settings settings, StateFiles files) {
+        this.files = files;
         file = Path.of(settings.path(Directives.CLUSTER_CONFIG_FILE) + ".last-backup");
         if (settings.get(Directives.CLUSTER_ENABLED) && Files.exists(file)) {
             try {
@@ -68,12 +71,8 @@ public final class LastBackup {
             return;
         }
         status = next;
-        try {
-            Files.writeString(
-                    file,
-                    next.madeSeconds() + " " + next.failedSeconds() + " " + next.place() + "\n");
-        } catch (IOException e) {
-            LOG.warn("cannot store the last backup file={} reason=\"{}\"", file, e.getMessage());
-        }
+        files.replace(
+                file,
+                List.of(next.madeSeconds() + " " + next.failedSeconds() + " " + next.place()));
     }
 }

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /// What followers and rehearsals have reported (ADR 74). It is kept in `nodes.conf.services`, one report in a line.
 ///
-/// The file is not synced, because clients would wait for that. Every node has one, so the loss of one does no harm.
+/// No reply waits for the file. Every node has one, so the loss of one node's last change does no harm.
 ///
 /// Thread: owned by the node's loop.
 public final class ServiceReports {
@@ -37,11 +37,13 @@ public final class ServiceReports {
         }
     }
 
+    private final StateFiles files;
     private final Path file;
     private final LongSupplier unixMs;
     private List<ReceivedReport> reports = List.of();
 
-    public ServiceReports(Settings settings, LongSupplier unixMs) {
+    public ServiceReports(Settings settings, StateFiles files, LongSupplier unixMs) {
+        this.files = files;
         this.unixMs = unixMs;
         file = Path.of(settings.path(Directives.CLUSTER_CONFIG_FILE) + ".services");
         if (settings.get(Directives.CLUSTER_ENABLED) && Files.exists(file)) {
@@ -99,13 +101,6 @@ public final class ServiceReports {
     }
 
     private void store() {
-        try {
-            Files.write(file, reports.stream().map(ReceivedReport::encode).toList());
-        } catch (IOException e) {
-            LOG.warn(
-                    "cannot store the reports of followers file={} reason=\"{}\"",
-                    file,
-                    e.getMessage());
-        }
+        files.replace(file, reports.stream().map(ReceivedReport::encode).toList());
     }
 }

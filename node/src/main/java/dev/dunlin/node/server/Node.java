@@ -35,6 +35,9 @@ public final class Node implements AutoCloseable {
     /// How long [#close] waits for the last bytes of the append-only file to be written.
     private static final int LAST_WRITE_SECONDS = 60;
 
+    /// The same for the state files, which hold no data of clients.
+    private static final int STATE_FILES_SECONDS = 10;
+
     private final NodeParts parts;
     private final Duties duties;
     private final Runnable stop;
@@ -273,6 +276,7 @@ public final class Node implements AutoCloseable {
         var written =
                 new AtomicReference<>(CompletableFuture.completedFuture("it could not be closed"));
         var keepIncarnation = new AtomicReference<Runnable>(() -> {});
+        var stateWritten = new AtomicReference<>(CompletableFuture.completedFuture(false));
         parts.loop.callAll(
                 () -> partsClosed = true,
                 parts.clients::close,
@@ -283,10 +287,14 @@ public final class Node implements AutoCloseable {
                 parts.persistence::close,
                 parts.fileChecks::close,
                 parts.setAside::close,
+                () -> stateWritten.set(parts.stateFiles.close()),
                 () -> keepIncarnation.set(parts.incarnation.atShutdown()),
                 () -> written.set(parts.appendOnly.close()),
                 parts.replication::close);
         // A disk that hangs, or a loop that has ended, must not keep the node from closing.
+        CompletableFuture<Boolean> stateComplete =
+                requireNonNull(stateWritten.get())
+                        .completeOnTimeout(false, STATE_FILES_SECONDS, TimeUnit.SECONDS);
         String problem =
                 requireNonNull(written.get())
                         .completeOnTimeout(
@@ -296,6 +304,9 @@ public final class Node implements AutoCloseable {
             requireNonNull(keepIncarnation.get()).run();
         } else {
             LOG.error("append-only file is not complete reason=\"{}\"", problem);
+        }
+        if (!stateComplete.join()) {
+            LOG.warn("state files may lack their last change, because the disk does not respond");
         }
         parts.server.awaitDisconnected();
         parts.endThreads();

@@ -41,6 +41,7 @@ final class NodeDuties {
                 .add("lossless mode", parts.inSync::tick)
                 .add("reports to the cluster", parts.clusterOrders::report)
                 .add("the age of the data", this::observeDataAge)
+                .add("state files", () -> parts.stateFiles.tick(parts.loop.steadyMs()))
                 .add("moves of keys", parts.migrator::tick)
                 .add("slot migrations", parts.slotMigrator::checkProgress)
                 .add("the change feed", parts.changeFeed::tick)

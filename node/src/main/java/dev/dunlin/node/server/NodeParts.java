@@ -8,6 +8,7 @@ import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.backup.KnownCopies;
 import dev.dunlin.node.backup.LastBackup;
 import dev.dunlin.node.backup.ServiceReports;
+import dev.dunlin.node.backup.StateFiles;
 import dev.dunlin.node.client.BusyClients;
 import dev.dunlin.node.client.ClientMemory;
 import dev.dunlin.node.client.ClientRegistry;
@@ -101,6 +102,7 @@ final class NodeParts {
     final Settings settings;
     final ConfigurationStore storedConfiguration;
     final HeldSlots heldSlots;
+    final StateFiles stateFiles;
     final LastBackup lastBackup;
     final KnownCopies knownCopies;
     final ServiceReports serviceReports;
@@ -203,9 +205,6 @@ final class NodeParts {
         }
         storedConfiguration = ConfigurationStore.open(settings);
         heldSlots = new HeldSlots(settings);
-        lastBackup = new LastBackup(settings);
-        knownCopies = new KnownCopies(settings, wallClock::millis);
-        serviceReports = new ServiceReports(settings, wallClock::millis);
         NetworkDirectives.offerStandaloneDatabases(settings);
         hotSettings = new HotSettings(settings);
         transport = Transport.choose(settings.get(Directives.IO_TRANSPORT));
@@ -213,7 +212,11 @@ final class NodeParts {
         loop = new NodeLoop(group.next(), wallClock::millis);
         background = loop.newBackground();
         undo.add(this::endThreads);
-        dataTime = new DataTime(settings, background);
+        stateFiles = new StateFiles(background, this::offer);
+        lastBackup = new LastBackup(settings, stateFiles);
+        knownCopies = new KnownCopies(settings, stateFiles, wallClock::millis);
+        serviceReports = new ServiceReports(settings, stateFiles, wallClock::millis);
+        dataTime = new DataTime(settings, stateFiles);
 
         clustered = settings.get(Directives.CLUSTER_ENABLED);
         observation = new Observation(transport.label(), loop.steadyMs(), random, heap);
