@@ -29,7 +29,7 @@ public interface ClusterHost {
         return ConfigurationStamp.EMPTY;
     }
 
-    /// {@return how long ago the data loop last finished a turn}
+    /// {@return how long ago the data loop last polled its sockets} Tasks that it runs in between do not count.
     ///
     /// An idle loop must still run a turn periodically (ten times per node timeout is plenty). When
     /// this exceeds the node timeout, the node stops answering on the bus, so that others take

@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Notices when the data loop stalls, and when it resumes. If the bus kept answering for a data
 /// loop that hangs, other nodes would not take over its slots.
+///
+/// A loop is stalled when it has not polled its sockets for a node timeout, however many tasks it
+/// runs. A loop that polls and lets its clients wait is not stalled.
 final class HostWatch {
     /// After a longer gap between two ticks, the whole process may have been frozen.
     private static final long TICK_GAP_MS_MAX = 250;

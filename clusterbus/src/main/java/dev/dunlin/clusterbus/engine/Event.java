@@ -84,8 +84,8 @@ public sealed interface Event {
     /// Settings were changed at run time.
     record ConfigChanged(EngineConfig config, long nowMs) implements Event {}
 
-    /// The data loop has not run for longer than the node timeout: the node stops answering on the
-    /// bus, so that a replica takes over.
+    /// The data loop has not polled its sockets for longer than the node timeout: the node stops
+    /// answering on the bus, so that a replica takes over.
     record HostStalled(long nowMs) implements Event {}
 
     /// The stall has lasted for another fifth of the node timeout, while the bus was running.

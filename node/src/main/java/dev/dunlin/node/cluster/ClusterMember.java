@@ -144,7 +144,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     /// @param loaded the position of the loaded data set
     /// @param incarnation that of the loaded data set
     /// @param clock the clock of the node's loop
-    /// @param millisSinceLastTurn tells how long ago the node's loop last finished a turn; called on the bus loop
+    /// @param millisSinceLastTurn tells how long ago the node's loop last polled its sockets; called on the bus loop
     /// @param configuration tells the version of the stored configuration; called on the bus loop
     /// @throws NodesConfException when nodes.conf is broken or in use
     /// @throws IOException when it cannot be read or written, or the bus port is taken

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Answers health checks, such as those of Kubernetes.
 ///
-/// A loop that hangs cannot answer, so another thread checks when its last turn was. "Alive" means
-/// only that the loop runs: restarting a node because it is loading its data, or waiting for
+/// A loop that hangs cannot answer, so another thread checks when it last polled its sockets. "Alive" means
+/// only that the loop does that: restarting a node because it is loading its data, or waiting for
 /// something, would only make it start over.
 ///
 /// Thread: [#observe] on the node's loop; [#live] and [#ready] may be called from any thread.
 public final class NodeHealth {
-    /// A loop that has not run for this long does not count as alive. One long command can take
+    /// A loop that has not polled its sockets for this long does not count as alive. One long command can take
     /// that long, so a monitor should ask several times before it acts.
     public static final long STALLED_MS = 5000;
 
@@ -31,7 +31,7 @@ public final class NodeHealth {
     /// When that wait began; -1 if it has not.
     private long waitsSinceMs = -1;
 
-    /// @param idleMs how long the node's loop has not run; called on any thread
+    /// @param idleMs how long the node's loop has not polled its sockets; called on any thread
     /// @param standby whether the cluster is a standby, or was demoted; called on any thread
     public NodeHealth(LongSupplier idleMs, BooleanSupplier standby) {
         this.standby = standby;

@@ -37,6 +37,8 @@ public final class NodeLoop {
     /// When the loop was last seen running, by the monotonic clock; written by the loop only.
     private volatile long lastTurnNs = System.nanoTime();
 
+    private final ServingClock serving = new ServingClock(lastTurnNs);
+
     private long steadyMs = clock.nowMs();
     private long unixMs;
     private long pauseThresholdMs = Long.MAX_VALUE;
@@ -244,6 +246,7 @@ public final class NodeLoop {
         long ns = System.nanoTime();
         long pausedMs = (ns - lastTurnNs) / 1_000_000;
         lastTurnNs = ns;
+        serving.turn(turns(), ns);
         steadyMs = clock.at(ns);
         unixMs = wallClock.getAsLong();
         if (pausedMs > pauseThresholdMs) {
@@ -295,5 +298,20 @@ public final class NodeLoop {
     /// {@return milliseconds since the loop last ran; any thread}
     public long idleMs() {
         return (System.nanoTime() - lastTurnNs) / 1_000_000;
+    }
+
+    /// {@return milliseconds since the loop last polled its sockets; any thread} Unlike [#idleMs], it grows while the loop runs only tasks.
+    public long unservedMs() {
+        return (System.nanoTime() - serving.servedNs()) / 1_000_000;
+    }
+
+    /// Keeps the time of the running script out of [#unservedMs], because scripts have a limit of their own. On the loop, after [#turn].
+    public void excuseScript(long runningMs) {
+        serving.excuse(TimeUnit.MILLISECONDS.toNanos(runningMs), lastTurnNs);
+    }
+
+    /// Counts this turn as a poll for [#unservedMs]. A node that is loading is alive while it makes progress. On the loop, after [#turn].
+    public void excuseLoading() {
+        serving.served(lastTurnNs);
     }
 }

@@ -469,6 +469,7 @@ final class AofLoad {
         inFlight.acquire();
         submit(() -> {
             loop.turn();
+            loop.excuseLoading();
             problem = step.run();
             progress.reached(bytesThen);
             inFlight.release();

@@ -42,11 +42,12 @@ final class LongScripts {
 
     /// {@return for how long the node has served no client, because of a script or of anything else}
     long stalledMs() {
-        return Math.max(loop.idleMs(), stalledMs);
+        return Math.max(loop.unservedMs(), stalledMs);
     }
 
     /// Called periodically by the running script. {@return whether the script is over the limit}
     boolean check(long runningMs, boolean hasWritten) {
+        loop.excuseScript(runningMs);
         ClusterMember member = cluster.get();
         if (member == null) {
             return false;

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -126,6 +127,27 @@ class HttpPortTest {
                 assertThat(get("/ready")).contains("busy with one thing for");
             }
             Await.until("alive again", () -> get("/live").startsWith(OK));
+        }
+    }
+
+    @Test
+    void givenALongScriptThatPollsNoSocket_whenAskedAgainAndAgain_thenTheNodeIsAlive()
+            throws Exception {
+        String script =
+                "local stop = os.clock() + ARGV[1] / 1000 while os.clock() < stop do end return 1";
+        try (Node node = start("busy-reply-threshold 600000")) {
+            Await.until("ready", () -> get("/ready").startsWith(OK));
+            String runMs = Long.toString(NodeHealth.STALLED_MS + 1000);
+            var reply = CompletableFuture.supplyAsync(() -> ask(node, "EVAL", script, "0", runMs));
+
+            Await.until(
+                    "the script ends",
+                    () -> {
+                        assertThat(get("/live")).startsWith(OK);
+                        return reply.isDone();
+                    });
+
+            assertThat(reply.get()).isEqualTo(":1");
         }
     }
 

@@ -3,14 +3,19 @@ package dev.dunlin.node.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.server.EndlessTasks;
+import dev.dunlin.testkit.Await;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class NodeLoopTest {
     /// As when a file is loaded: as soon as one slice has run, the next one is there.
@@ -42,6 +47,30 @@ class NodeLoopTest {
         assertThat(slicesOfTurn.values().stream().mapToInt(Integer::intValue).sum())
                 .isEqualTo(slices);
         assertThat(slicesOfTurn.values()).allMatch(count -> count <= inFlight);
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.dunlin.node.loop.TransportTest#available")
+    void givenEndlessTasks_whenEachBeginsATurn_thenTheLoopIsUnservedUntilItPollsAgain(
+            Transport transport) {
+        var group = transport.singleThread("busy");
+        try {
+            var loop = new NodeLoop(group.next());
+            loop.everyTick(loop::turn);
+            Executor inTurn =
+                    task ->
+                            loop.submit(() -> {
+                                loop.turn();
+                                task.run();
+                            });
+            try (var _ = new EndlessTasks(inTurn)) {
+                Await.until(
+                        "it turns without a poll", () -> loop.unservedMs() - loop.idleMs() > 400);
+            }
+            Await.until("it polls again", () -> loop.unservedMs() < 400);
+        } finally {
+            group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        }
     }
 
     @Test
