@@ -73,6 +73,7 @@ nav:
       - Followers: docs/followers.md
       - docs/recovery.md
       - docs/set-aside.md
+      - docs/disk.md
       - docs/health.md
       - docs/monitoring.md
       - docs/console.md
