@@ -17,6 +17,9 @@ final class HostWatch {
     private boolean stuck;
     private long lastTickMs;
 
+    /// A stall that begins before this time continues the previous one.
+    private long recoveredMs = Long.MIN_VALUE;
+
     /// How much of the current stall the bus has been running for.
     private long watchedMs;
 
@@ -31,10 +34,16 @@ final class HostWatch {
         if (stalledNow != stalled) {
             stalled = stalledNow;
             stuck = false;
+            if (!stalledNow) {
+                recoveredMs = nowMs + nodeTimeoutMs / 5;
+            }
             return stalledNow ? new Event.HostStalled(nowMs) : new Event.HostResumed(nowMs);
         }
         // Redis counts the node timeout from the next ping, so it tolerates a little more too.
-        if (stalled && !stuck && watchedMs - nodeTimeoutMs > nodeTimeoutMs / 5) {
+        // But a loop that polls once between two stalls serves nobody, and gets that time only
+        // once.
+        long graceMs = nowMs - millisSinceLastTurn < recoveredMs ? 0 : nodeTimeoutMs / 5;
+        if (stalled && !stuck && watchedMs - nodeTimeoutMs > graceMs) {
             stuck = true;
             return new Event.HostStuck(nowMs);
         }

@@ -16,8 +16,12 @@ class HostWatchTest {
 
     /// The data loop has last run at time 0.
     private void tick(long fromMs, long toMs) {
+        tick(0, fromMs, toMs);
+    }
+
+    private void tick(long polledMs, long fromMs, long toMs) {
         for (long nowMs = fromMs; nowMs <= toMs; nowMs += 100) {
-            Event event = watch.observe(nowMs, TIMEOUT_MS, nowMs);
+            Event event = watch.observe(nowMs - polledMs, TIMEOUT_MS, nowMs);
             if (event != null) {
                 events.add(event);
             }
@@ -29,6 +33,38 @@ class HostWatchTest {
         tick(0, 9000);
 
         assertThat(events).containsExactly(new Event.HostStalled(3100), new Event.HostStuck(3700));
+    }
+
+    @Test
+    void givenOnePollAfterAStall_whenTheLoopStallsAgain_thenItIsStuckAfterOneTimeout() {
+        tick(0, 3200);
+        tick(3300, 3300, 6500);
+
+        assertThat(events)
+                .containsExactly(
+                        new Event.HostStalled(3100),
+                        new Event.HostResumed(3300),
+                        new Event.HostStalled(6400),
+                        new Event.HostStuck(6500));
+    }
+
+    @Test
+    void givenALoopThatHasServedAfterAStall_whenItStallsAgain_thenItHasSixFifthsAgain() {
+        tick(0, 3200);
+        tick(3300, 3300, 3900);
+        tick(4000, 4000, 9000);
+
+        assertThat(events).endsWith(new Event.HostStalled(7100), new Event.HostStuck(7700));
+    }
+
+    @Test
+    void givenTwoFreezesInARow_whenTheBusWakesUpFirst_thenTheLoopIsNotStuck() {
+        tick(0, 0);
+        tick(60_000, 60_000);
+        tick(60_100, 60_100, 60_100);
+        tick(60_100, 120_000, 121_000);
+
+        assertThat(events).hasSize(3).endsWith(new Event.HostStalled(120_000));
     }
 
     @Test
