@@ -22,6 +22,9 @@ final class Regexes {
 
     private static final int COMPILE_STEPS_PER_BYTE = 1000;
 
+    /// A string of two bytes for each character, and its shortened copy.
+    private static final long DECODING_HEAP_PER_BYTE = 4;
+
     /// The errors of RE2/J for what is invalid in Redis too.
     private static final Pattern INVALID =
             Pattern.compile(
@@ -41,7 +44,9 @@ final class Regexes {
     /// @param pattern null if it matches nothing
     /// @param certain see [RedisRegex#isCertain]
     /// @param ambiguous whether another [Dialect] may find other matches
-    private record Compiled(@Nullable Pattern pattern, boolean certain, boolean ambiguous) {}
+    /// @param testsStart whether it may test for the start of the text or of a line
+    private record Compiled(
+            @Nullable Pattern pattern, boolean certain, boolean ambiguous, boolean testsStart) {}
 
     private final WorkBudget budget;
     private final Ambiguity ambiguity;
@@ -74,15 +79,37 @@ final class Regexes {
             return false;
         }
         budget.spend((text.length + 1L) * pattern.programSize() / 2);
-        Matcher matcher = pattern.matcher(text);
+        Matcher matcher = matcher(pattern, known.testsStart, text);
         return operator == Operator.MATCH ? matcher.matches() : matcher.find();
+    }
+
+    /// In bytes, RE2/J takes each place after a character beyond ASCII for the start of the text. Dunlin 1.1.0 had
+    /// those further matches, so its logs keep them.
+    private Matcher matcher(Pattern pattern, boolean testsStart, byte[] text) {
+        if (testsStart && !isAscii(text)) {
+            ambiguity.note();
+            if (!ambiguity.is(Dialect.DUNLIN_LOG)) {
+                budget.requireHeap(DECODING_HEAP_PER_BYTE * text.length);
+                return pattern.matcher(new String(text, UTF_8));
+            }
+        }
+        return pattern.matcher(text);
+    }
+
+    private static boolean isAscii(byte[] text) {
+        for (byte each : text) {
+            if (each < 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private Compiled add(Source source) {
         var regex = new RedisRegex(source.text, SIZE_MAX);
         if (source.earlier && regex.size() > SIZE_MAX) {
             // That release accepted such an expression only if it was invalid.
-            return new Compiled(null, false, true);
+            return new Compiled(null, false, true, false);
         }
         long size = Math.max(source.text.length(), requireSize(regex.size()));
         budget.spend(size * COMPILE_STEPS_PER_BYTE);
@@ -106,7 +133,8 @@ final class Regexes {
                         || regex.unsupported() != null
                         || source.text.contains("{")
                         || !regex.text().equals(source.text);
-        var result = new Compiled(pattern, regex.isCertain(), ambiguous);
+        boolean testsStart = source.text.contains("^") || source.text.contains("\\A");
+        var result = new Compiled(pattern, regex.isCertain(), ambiguous, testsStart);
         compiled.put(source, result);
         return result;
     }

@@ -119,6 +119,19 @@ class JsonDialectTest {
     }
 
     @Test
+    void givenAStartOfTextBeyondAscii_whenAWriteTestsIt_thenOnlyLogsOfTheEarlierReleaseMatchMore() {
+        String before = "[\"\\u00e9\",\"\\u00e9a\",1]";
+        String write = "DEL j $[?(@=~'^.$')]";
+        assertThat(logOf(before, "JSON." + write)).containsExactly("JSON.DEL j $[0]");
+
+        client.fromPrimary(true);
+        logOf(before, "jSOn." + write);
+        assertThat(call("JSON.ARRLEN j")).isEqualTo("2");
+        logOf(before, "JSON." + write);
+        assertThat(call("JSON.GET j")).isEqualTo("[1]");
+    }
+
+    @Test
     void givenManyElements_whenDeleted_thenFewCommandsAreLogged() {
         assertThat(logOf("[" + "1,2,".repeat(2001) + PADDING + "]", "JSON.DEL j $..[?(@==1)]"))
                 .hasSize(3);

@@ -15,8 +15,10 @@ import dev.dunlin.testkit.Seeds;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.Random;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -183,6 +185,40 @@ class JsonPathsTest {
                     .hasMessageContaining("regular expression");
         }
         assertThat(select("$.r.*")).isEqualTo("[1,2,3]");
+    }
+
+    @Test
+    void givenTextsBeyondAscii_whenSearchedWithAssertions_thenTheMatchesAreThoseOfJava() {
+        List<String> letters = List.of("", "a", "é", "語", "🐦", "\n");
+        List<String> texts = List.of("");
+        for (int length = 0; length < 3; length++) {
+            texts =
+                    texts.stream()
+                            .flatMap(text -> letters.stream().map(text::concat))
+                            .distinct()
+                            .toList();
+        }
+        document = parser.parse(array(texts.stream()).getBytes(UTF_8));
+
+        for (String regex :
+                "^.$ ^é$ ^.a ^.{1,2}$ .^ \\A..\\z (?m)^é (?m)é$ (^.)+a é\\b é\\B. [^a]$ 🐦a"
+                        .split(" ", -1)) {
+            // In RE2, `$` matches before a last line end only with the flag m.
+            var judge =
+                    Pattern.compile(regex.startsWith("(?m)") ? regex : regex.replace("$", "\\z"));
+            String literal = "'" + regex.replace("\\", "\\\\") + "'";
+            String found = array(texts.stream().filter(judge.asPredicate()));
+            assertThat(select("$[?@=~" + literal + "]")).as(regex).isEqualTo(found);
+            assertThat(select("$[?search(@," + literal + ")]")).as(regex).isEqualTo(found);
+            assertThat(select("$[?match(@," + literal + ")]"))
+                    .as(regex)
+                    .isEqualTo(array(texts.stream().filter(judge.asMatchPredicate())));
+        }
+    }
+
+    private static String array(Stream<String> texts) {
+        return texts.map(text -> '"' + text.replace("\n", "\\n") + '"')
+                .collect(Collectors.joining(",", "[", "]"));
     }
 
     @Test
