@@ -3,6 +3,8 @@ package dev.dunlin.store.value.json;
 
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.number.Decimal;
+import java.math.BigDecimal;
+import java.math.MathContext;
 
 /// Writes numbers in the notation of Redis's JSON replies: `2.0`, `0.00001`, `1e-6`, `1.5e16`. A double gets the fewest
 /// digits that are read as the same double. Each method returns the address after the text.
@@ -38,7 +40,7 @@ final class NumberText {
 
     static long decimal(long address, double value) {
         long at = Double.doubleToRawLongBits(value) < 0 ? put(address, '-') : address;
-        String shortest = Double.toString(Math.abs(value));
+        String shortest = shortest(Math.abs(value));
         int mark = shortest.indexOf('E');
         int end = mark < 0 ? shortest.length() : mark;
         int point = shortest.indexOf('.');
@@ -61,6 +63,17 @@ final class NumberText {
         return places > 1 && digits % 10 == 0
                 ? fixed(at, digits / 10, places - 1)
                 : fixed(at, digits, places);
+    }
+
+    /// [Double#toString] prefers two digits to one if they are nearer, as in `4.9E-324`. Only subnormal numbers are
+    /// that far apart.
+    private static String shortest(double value) {
+        String text = Double.toString(value);
+        if (value == 0 || value >= Double.MIN_NORMAL) {
+            return text;
+        }
+        BigDecimal digit = new BigDecimal(text).round(new MathContext(1));
+        return digit.doubleValue() == value ? digit.unscaledValue() + ".0E" + -digit.scale() : text;
     }
 
     private static long put(long at, char letter) {
