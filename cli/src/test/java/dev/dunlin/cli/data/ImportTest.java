@@ -260,9 +260,11 @@ class ImportTest {
             Files.write(log, line, StandardOpenOption.APPEND);
         }
 
-        target.clusterctl(0, "import", log);
+        String output = target.clusterctl(0, "import", log);
 
         assertThat(target.run("JSON.GET a")).isEqualTo(document);
+        assertThat(output.lines().filter(line -> line.contains("older RedisJSON")))
+                .hasSize(ofDunlin ? 0 : 1);
     }
 
     @Test

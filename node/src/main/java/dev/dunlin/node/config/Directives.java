@@ -186,7 +186,7 @@ public final class Directives {
     public static final Setting<Boolean> AOF_LOAD_TRUNCATED = APPEND_ONLY_FILE.mutable("aof-load-truncated", yesNo(), true,
             "load a file whose last command is cut off, without that command; `no` refuses to start");
     public static final Setting<Boolean> AOF_LOAD_FAILED_JSON = APPEND_ONLY_FILE.mutable("aof-load-failed-json", yesNo(), false,
-            "load a file of another server without the JSON writes that fail here; `no` refuses to start");
+            "load a file of another server that has JSON writes, without any write that fails here; `no` refuses to start");
     public static final Setting<Boolean> AOF_USE_RDB_PREAMBLE = APPEND_ONLY_FILE.mutable("aof-use-rdb-preamble", yesNo(), true,
             "rewrite into the format of the dump file, which is smaller and loads faster than commands");
     public static final Setting<Boolean> AOF_REWRITE_INCREMENTAL_FSYNC = APPEND_ONLY_FILE.mutable("aof-rewrite-incremental-fsync", yesNo(), true,

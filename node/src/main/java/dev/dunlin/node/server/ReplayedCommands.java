@@ -34,8 +34,10 @@ final class ReplayedCommands implements CommandReplay {
     private static final int NAMED_FAILURES_MAX = 1000;
     private static final int NAME_BYTES_MAX = 128;
 
+    /// RedisJSON 2.8.3 crashes in a rewrite without the preamble.
     private static final String REWRITE_FIRST =
-            "; run BGREWRITEAOF on the server that wrote it, and copy the directory again";
+            "; run BGREWRITEAOF on the server that wrote it (with 'aof-use-rdb-preamble yes' if it has JSON documents),"
+                    + " and copy the directory again";
 
     /// Errors that mean: the command has an option, a payload or a result of another server. Skipping it would
     /// lose its write.
@@ -61,7 +63,14 @@ final class ReplayedCommands implements CommandReplay {
     /// The database that the last command has left selected.
     private int database = ReplicationLog.NO_DB;
 
-    private boolean refusesFailedJson;
+    /// Whether a failed write stops the load if the files have JSON writes of another server. Any command can fail
+    /// because such a write has had another result here.
+    private boolean refusesFailures;
+
+    private boolean hasForeignJson;
+
+    /// The message for the first failed write, or null.
+    private @Nullable String firstFailure;
 
     ReplayedCommands(CommandTable commands, CommandRunner runner, LogWriter log, Args args) {
         this.commands = commands;
@@ -93,7 +102,7 @@ final class ReplayedCommands implements CommandReplay {
 
     @Override
     public void ofOtherServer() {
-        refusesFailedJson =
+        refusesFailures =
                 !runner.context().services().settings().get(Directives.AOF_LOAD_FAILED_JSON);
     }
 
@@ -121,6 +130,10 @@ final class ReplayedCommands implements CommandReplay {
                             + firstArgument()
                             + REWRITE_FIRST;
                 }
+                if (!hasForeignJson && RedisJsonMark.isOn(args.address(0), args.bytes(0))) {
+                    hasForeignJson = true;
+                    LOG.warn("the append only file {} {}", file, RedisJsonMark.WARNING);
+                }
                 unread.begin(false);
                 long mark = unread.mark();
                 runner.run(client, null, args, unixMs, unread);
@@ -138,25 +151,7 @@ final class ReplayedCommands implements CommandReplay {
                                 failure);
                     }
                     if (NOT_UNDERSTOOD.stream().anyMatch(failure.toString()::startsWith)) {
-                        return "Unsupported form of command '"
-                                + name()
-                                + "' reading the append only file "
-                                + file
-                                + firstArgument()
-                                + ": "
-                                + failure
-                                + REWRITE_FIRST;
-                    }
-                    if (refusesFailedJson && RedisJsonMark.isOn(args.address(0), args.bytes(0))) {
-                        return "Failed command '"
-                                + name()
-                                + "' reading the append only file "
-                                + file
-                                + firstArgument()
-                                + ": "
-                                + failure
-                                + REWRITE_FIRST
-                                + ", or set 'aof-load-failed-json yes' to start without such writes";
+                        return "Unsupported form of command " + advice(file, failure);
                     }
                     if (failure.equals(RespError.DB_INDEX_OUT_OF_RANGE)
                             || failure.equals(RespError.SELECT_IN_CLUSTER)) {
@@ -165,6 +160,13 @@ final class ReplayedCommands implements CommandReplay {
                                 + file
                                 + " uses a database that this node lacks; raise 'databases', or 'cluster-databases' in a cluster";
                     }
+                    if (firstFailure == null) {
+                        firstFailure = "Failed command " + advice(file, failure);
+                    }
+                }
+                if (refusesFailures && hasForeignJson && firstFailure != null) {
+                    return firstFailure
+                            + ", or set 'aof-load-failed-json yes' to start without such writes";
                 }
             }
             return null;
@@ -172,6 +174,17 @@ final class ReplayedCommands implements CommandReplay {
             database = client.database();
             log.mute(false);
         }
+    }
+
+    private String advice(String file, RespError failure) {
+        return "'"
+                + name()
+                + "' reading the append only file "
+                + file
+                + firstArgument()
+                + ": "
+                + failure
+                + REWRITE_FIRST;
     }
 
     private String name() {

@@ -17,6 +17,7 @@ import dev.dunlin.formats.aof.ManifestException;
 import dev.dunlin.formats.aof.ManifestText;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.rdb.RdbReader;
+import dev.dunlin.formats.replication.RedisJsonMark;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
@@ -42,6 +43,7 @@ public final class FileInput implements Input {
     private final Progress progress;
     private final List<Part> parts = new ArrayList<>();
     private boolean warned;
+    private boolean warnedOfJson;
 
     /// Whether any part has the checksums that a Dunlin node adds.
     private boolean ofDunlin;
@@ -189,10 +191,14 @@ public final class FileInput implements Input {
         try {
             for (CommandBlock block = reader.next(); block != null; block = reader.next()) {
                 try {
-                    block.markRedisJson(
+                    ByteRange ofRedis =
                             ofDunlin && !foreignManifest
                                     ? part.redisBytes()
-                                    : new ByteRange(0, part.bytes()));
+                                    : new ByteRange(0, part.bytes());
+                    if (block.markRedisJson(ofRedis) && !warnedOfJson) {
+                        warnedOfJson = true;
+                        progress.note("warning: " + path + " " + RedisJsonMark.WARNING);
+                    }
                     while (block.nextCommand()) {
                         if (block.beginsTransaction()) {
                             log.beginTransaction();

@@ -26,7 +26,7 @@ public final class LogReplay {
     private static final Set<String> SENT_BY_EXPIRY = Set.of("DEL", "UNLINK", "HDEL");
 
     private static final String SNAPSHOT_INSTEAD =
-            "import a snapshot instead: an RDB file, the append-only file right after BGREWRITEAOF, or --from without --follow";
+            "import a snapshot instead: an RDB file, the append-only file right after BGREWRITEAOF with 'aof-use-rdb-preamble yes', or --from without --follow";
 
     private static final String OTHER_KEYS =
             "would also affect keys that did not come from this source";

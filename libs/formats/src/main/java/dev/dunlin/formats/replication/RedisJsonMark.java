@@ -16,6 +16,12 @@ import java.util.List;
 ///
 /// Thread: stateless.
 public final class RedisJsonMark {
+    /// The warning for a file with marked commands. The file does not name the version of the module.
+    public static final String WARNING =
+            "has JSON writes of another server. They get the results of Redis 8.8, which can differ from those of"
+                    + " older RedisJSON. To get that server's documents, set 'aof-use-rdb-preamble yes' there,"
+                    + " run BGREWRITEAOF while no client writes, and use the new files";
+
     private static final String PREFIX = "jSOn.";
     private static final byte[] MARKED = PREFIX.getBytes(US_ASCII);
     private static final int LOWER_CASE = 0x20;

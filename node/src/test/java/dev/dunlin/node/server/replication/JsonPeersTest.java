@@ -6,6 +6,9 @@ import static dev.dunlin.node.server.TestNodes.line;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
@@ -38,7 +41,9 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /// JSON writes beside an earlier release, and from primaries of other products.
 @CheckedNodes
@@ -248,14 +253,18 @@ class JsonPeersTest {
     @ValueSource(
             strings = {
                 "JSON.SET k $ {\"a\":1};JSON.DEL k $.a;JSON.SET k $.b 2",
-                "JSON.SET k $ 2026-04-01"
+                "JSON.SET k $ 2026-04-01",
+                "JSON.SET k $ {\"a\":1};JSON.DEL k $.a;RENAME k other",
+                "RENAME k other;JSON.SET k $ 1"
             })
     @ExpectedErrors({"== CRITICAL ==", "not loaded", "not started", "has diverged"})
     void givenAFailingWriteOfAnOlderRedis_whenLoaded_thenItIsRefusedOrCountedUntilARewrite(
             String writes) throws Exception {
         Path files = filesOf(Judge.REDIS_8_8, writes);
         assertThatThrownBy(() -> TestNodes.ready(files, "appendonly yes").close())
-                .hasMessageContainingAll("JSON.SET", "'k'", "BGREWRITEAOF", "aof-load-failed-json");
+                .hasMessageContainingAll(
+                        "'k'", "BGREWRITEAOF", "aof-use-rdb-preamble yes", "aof-load-failed-json")
+                .hasMessageFindingMatch("'(JSON.SET|RENAME)'");
 
         TestNodes.ready(files, "appendonly yes", "aof-load-failed-json yes").close();
 
@@ -265,6 +274,27 @@ class JsonPeersTest {
             line(node, "BGREWRITEAOF");
             TestNodes.awaitInfo(node, "file_failed_writes", "0");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"JSON.SET k $ [1];JSON.ARRAPPEND k $ 2, 1, 0", "RENAME k other, 0, 1"})
+    @ExpectedErrors({"== CRITICAL ==", "has diverged"})
+    void givenAFileOfRedis_whenLoaded_thenOnlyJsonWritesGetOneWarning(
+            String writes, int warnings, String failed) throws Exception {
+        Path files = filesOf(Judge.REDIS_8_8, writes);
+        var logger = (Logger) LoggerFactory.getLogger("dev.dunlin.node.server.ReplayedCommands");
+        var lines = new ListAppender<ILoggingEvent>();
+        lines.start();
+        logger.addAppender(lines);
+        try (Node node = TestNodes.ready(files, "appendonly yes")) {
+            assertThat(info(node, "file_failed_writes")).isEqualTo(failed);
+        } finally {
+            logger.detachAppender(lines);
+        }
+
+        assertThat(lines.list)
+                .filteredOn(line -> line.getFormattedMessage().contains("older RedisJSON"))
+                .hasSize(warnings);
     }
 
     private static List<String> recordedWrites() throws IOException {
