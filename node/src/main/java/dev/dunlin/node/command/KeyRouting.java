@@ -8,6 +8,8 @@ import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.resp.RespError;
+import java.util.function.BiPredicate;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Finds out what the cluster's routing rules need to know about a command: the slot of its keys, whether all keys are in that
@@ -168,17 +170,65 @@ public final class KeyRouting {
         boolean matters(int database, Args args, int key);
     }
 
-    /// {@return whether the command, or a queued command that it executes, may use a key that matters}
+    /// {@return whether the command, or a queued command that it executes, may use a key that matters} A script may use any key.
     public boolean mayUse(
             CommandContext ctx, Client client, Command command, Args args, KeyTest test) {
+        return anyCommand(
+                ctx,
+                client,
+                command,
+                args,
+                (each, its) -> each.runsScripts(client) || mayUse(each, its, test));
+    }
+
+    /// Same, but a script that names keys counts for all keys of their slot, and for no others. A script without flags can still use
+    /// other slots, so the caller must check its commands too.
+    ///
+    /// @param slots whether a slot has a key that matters
+    public boolean mayUse(
+            CommandContext ctx,
+            Client client,
+            Command command,
+            Args args,
+            KeyTest test,
+            IntPredicate slots) {
+        return anyCommand(
+                ctx,
+                client,
+                command,
+                args,
+                (each, its) -> {
+                    if (!each.runsScripts(client)) {
+                        return mayUse(each, its, test);
+                    }
+                    if (!each.has(Flag.NO_MANDATORY_KEYS)) {
+                        // It calls no script. SCRIPT LOAD uses no key, but STANDBY APPLY may use
+                        // any.
+                        return each.has(Flag.WRITE) || each.has(Flag.MAY_REPLICATE);
+                    }
+                    return has(client, command, Flag.READS_ANY_KEY)
+                            || names(
+                                    each,
+                                    its,
+                                    (_, words, key) -> slots.test(words.slot(key)),
+                                    true);
+                });
+    }
+
+    private boolean anyCommand(
+            CommandContext ctx,
+            Client client,
+            Command command,
+            Args args,
+            BiPredicate<Command, Args> test) {
         database = client.database();
         if (!command.isExec()) {
-            return mayUse(client, command, args, test);
+            return test.test(command, args);
         }
         Args queuedArgs = ctx.spareArgs();
         for (var cursor = client.transaction().cursor(); cursor.next(queuedArgs); ) {
             Command queued = client.transaction().commandAt(cursor);
-            if (mayUse(client, queued, queuedArgs, test)) {
+            if (test.test(queued, queuedArgs)) {
                 return true;
             }
             if (queued.name().equals("select")) {
@@ -188,7 +238,13 @@ public final class KeyRouting {
         return false;
     }
 
-    private boolean mayUse(Client client, Command command, Args args, KeyTest test) {
+    /// FLUSHALL names no key, and may write to any.
+    private boolean mayUse(Command command, Args args, KeyTest test) {
+        return names(command, args, test, command.has(Flag.WRITE));
+    }
+
+    /// @param withoutKeys the result for a command that names no key
+    private boolean names(Command command, Args args, KeyTest test, boolean withoutKeys) {
         boolean[] named = new boolean[2];
         command.forEachKey(
                 args,
@@ -196,8 +252,7 @@ public final class KeyRouting {
                     named[0] = true;
                     named[1] |= test.matters(database, args, key);
                 });
-        // FLUSHALL may write to any key, and so may a script, whichever keys it names.
-        return command.runsScripts(client) || (named[0] ? named[1] : command.has(Flag.WRITE));
+        return named[0] ? named[1] : withoutKeys;
     }
 
     private int missing(CommandContext ctx, Client client, Command command, Args args) {

@@ -3,6 +3,7 @@ package dev.dunlin.node.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.node.cluster.PeerCall;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.MigrateRequest;
@@ -37,6 +38,8 @@ public final class KeyMigrator implements Migrator {
 
     /// The longest reply line from the target, in bytes.
     private static final int LINE_BYTES_MAX = 64 * 1024;
+
+    private static final int NO_SLOT = -1;
 
     /// Deletes keys that have arrived, and logs that.
     interface Arrivals {
@@ -78,6 +81,17 @@ public final class KeyMigrator implements Migrator {
         return underWay.contains(new KeyName(database, key));
     }
 
+    /// {@return whether the scripts that name keys of this slot must wait} Those of other slots go on if the keys under way leave a
+    /// migrating slot, because no script could use these keys afterwards either.
+    public boolean holdsScriptsOf(int slot) {
+        for (Transfer transfer : transfers) {
+            if (transfer.migratingSlot == NO_SLOT || transfer.migratingSlot == slot) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     @Override
     public void retryHeldSoon() {
         if (!retryDue) {
@@ -117,7 +131,7 @@ public final class KeyMigrator implements Migrator {
 
     /// Ends the transfers whose keys could not be deleted when they had arrived. Called at each tick.
     public void tick() {
-        if (!transfers.isEmpty() && arrivals.mayDelete()) {
+        if (!transfers.isEmpty()) {
             List.copyOf(transfers).forEach(Transfer::settleIfAnswered);
         }
     }
@@ -143,6 +157,10 @@ public final class KeyMigrator implements Migrator {
         private final Consumer<Answer> onDone;
         private final ReplyLines lines = new ReplyLines(LINE_BYTES_MAX);
         private final OutgoingKeys keys;
+
+        /// The slot of the keys if they leave it for another node of the cluster; otherwise [#NO_SLOT].
+        private final int migratingSlot;
+
         private boolean done;
         private @Nullable Answer outcome;
         private @Nullable ChannelHandlerContext connection;
@@ -163,6 +181,11 @@ public final class KeyMigrator implements Migrator {
             this.request = request;
             this.onDone = onDone;
             this.reused = reused;
+            int slot = Slot.ofKey(request.keys().getFirst());
+            this.migratingSlot =
+                    !request.copy() && commands.keyspace().openSlots().targetOf(slot) != null
+                            ? slot
+                            : NO_SLOT;
         }
 
         void connectFailed() {
@@ -306,9 +329,7 @@ public final class KeyMigrator implements Migrator {
             stopWaiting();
             outcome = answer;
             loop.turn();
-            if (!deletes() || arrivals.mayDelete()) {
-                settle(answer);
-            }
+            settleIfAnswered();
         }
 
         private void stopWaiting() {
@@ -324,16 +345,15 @@ public final class KeyMigrator implements Migrator {
             return !request.copy() && !keys.arrived().isEmpty();
         }
 
+        /// An answer can arrive in the middle of a busy script of another slot.
         void settleIfAnswered() {
             Answer known = outcome;
-            if (known != null) {
-                settle(known);
+            if (known != null
+                    && !commands.busyScript().isRunning()
+                    && (!deletes() || arrivals.mayDelete())) {
+                end(known);
+                arrivals.settled();
             }
-        }
-
-        private void settle(Answer answer) {
-            end(answer);
-            arrivals.settled();
         }
 
         void abandon() {

@@ -246,6 +246,19 @@ final class OutgoingMigrations implements KeyChanges {
 
     /// {@return whether a command must wait, because its slots are about to change their owner}
     boolean holds(Client client, Command command, Args args) {
+        return !held.isEmpty()
+                && cluster.view().health().ok()
+                && routing.mayUse(
+                        context,
+                        client,
+                        command,
+                        args,
+                        (_, its, key) -> held.contains(its.slot(key)),
+                        held::contains);
+    }
+
+    /// {@return whether a command must wait, because it writes to a long value whose copy has to catch up}
+    boolean holdsWrites(Client client, Command command, Args args) {
         if (running.isEmpty() || !cluster.view().health().ok()) {
             return false;
         }
@@ -259,17 +272,12 @@ final class OutgoingMigrations implements KeyChanges {
                             command,
                             args,
                             (database, its, key) ->
-                                    sender.holdsWrites(new KeyName(database, its.copy(key))))) {
+                                    sender.holdsWrites(new KeyName(database, its.copy(key))),
+                            sender.slots()::contains)) {
                 return true;
             }
         }
-        return !held.isEmpty()
-                && routing.mayUse(
-                        context,
-                        client,
-                        command,
-                        args,
-                        (_, its, key) -> held.contains(its.slot(key)));
+        return false;
     }
 
     @Override

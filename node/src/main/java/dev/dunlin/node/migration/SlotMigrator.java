@@ -288,6 +288,11 @@ public final class SlotMigrator implements SlotMigrations {
         return senders.holds(client, command, args);
     }
 
+    /// {@return whether a command must wait, because it writes to a long value whose copy has to catch up}
+    public boolean holdsWrites(Client client, Command command, Args args) {
+        return senders.holdsWrites(client, command, args);
+    }
+
     /// Frees memory in place of an eviction: fails the migrations to this node, and deletes some keys of slots that another node owns.
     ///
     /// @return false when there are no such keys

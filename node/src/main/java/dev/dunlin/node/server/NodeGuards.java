@@ -490,6 +490,11 @@ final class NodeGuards implements Guards, PrimaryLease {
         if (ofKeys != null) {
             return ofKeys;
         }
+        // A script of another slot has not waited. It gets the error that it would get once the key
+        // has left.
+        if (state.touchesLeavingKeys(client, command, args)) {
+            return RespError.FOREIGN_KEY_IN_SCRIPT;
+        }
         if (!settings.servesStaleData() && !state.isDataCurrent() && !command.has(Flag.STALE)) {
             return RespError.STALE_IN_SCRIPT;
         }

@@ -159,6 +159,12 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
 
     @Override
     public boolean touchesKeysUnderWay(Client client, Command command, Args args) {
+        return touchesLeavingKeys(client, command, args)
+                || parts.slotMigrator.holdsWrites(client, command, args);
+    }
+
+    @Override
+    public boolean touchesLeavingKeys(Client client, Command command, Args args) {
         return (parts.migrator.isSending()
                         && routing.mayUse(
                                 parts.context,
@@ -166,7 +172,8 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
                                 command,
                                 args,
                                 (database, its, key) ->
-                                        parts.migrator.isSending(database, its.copy(key))))
+                                        parts.migrator.isSending(database, its.copy(key)),
+                                parts.migrator::holdsScriptsOf))
                 || parts.slotMigrator.holds(client, command, args);
     }
 

@@ -55,6 +55,10 @@ interface NodeState {
     /// {@return whether a key that the command names is on its way to another node}
     boolean touchesKeysUnderWay(Client client, Command command, Args args);
 
+    /// {@return whether a command uses a key that another node may be serving already} Unlike [#touchesKeysUnderWay], this leaves out the
+    /// writes that wait only so that a copy can catch up.
+    boolean touchesLeavingKeys(Client client, Command command, Args args);
+
     /// {@return this node's part in lossless mode}
     InSyncMember inSync();
 }

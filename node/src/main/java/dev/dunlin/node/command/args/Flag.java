@@ -45,7 +45,7 @@ public enum Flag {
     SHOWS_DATA,
     /// Returns the names of keys of any slot.
     LISTS_KEYS,
-    /// A read of more keys than it names.
+    /// A read of more keys than it names, or the call of a script with `allow-cross-slot-keys`.
     READS_ANY_KEY,
     /// Emits no `keymiss` event, because it only looks at how a value is stored.
     SKIP_KEYMISS,

@@ -38,6 +38,9 @@ record ScriptFlags(boolean declared, List<String> names, Set<Flag> commandFlags)
         if (names.contains("allow-stale")) {
             flags.add(Flag.STALE);
         }
+        if (names.contains("allow-cross-slot-keys")) {
+            flags.add(Flag.READS_ANY_KEY);
+        }
         return new ScriptFlags(true, ALL.stream().filter(names::contains).toList(), flags);
     }
 
