@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The names of keys that have changed since they were copied, in the order in which that was noticed first.
@@ -31,6 +32,10 @@ final class ChangedKeys {
 
     boolean contains(KeyName name) {
         return names.contains(name);
+    }
+
+    boolean anyMatch(Predicate<KeyName> test) {
+        return order.stream().anyMatch(test);
     }
 
     /// {@return false when there is no room for another name}

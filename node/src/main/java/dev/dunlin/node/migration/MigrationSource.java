@@ -314,9 +314,18 @@ final class MigrationSource implements TargetLink.Listener {
             send(copy::continueLong);
             progress();
         } else {
-            rules.answered(number, cluster.steadyMs());
+            // A Redis can be asked to prepare only once.
+            if (redis != null || number == MigrationSourceRules.NOT_YET || !postponesHandover()) {
+                rules.answered(number, cluster.steadyMs());
+            }
             proceed();
         }
+    }
+
+    private boolean postponesHandover() {
+        return rules.state() == MigrationSourceRules.State.PREPARING
+                && copy.hasLongChange()
+                && rules.postponeHandover(copy.changedKeys());
     }
 
     @Override
@@ -361,13 +370,20 @@ final class MigrationSource implements TargetLink.Listener {
         if (state == MigrationSourceRules.State.HOLDING) {
             copy.sliced().lastRound();
         }
-        MigrationSourceRules.Step step = rules.next(copy.changedKeys(), cluster.steadyMs());
+        MigrationSourceRules.Step step = nextStep();
         progress();
         if (rules.state() != state && haltAt.equals(rules.state().word())) {
             halted = () -> carryOut(step);
         } else {
             carryOut(step);
         }
+    }
+
+    private MigrationSourceRules.Step nextStep() {
+        MigrationSourceRules.Step step = rules.next(copy.changedKeys(), cluster.steadyMs());
+        return step == MigrationSourceRules.Step.PREPARE && postponesHandover()
+                ? rules.next(copy.changedKeys(), cluster.steadyMs())
+                : step;
     }
 
     void haltAt(String state) {

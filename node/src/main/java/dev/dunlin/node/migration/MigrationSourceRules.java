@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 /// CONNECTING -> AUTHENTICATING -> ESTABLISHING -> COPYING -> CATCHING_UP -> PREPARING -> HOLDING -> TAKING -> SUCCESS
+/// PREPARING -> CATCHING_UP, if the target is not ready or a long value has to be sent again
 /// every state before TAKING -> CANCELLED          every state but the last ones -> FAILED
 /// ```
 ///
@@ -47,6 +48,9 @@ final class MigrationSourceRules {
 
     /// How many rounds may fail to get shorter before clients are made to wait anyway.
     private static final int LONG_ROUNDS_MAX = 3;
+
+    /// How often the handover is postponed for long values. Clients may create new ones all the time.
+    static final int POSTPONEMENTS_MAX = 10;
 
     /// The pause before the target is asked again whether it has deleted old copies.
     private static final long ASK_AGAIN_MS = 20;
@@ -108,6 +112,7 @@ final class MigrationSourceRules {
     private int roundLeft;
     private int roundKeys = Integer.MAX_VALUE;
     private int longRounds;
+    private int postponements;
     private boolean longKeyChanged;
     private boolean frozen;
     private long frozenSinceMs;
@@ -203,6 +208,28 @@ final class MigrationSourceRules {
         return Step.PREPARE;
     }
 
+    /// A long value has to be sent again, which may take longer than [#REST_MS_MAX]. So it is sent before clients are held. Called instead of
+    /// asking the target to prepare, or instead of [#answered] when it has agreed. The target is asked again later.
+    ///
+    /// @return false if the handover must begin nevertheless
+    boolean postponeHandover(int changedKeys) {
+        Invariant.check(state == State.PREPARING, "postponed before clients wait", state);
+        if (postponements == POSTPONEMENTS_MAX) {
+            return false;
+        }
+        postponements++;
+        asked = false;
+        beginRounds(changedKeys);
+        return true;
+    }
+
+    private void beginRounds(int firstKeys) {
+        state = State.CATCHING_UP;
+        roundLeft = firstKeys;
+        roundKeys = Integer.MAX_VALUE;
+        longRounds = 0;
+    }
+
     private Step take() {
         state = State.TAKING;
         inDoubt = true;
@@ -263,10 +290,8 @@ final class MigrationSourceRules {
             case PREPARING -> {
                 if (number == NOT_YET) {
                     // One more round follows, so that the changes do not pile up.
-                    state = State.CATCHING_UP;
-                    roundLeft = Math.max(REST_KEYS, roundKeys);
-                    roundKeys = Integer.MAX_VALUE;
-                    longRounds = 0;
+                    beginRounds(Math.max(REST_KEYS, roundKeys));
+                    postponements = 0;
                     return;
                 }
                 epochMax = number;

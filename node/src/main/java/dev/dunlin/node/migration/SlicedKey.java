@@ -82,6 +82,11 @@ final class SlicedKey {
         return value.lagBytes();
     }
 
+    /// See [ValueCopy#isOutdated].
+    boolean isOutdated() {
+        return value.isOutdated();
+    }
+
     /// {@return whether the key had a TTL at any slice}
     boolean hadTtl() {
         return hadTtl;

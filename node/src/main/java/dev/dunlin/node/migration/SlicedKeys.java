@@ -80,6 +80,11 @@ final class SlicedKeys {
         return changed.size();
     }
 
+    /// {@return whether a value that the target had completely now needs many slices}
+    boolean hasLongChange() {
+        return changed.stream().anyMatch(key -> key.isOutdated() || key.lagBytes() > LAG_BYTES_MAX);
+    }
+
     SlicedKey nextChanged() {
         return changed.getFirst();
     }

@@ -91,6 +91,20 @@ final class SlotCopy {
         return changed.size() + sliced.changedCount();
     }
 
+    /// {@return whether a changed key needs many batches} This looks up each of the [#changedKeys].
+    boolean hasLongChange() {
+        return sliced.hasLongChange() || changed.anyMatch(this::isLongAndUnsent);
+    }
+
+    private boolean isLongAndUnsent(KeyName key) {
+        int ref =
+                context.finder()
+                        .findByName(context.keyspace().database(key.database()), key.name());
+        return ref != CommandContext.MISSING
+                && !sliced.contains(key)
+                && SlicedDump.isLong(context.keyspace(), ref);
+    }
+
     SlicedKeys sliced() {
         return sliced;
     }

@@ -50,4 +50,23 @@ class MigrationProgressTest {
 
         assertThat(rules.state().isLast()).isFalse();
     }
+
+    @Test
+    void givenNewLongValuesAllTheTime_whenTheHandoverWasPostponedOftenEnough_thenItBegins() {
+        MigrationSourceRules rules = catchingUp();
+        for (int i = 0; i < MigrationSourceRules.POSTPONEMENTS_MAX; i++) {
+            assertThat(rules.next(1, 2)).isEqualTo(MigrationSourceRules.Step.PREPARE);
+            assertThat(rules.postponeHandover(1)).isTrue();
+            assertThat(rules.next(1, 2)).isEqualTo(MigrationSourceRules.Step.RESEND);
+            rules.resent(1);
+            rules.answered(0, 2);
+            assertThat(rules.holds()).isFalse();
+        }
+        assertThat(rules.next(1, 2)).isEqualTo(MigrationSourceRules.Step.PREPARE);
+
+        assertThat(rules.postponeHandover(1)).isFalse();
+
+        rules.answered(77, 2);
+        assertThat(rules.holds()).isTrue();
+    }
 }
