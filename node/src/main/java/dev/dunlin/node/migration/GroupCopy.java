@@ -29,15 +29,15 @@ final class GroupCopy {
     private int runDelivery;
     private final StreamId lastIdAtTarget = new StreamId();
     private long entriesReadAtTarget = StreamGroups.UNKNOWN;
-    private long consumerCursor;
-    private boolean consumersSent;
+    private final TableScan consumers;
 
     /// How many of the first released entries the target has in their order.
     private int ordered;
 
     private boolean allOrdered;
 
-    GroupCopy(StreamGroups groups, int group, byte[] name) {
+    GroupCopy(StreamGroups groups, int group, byte[] name, TableScan consumers) {
+        this.consumers = consumers;
         this.groups = groups;
         this.group = group;
         this.name = name;
@@ -132,23 +132,21 @@ final class GroupCopy {
                     "ENTRIESREAD",
                     entriesReadAtTarget);
         }
-        while (!consumersSent && !slice.isFull()) {
-            consumerCursor =
-                    groups.scanConsumers(
-                            group,
-                            consumerCursor,
-                            consumer -> {
-                                byte[] its = nameOf(groups, consumer);
-                                slice.add(SliceOperation.XGROUP, "CREATECONSUMER", name, its);
-                                slice.add(
-                                        SliceOperation.CONSUMER_TIMES,
-                                        name,
-                                        its,
-                                        groups.seenMs(consumer),
-                                        groups.activeMs(consumer));
-                            });
-            consumersSent = consumerCursor == 0;
-        }
+        boolean consumersSent =
+                consumers.fill(
+                        slice,
+                        (cursor, visitor) -> groups.scanConsumers(group, cursor, visitor),
+                        consumer -> {
+                            byte[] its = nameOf(groups, consumer);
+                            slice.add(SliceOperation.XGROUP, "CREATECONSUMER", name, its);
+                            slice.add(
+                                    SliceOperation.CONSUMER_TIMES,
+                                    name,
+                                    its,
+                                    groups.seenMs(consumer),
+                                    groups.activeMs(consumer));
+                        });
+
         allOrdered = allOrdered || orderReleased(slice);
         return consumersSent && allOrdered;
     }

@@ -38,12 +38,12 @@ final class StreamCopy extends ValueCopy {
     private final Changes newIdempotentIds = new Changes();
 
     private boolean followsIdempotentIds;
-    private long producerCursor;
-    private boolean producersSent;
+    private final TableScan producers;
 
     private StreamCopy(CommandContext context, ChangeBudget budget, StreamValue stream) {
         super(context, budget);
         groups = new StreamGroups(context.keyspace());
+        producers = new TableScan(context);
         // Creates a stream that has never had an entry.
         changes.add(SliceOperation.XGROUP, "CREATE", "", 0, "MKSTREAM");
         changes.add(SliceOperation.XGROUP, "DESTROY", "");
@@ -91,7 +91,8 @@ final class StreamCopy extends ValueCopy {
     @Override
     public void groupCreated(int group) {
         if (keep((long) CHANGE_BYTES + groups.nameBytes(group))) {
-            groupCopies.put(group, new GroupCopy(groups, group, nameOf(group)));
+            groupCopies.put(
+                    group, new GroupCopy(groups, group, nameOf(group), new TableScan(context)));
             changes.add(SliceOperation.XGROUP, "CREATE", nameOf(group), 0);
         }
     }
@@ -269,23 +270,21 @@ final class StreamCopy extends ValueCopy {
         if (!newIdempotentIds.writeTo(slice)) {
             return false;
         }
-        while (!producersSent && !slice.isFull()) {
-            producerCursor =
-                    all.scanProducers(
-                            state,
-                            producerCursor,
-                            producer -> {
-                                for (int id = all.oldest(producer);
-                                        id != Allocator.NULL;
-                                        id = all.next(id)) {
-                                    slice.add(SliceOperation.XIDMPRECORD);
-                                    slice.word(all.name(producer), all.nameBytes(producer));
-                                    slice.word(all.name(id), all.nameBytes(id));
-                                    slice.word(StreamId.text(all.ms(id), all.seq(id)));
-                                }
-                            });
-            producersSent = producerCursor == 0;
-        }
+        boolean producersSent =
+                producers.fill(
+                        slice,
+                        (cursor, visitor) -> all.scanProducers(state, cursor, visitor),
+                        producer -> {
+                            for (int id = all.oldest(producer);
+                                    id != Allocator.NULL;
+                                    id = all.next(id)) {
+                                slice.add(SliceOperation.XIDMPRECORD);
+                                slice.word(all.name(producer), all.nameBytes(producer));
+                                slice.word(all.name(id), all.nameBytes(id));
+                                slice.word(StreamId.text(all.ms(id), all.seq(id)));
+                            }
+                        });
+
         slice.add(
                 SliceOperation.IDEMPOTENCY_COUNTS,
                 all.counts(state).added(),

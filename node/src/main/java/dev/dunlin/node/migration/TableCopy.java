@@ -11,18 +11,17 @@ import dev.dunlin.store.offheap.NativeCopy;
 import java.util.Arrays;
 import java.util.NavigableSet;
 import java.util.TreeSet;
-import java.util.function.IntConsumer;
 
 /// Copies a hash, set or sorted set with a scan. An element that changes is sent again as it is then, or is removed.
 ///
 /// Thread: owned by the node's loop.
 final class TableCopy extends ValueCopy {
     private final NavigableSet<byte[]> changedNames = new TreeSet<>(Arrays::compare);
-    private long cursor;
-    private boolean scanned;
+    private final TableScan scan;
 
     TableCopy(CommandContext context, ChangeBudget budget) {
         super(context, budget);
+        scan = new TableScan(context);
     }
 
     @Override
@@ -43,12 +42,12 @@ final class TableCopy extends ValueCopy {
             release((long) CHANGE_BYTES + name.length);
             resend(slice, kind, table, name);
         }
-        IntConsumer writer = element -> write(slice, kind, element);
-        while (!scanned && !slice.isFull()) {
-            cursor = context.keyspace().index().scan(table, cursor, writer);
-            scanned = cursor == 0;
-        }
-        return scanned && changedNames.isEmpty();
+        return scan.fill(
+                        slice,
+                        (cursor, visitor) ->
+                                context.keyspace().index().scan(table, cursor, visitor),
+                        element -> write(slice, kind, element))
+                && changedNames.isEmpty();
     }
 
     private void resend(Slice slice, int kind, int table, byte[] name) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Migrations of values that exceed the target's limit of a request.
@@ -284,6 +285,70 @@ class SlicedMigrationTest {
         }
 
         assertThat(line(target(), "GETRANGE {b} 0 9").strip()).isEqualTo("$v" + (version - 1));
+    }
+
+    /// Only the first of these states comes before the source asks the target to prepare.
+    @ParameterizedTest
+    @CsvSource({
+        "replicating, {b}sent",
+        "replicating, {b}new",
+        "waiting-to-pause, {b}sent",
+        "waiting-to-pause, {b}new"
+    })
+    void givenALongValueThatIsStoredLate_whenTheHandoverBegins_thenTheTargetHasItAlready(
+            String state, String key) throws Exception {
+        startCluster();
+        line(source(), "SETRANGE {b}sent 600000 x");
+        migrateUntil(state);
+        Await.until("it is copied", () -> isIn(state) && line(target(), "DBSIZE").equals(":1"));
+        ask(
+                source(),
+                "EVAL",
+                "redis.call('DEL', KEYS[1]) for i = 1, 2000 do redis.call('SADD', KEYS[1], i .. string.rep('x', 500)) end",
+                "1",
+                key);
+
+        line(source(), "DEBUG HALT-SLOT-MIGRATIONS failover-paused");
+        Await.until(
+                "clients are held",
+                () ->
+                        line(source(), "CLUSTER GETSLOTMIGRATIONS")
+                                .matches("(?s).*(failed|failover-paused).*"));
+
+        assertThat(line(target(), "INFO commandstats")).contains("cmdstat_sadd:");
+    }
+
+    @Test
+    void givenElementsThatFitOnlyOneByOne_whenTheirTablesMigrate_thenTheTargetHasThem()
+            throws Exception {
+        startCluster();
+        ask(
+                source(),
+                "EVAL",
+                """
+                redis.call('XGROUP', 'CREATE', '{b}stream', 'g', 0, 'MKSTREAM')
+                redis.call('XADD', '{b}stream', 1, 'f', string.rep('x', 600000))
+                for i = 1, 20 do
+                  local long = string.rep('x', 400000) .. i
+                  redis.call('HSET', '{b}hash', i, long)
+                  redis.call('SADD', '{b}set', long)
+                  redis.call('ZADD', '{b}zset', i, long)
+                  redis.call('XGROUP', 'CREATECONSUMER', '{b}stream', 'g', long)
+                  redis.call('XADD', '{b}stream', 'IDMP', long, 'id', '*', 'f', 'v')
+                end
+                """,
+                "1",
+                "{b}");
+        String digests = "DEBUG DIGEST-VALUE {b}hash {b}set {b}zset {b}stream";
+        String before = line(source(), digests) + line(source(), "XINFO GROUPS {b}stream");
+
+        migrateUntil("off");
+        finish();
+
+        assertThat(isIn("success")).isTrue();
+        assertThat(line(target(), digests) + line(target(), "XINFO GROUPS {b}stream"))
+                .isEqualTo(before);
+        assertThat(line(target(), "XINFO STREAM {b}stream")).contains("$pids-tracked :20");
     }
 
     /// {@return a part of the payload of a slice}
