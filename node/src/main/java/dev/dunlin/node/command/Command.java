@@ -58,6 +58,7 @@ public final class Command {
     private @Nullable KeyFinder keyFinder;
     private @Nullable KeyFlags keyFlags;
     private @Nullable CallFlags callFlags;
+    private @Nullable Predicate<Args> asksOnly;
 
     /// The results of [#withFlags], by their flags.
     private final Map<Set<Flag>, Command> variants = new HashMap<>(0);
@@ -462,6 +463,13 @@ public final class Command {
         return runningScripts();
     }
 
+    /// {@return this command; a call that passes `test` only asks about the node} [Guards] judge it as a command without keys that
+    /// writes nothing.
+    public Command askingOnlyIf(Predicate<Args> test) {
+        asksOnly = test;
+        return this;
+    }
+
     /// Finds the script that a call names, without running any code of users.
     @FunctionalInterface
     public interface CallFlags {
@@ -475,6 +483,12 @@ public final class Command {
 
     /// {@return the row by which [Guards] judge a call: this one, or one with the flags of the script that it runs}
     Command forGuards(Args args) {
+        if (asksOnly != null && asksOnly.test(args)) {
+            var question =
+                    new Command(name, arity, List.of(), handler, Set.of(), categories, subcommands);
+            question.id = id;
+            return question;
+        }
         Set<Flag> declared = callFlags == null ? null : callFlags.of(args);
         return declared == null ? this : withFlags(declared);
     }

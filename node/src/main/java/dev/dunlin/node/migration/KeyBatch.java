@@ -2,6 +2,7 @@
 package dev.dunlin.node.migration;
 
 import dev.dunlin.base.cluster.SlotRange;
+import dev.dunlin.formats.replication.RequestLimit;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.EntryDump;
 import dev.dunlin.node.command.KeyPayload;
@@ -270,6 +271,11 @@ final class KeyBatch {
         words.addAll(OPTIONS.subList(0, mode.options));
         words.addAll(List.of(SLICE, KeyPayload.word(step.name())));
         command(words);
+    }
+
+    /// Asks for the target's limit of a request.
+    void probe(KeyName key) {
+        command(RequestLimit.probe(restoreWord(), key.name()));
     }
 
     /// Adds what comes before the payload of a [Slice].

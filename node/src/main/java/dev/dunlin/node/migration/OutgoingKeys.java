@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
+import dev.dunlin.formats.replication.RequestLimit;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.EntryDump;
 import dev.dunlin.node.command.MigrateRequest;
@@ -146,15 +147,18 @@ final class OutgoingKeys {
 
     /// {@return false if the value must go in one RESTORE}
     private boolean beginSlices(KeyName key, int ref, KeyBatch batch) {
-        if (limit != null) {
-            slicedKey = SlicedKey.of(context, key, ref, SliceStep.ADD, limit, new ChangeBudget());
-            if (slicedKey == null) {
-                sentWhole = key;
-                return false;
-            }
+        if (limit == null) {
+            awaited = SliceStep.PROBE;
+            batch.probe(key);
+            return true;
+        }
+        slicedKey = SlicedKey.of(context, key, ref, SliceStep.ADD, limit, new ChangeBudget());
+        if (slicedKey == null) {
+            sentWhole = key;
+            return false;
         }
         slicesComplete = false;
-        awaited = limit == null ? SliceStep.PROBE : SliceStep.BEGIN;
+        awaited = SliceStep.BEGIN;
         batch.sliceStep(awaited, key, 0, mode);
         return true;
     }
@@ -191,7 +195,7 @@ final class OutgoingKeys {
     private void stepAnswered(SliceStep step, String line) {
         awaited = null;
         if (step == SliceStep.PROBE && !unwelcome) {
-            limit = new TargetLimit(TargetLink.number(line));
+            limit = new TargetLimit(new RequestLimit(TargetLink.number(line)));
         } else if (line.startsWith("-") || unwelcome) {
             KeyName key = unsent.remove().key;
             // Tools compare the text of BUSYKEY.

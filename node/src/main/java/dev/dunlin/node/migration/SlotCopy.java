@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.formats.replication.RequestLimit;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.SliceStep;
 import dev.dunlin.node.command.args.KeyName;
@@ -131,7 +132,7 @@ final class SlotCopy {
     void answered(long number) {
         if (probing) {
             probing = false;
-            limit = new TargetLimit(number);
+            limit = new TargetLimit(new RequestLimit(number));
         }
         underWay = current == null ? null : underWay;
     }
@@ -264,7 +265,7 @@ final class SlotCopy {
     void continueLong(KeyBatch batch) {
         if (limit == null) {
             probing = true;
-            batch.sliceStep(SliceStep.PROBE, due.getFirst(), 0, KeyBatch.Mode.CREATE);
+            batch.probe(due.getFirst());
             return;
         }
         // Changes get every second batch, or they would pile up during a very long value.

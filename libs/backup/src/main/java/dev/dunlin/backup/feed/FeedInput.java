@@ -245,7 +245,11 @@ final class FeedInput implements Closeable {
             notices.info("copying the slots " + stale + " from " + primary.address());
             var copy =
                     new SlotCopy(
-                            follower.servers(), primary.address(), follower.scratch(), notices);
+                            follower.servers(),
+                            primary.address(),
+                            follower.scratch(),
+                            sink.requestLimits(),
+                            notices);
             state = new Downloading(log, copy);
         }
     }
@@ -282,14 +286,23 @@ final class FeedInput implements Closeable {
         if (follower.isLoading()) {
             return false;
         }
-        SlotSet stale = replaceable();
+        SlotSet wanted = replaceable();
+        // A slot with a key that cannot arrive keeps what it has. The others are copied.
+        SlotSet stale = wanted.minus(copy.refusedSlots());
+        String tooLong = copy.refusal(wanted);
+        if (tooLong != null) {
+            notices.warn(tooLong);
+        }
         String refusal =
                 stale.isEmpty() ? null : sink.refusesCopy(rules, stale, copy.keysIn(stale));
         if (refusal != null) {
             notices.warn(refusal);
         }
         if (stale.isEmpty() || refusal != null) {
-            endCopy(log, copy, refusal == null ? COPY_PAUSE : REFUSED_COPY_PAUSE);
+            endCopy(
+                    log,
+                    copy,
+                    refusal == null && tooLong == null ? COPY_PAUSE : REFUSED_COPY_PAUSE);
             return true;
         }
         List<Write> first = new ArrayList<>(List.of(Write.OnSlots.clear(stale)));

@@ -73,6 +73,9 @@ public final class Follower implements Closeable {
         boolean more = false;
         boolean marked = false;
         for (var input : inputs.entrySet()) {
+            if (sink.isFull()) {
+                sink.flush(rules, marked);
+            }
             more |= advance(input.getValue(), primaries.get(input.getKey()));
             marked |= input.getValue().takeMarked();
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.feed;
 
+import dev.dunlin.backup.load.ValueRebuild;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedState;
 import java.io.IOException;
@@ -21,6 +22,16 @@ public interface Sink {
     ///
     /// @param marked whether a feed has changed its state since the last call
     void flush(FeedRules rules, boolean marked) throws IOException;
+
+    /// {@return whether [#flush] is due before the changes of another feed are added}
+    default boolean isFull() {
+        return false;
+    }
+
+    /// {@return by slot, the longest command that a copy may have; null if there is no limit} The result may be used by any thread.
+    default ValueRebuild.@Nullable Limits requestLimits() throws IOException {
+        return null;
+    }
 
     /// {@return whether stale slots need their keys} If not, they follow their feed from here on as they are.
     default boolean needsCopies() {

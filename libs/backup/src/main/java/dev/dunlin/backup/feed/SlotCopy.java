@@ -2,6 +2,7 @@
 package dev.dunlin.backup.feed;
 
 import dev.dunlin.backup.load.ValueRebuild;
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
@@ -21,11 +22,14 @@ import dev.dunlin.formats.rdb.RdbReader;
 import dev.dunlin.formats.rdb.RdbRecord;
 import dev.dunlin.formats.rdb.RdbSource;
 import dev.dunlin.formats.rdb.ValueCommands;
+import dev.dunlin.formats.replication.RequestLimit;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.stream.IntStream;
@@ -36,16 +40,19 @@ import org.jspecify.annotations.Nullable;
 /// Thread: the follower's. The download and the reading have threads of their own.
 final class SlotCopy implements Closeable {
     private static final int CHUNK_BYTES = 256 << 10;
-    private static final int WORD_OVERHEAD_BYTES = 16;
+
     private static final int WHOLE_STREAM_BYTES_MAX = 64 << 20;
 
     /// @param keys how many each slot has
+    /// @param refusals by slot, why one of its keys cannot be sent
     @SuppressWarnings("ArrayRecordComponent") // It is not compared.
-    private record Download(LogPosition position, int[] keys) {}
+    private record Download(
+            LogPosition position, int[] keys, Map<Integer, BackupException> refusals) {}
 
     private final HostPort address;
     private final ScratchFile file;
     private final Task<Download> download;
+    private final ValueRebuild.@Nullable Limits limits;
     private final Notices notices;
     private final BlockingQueue<List<Write>> chunks = new ArrayBlockingQueue<>(4);
     private @Nullable Task<Boolean> reading;
@@ -59,7 +66,15 @@ final class SlotCopy implements Closeable {
     private int database;
     private int slot;
 
-    SlotCopy(Servers servers, HostPort address, Path scratch, Notices notices) throws IOException {
+    /// @param limits see [Sink#requestLimits]
+    SlotCopy(
+            Servers servers,
+            HostPort address,
+            Path scratch,
+            ValueRebuild.@Nullable Limits limits,
+            Notices notices)
+            throws IOException {
+        this.limits = limits;
         this.address = address;
         this.notices = notices;
         file = new ScratchFile(scratch);
@@ -81,8 +96,68 @@ final class SlotCopy implements Closeable {
                             },
                             new Progress(_ -> {}).phase(),
                             false);
-            return new Download(snapshot.position(), keys);
+            return new Download(
+                    snapshot.position(), keys, limits == null ? Map.of() : findRefusals());
         }
+    }
+
+    private Map<Integer, BackupException> findRefusals() throws IOException {
+        Map<Integer, BackupException> refusals = new TreeMap<>();
+        ValueRebuild values = rebuild(_ -> {}, () -> {});
+        try (RdbReader reader = open()) {
+            for (RdbRecord record = reader.next();
+                    !(record instanceof RdbRecord.End);
+                    record = reader.next()) {
+                if (record instanceof RdbRecord.Entry entry) {
+                    try {
+                        values.write(entry.key(), entry, reader);
+                    } catch (BackupException e) {
+                        refusals.putIfAbsent(Slot.ofKey(entry.key()), e);
+                    }
+                }
+            }
+        }
+        return refusals;
+    }
+
+    private ValueRebuild rebuild(ValueCommands.Sink sink, Runnable onInexact) {
+        return new ValueRebuild(
+                sink,
+                address.toString(),
+                _ -> true,
+                limits == null ? _ -> RequestLimit.UNKNOWN : limits,
+                WHOLE_STREAM_BYTES_MAX,
+                onInexact);
+    }
+
+    private RdbReader open() throws IOException {
+        var reader =
+                new RdbReader(
+                        RdbSource.of(file.read(0, bytes), bytes),
+                        new RdbLimits(RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, true, false));
+        reader.keepPayloads(ValueRebuild.PAYLOAD_BYTES_MAX);
+        return reader;
+    }
+
+    /// {@return the slots that have a key which the sink cannot take}
+    SlotSet refusedSlots() throws IOException {
+        var slots = SlotSet.builder();
+        download.result().refusals().keySet().forEach(slots::add);
+        return slots.build();
+    }
+
+    /// {@return what the operator must know if some of these slots are among the [#refusedSlots], or null}
+    @Nullable String refusal(SlotSet slots) throws IOException {
+        SlotSet refused = slots.intersect(refusedSlots());
+        BackupException first = download.result().refusals().get(refused.next(0));
+        return first == null
+                ? null
+                : "the slots "
+                        + refused
+                        + " are not copied, because "
+                        + first.getMessage()
+                        + ". Next: "
+                        + first.next();
     }
 
     /// {@return where in the log the snapshot was taken; null until it is downloaded} Throws if that has failed.
@@ -121,26 +196,19 @@ final class SlotCopy implements Closeable {
     }
 
     private void readAll(SlotSet slots, Runnable onChunk) throws IOException {
-        var commands =
-                new ValueCommands(command ->
+        ValueCommands.Sink sink =
+                command ->
                         add(
                                 new Write.OnKeys(database, slot, ValueCommands.arrays(command)),
-                                onChunk));
-        var values =
-                new ValueRebuild(
-                        commands,
-                        address.toString(),
-                        _ -> true,
-                        WHOLE_STREAM_BYTES_MAX,
+                                onChunk);
+        var commands = new ValueCommands(sink);
+        ValueRebuild values =
+                rebuild(
+                        sink,
                         () ->
                                 notices.repeated(
-                                        "warning: a stream of more than 64 MiB is copied without the pending entries whose messages were deleted"));
-        try (var reader =
-                new RdbReader(
-                        RdbSource.of(file.read(0, bytes), bytes),
-                        new RdbLimits(
-                                RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, true, false))) {
-            reader.keepPayloads(ValueRebuild.PAYLOAD_BYTES_MAX);
+                                        "warning: a stream of more than 64 MiB, or of more than one request of the standby, is copied without the pending entries whose messages were deleted"));
+        try (RdbReader reader = open()) {
             for (RdbRecord record = reader.next();
                     !(record instanceof RdbRecord.End);
                     record = reader.next()) {
@@ -155,7 +223,7 @@ final class SlotCopy implements Closeable {
                         && slots.contains(Slot.ofKey(entry.key()))) {
                     database = entry.db();
                     slot = Slot.ofKey(entry.key());
-                    values.write(entry.key(), entry.value(), reader);
+                    values.write(entry.key(), entry, reader);
                     if (entry.expireAtMs() != RdbRecord.Entry.NEVER) {
                         commands.command("PEXPIREAT", entry.key(), entry.expireAtMs());
                     }
@@ -166,7 +234,7 @@ final class SlotCopy implements Closeable {
 
     private void add(Write write, Runnable onChunk) throws IOException {
         chunk.add(write);
-        write.words().forEach(word -> chunkBytes += WORD_OVERHEAD_BYTES + word.length);
+        chunkBytes += RequestLimit.bytesOf(write.words());
         if (chunkBytes >= CHUNK_BYTES) {
             passChunk(onChunk);
         }

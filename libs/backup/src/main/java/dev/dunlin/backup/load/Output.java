@@ -2,6 +2,7 @@
 package dev.dunlin.backup.load;
 
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.formats.replication.RequestLimit;
 import java.io.IOException;
 import java.util.List;
 
@@ -10,6 +11,15 @@ interface Output {
     int ALL_DATABASES = -1;
 
     record Write(int database, int slot, List<byte[]> command) {}
+
+    /// {@return at most how long the writes are in one request} In CHANGEFEED APPLY, each has two more words.
+    static long bytesOf(List<Write> writes) {
+        long bytes = 0;
+        for (Write write : writes) {
+            bytes += RequestLimit.bytesOf(write.command) + 2 * RequestLimit.WORD_OVERHEAD_BYTES;
+        }
+        return bytes;
+    }
 
     /// Sends commands for one shard, which take effect together.
     default void sendTogether(List<Write> writes) throws IOException {

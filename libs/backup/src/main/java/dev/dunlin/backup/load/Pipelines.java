@@ -158,6 +158,10 @@ final class Pipelines implements Output, Closeable {
         }
 
         void apply(List<Write> writes) throws IOException {
+            // What has passed the check of the target's limit fits only alone.
+            if (Output.bytesOf(writes) >= BATCH_BYTES) {
+                sendBatch();
+            }
             for (Write write : writes) {
                 target.requireDatabase(write.database());
                 batch.addAll(ValueCommands.words(write.database(), write.command().size()));

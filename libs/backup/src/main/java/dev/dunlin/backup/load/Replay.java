@@ -51,9 +51,10 @@ public final class Replay {
         this.log = new LogReplay(pass, input, out);
         this.values =
                 new ValueRebuild(
-                        commands,
+                        this::send,
                         input.name(),
                         pass.target()::hasCommand,
+                        pass.target()::requestLimit,
                         WHOLE_STREAM_BYTES_MAX,
                         pass.tally().inexactStreams()::increment);
     }
@@ -139,7 +140,7 @@ public final class Replay {
         keys.select(database, slot);
         KeyWriter.Value value =
                 name -> {
-                    values.write(name, entry.value(), reader);
+                    values.write(name, entry, reader);
                     if (expires) {
                         commands.command("PEXPIREAT", name, entry.expireAtMs());
                     }

@@ -10,6 +10,7 @@ import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.rdb.ValueCommands;
+import dev.dunlin.formats.replication.RequestLimit;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,7 @@ final class Target {
     private final int[] owners = new int[Slot.COUNT];
     private final Map<String, Optional<KeyPlaces>> commands = new ConcurrentHashMap<>();
     private final Set<Integer> databases = ConcurrentHashMap.newKeySet();
+    private final Map<Integer, RequestLimit> limits = new ConcurrentHashMap<>();
     private volatile @Nullable Boolean crossSlot;
     private volatile @Nullable Boolean applies;
 
@@ -174,6 +176,19 @@ final class Target {
     /// {@return the index of the shard that owns a slot}
     int owner(int slot) {
         return owners[slot];
+    }
+
+    /// {@return the largest request that the owner of a slot takes}
+    RequestLimit requestLimit(int slot) throws IOException {
+        RequestLimit limit = limits.get(owner(slot));
+        if (limit == null) {
+            limit =
+                    servers.ask(
+                            shards.get(owner(slot)).address(),
+                            link -> link.requestLimit(KeyWriter.temporaryName(slot)));
+            limits.put(owner(slot), limit);
+        }
+        return limit;
     }
 
     /// {@return the sum of a number over all shards}

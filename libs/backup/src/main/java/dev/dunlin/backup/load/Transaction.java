@@ -3,6 +3,8 @@ package dev.dunlin.backup.load;
 
 import dev.dunlin.backup.load.Output.Write;
 import dev.dunlin.backup.log.CommandText;
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.formats.replication.RequestLimit;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -78,7 +80,30 @@ final class Transaction {
         writes.clear();
     }
 
+    private void requireFit(List<Write> together) throws IOException {
+        long bytes = Output.bytesOf(together);
+        if (RequestLimit.LOWEST.allows(bytes)) {
+            return;
+        }
+        RequestLimit limit = pass.target().requestLimit(together.getFirst().slot());
+        if (limit.allows(bytes)) {
+            return;
+        }
+        String what =
+                (together.size() > 1 ? "the transaction that begins with " : "")
+                        + CommandText.shown(together.getFirst().command())
+                        + " of the log needs a request of "
+                        + bytes
+                        + " bytes";
+        // The temporary node itself is no cluster.
+        if (pass.log() == Pass.Log.HIDDEN && pass.target().isCluster()) {
+            throw new NeedsStaging(what);
+        }
+        throw new BackupException(BackupException.Kind.PRECONDITION, what, limit.advice());
+    }
+
     private void send(List<Write> together) throws IOException {
+        requireFit(together);
         if (pass.target().appliesLogs()
                 && together.stream()
                         .noneMatch(

@@ -3,27 +3,34 @@ package dev.dunlin.backup.load;
 
 import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.rdb.DumpPayload;
 import dev.dunlin.formats.rdb.LongString;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbReader;
+import dev.dunlin.formats.rdb.RdbRecord;
 import dev.dunlin.formats.rdb.RdbType;
 import dev.dunlin.formats.rdb.RdbValue;
 import dev.dunlin.formats.rdb.StreamPart;
 import dev.dunlin.formats.rdb.ValueCommands;
 import dev.dunlin.formats.rdb.VectorElements;
+import dev.dunlin.formats.replication.RequestLimit;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Turns the values of an RDB file into commands. They have a limited size, so neither the size of a value nor the version of the file
-/// matters to the target.
+/// matters to the target. But an element, a JSON document, a vector set and a sketch cannot be divided. They are refused if they exceed
+/// the target's [RequestLimit].
 ///
 /// Thread: that of the file's reader.
 public final class ValueRebuild {
     /// What a reader must keep for the values that are sent with RESTORE.
     public static final int PAYLOAD_BYTES_MAX = RdbLimits.DEFAULT.stringBytesMax();
+
+    /// At least what a RESTORE takes besides the bytes of its key and its payload.
+    private static final long RESTORE_WORDS_BYTES = 128;
 
     /// The server that gets the commands.
     @FunctionalInterface
@@ -31,31 +38,48 @@ public final class ValueRebuild {
         boolean hasCommand(String name) throws IOException;
     }
 
-    private final ValueCommands commands;
+    /// Asked only for a command that some server might refuse.
+    @FunctionalInterface
+    public interface Limits {
+        RequestLimit of(int slot) throws IOException;
+    }
+
+    private final ValueCommands commands = new ValueCommands(this::send);
+    private final ValueCommands.Sink sink;
+    private final Limits limits;
     private final String source;
     private final Recipient target;
     private final int wholeStreamBytesMax;
     private final Runnable onInexact;
 
+    /// The real name of the key that is being written.
+    private byte[] sourceKey = {};
+
     /// @param source the name of the file, for errors
-    /// @param wholeStreamBytesMax up to this size a stream is sent with RESTORE, which also keeps pending deliveries of deleted entries
+    /// @param wholeStreamBytesMax up to this size a stream is sent with RESTORE, if the target allows that. It also keeps pending
+    ///     deliveries of deleted entries
     /// @param onInexact called for each stream that may have lost some
     public ValueRebuild(
-            ValueCommands commands,
+            ValueCommands.Sink sink,
             String source,
             Recipient target,
+            Limits limits,
             int wholeStreamBytesMax,
             Runnable onInexact) {
-        this.commands = commands;
+        this.sink = sink;
+        this.limits = limits;
         this.source = source;
         this.target = target;
         this.wholeStreamBytesMax = wholeStreamBytesMax;
         this.onInexact = onInexact;
     }
 
-    /// Passes on the commands for the value that `reader` has just read.
-    public void write(byte[] key, RdbValue value, RdbReader reader) throws IOException {
-        switch (value) {
+    /// Passes on the commands for the entry that `reader` has just read.
+    ///
+    /// @param key the entry's key, or another name in its slot
+    public void write(byte[] key, RdbRecord.Entry entry, RdbReader reader) throws IOException {
+        sourceKey = entry.key();
+        switch (entry.value()) {
             case RdbValue.StringBytes(byte[] bytes) -> commands.command("SET", key, bytes);
             case LongString string -> {
                 // The last byte comes first, so that the target allocates once.
@@ -80,6 +104,31 @@ public final class ValueRebuild {
                                     + ")",
                             "--skip-modules leaves such keys out");
         }
+    }
+
+    private void send(List<Blob> command) throws IOException {
+        long bytes = 0;
+        for (Blob word : command) {
+            bytes += (long) RequestLimit.WORD_OVERHEAD_BYTES + word.bytes();
+        }
+        if (!fits(bytes)) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "the key "
+                            + CommandText.shown(sourceKey)
+                            + " of "
+                            + source
+                            + " needs a request of "
+                            + bytes
+                            + " bytes, which cannot be divided",
+                    limits.of(Slot.ofKey(sourceKey)).advice());
+        }
+        sink.accept(command);
+    }
+
+    private boolean fits(long requestBytes) throws IOException {
+        return RequestLimit.LOWEST.allows(requestBytes)
+                || limits.of(Slot.ofKey(sourceKey)).allows(requestBytes);
     }
 
     /// RESTORE also takes a document that is deeper than JSON.SET allows.
@@ -114,8 +163,14 @@ public final class ValueRebuild {
             }
             StreamPart part = parts.next();
             if (part == null) {
-                restore(key, reader);
-                return;
+                byte[] payload = payload(key, reader);
+
+                if (reader.hasRepaired()
+                        || fits(RESTORE_WORDS_BYTES + key.length + payload.length)) {
+                    restore(key, payload, reader);
+                    return;
+                }
+                break;
             }
             // The reader frees a long node when it moves on.
             taken.add(
@@ -131,6 +186,10 @@ public final class ValueRebuild {
     }
 
     private void restore(byte[] key, RdbReader reader) throws IOException {
+        restore(key, payload(key, reader), reader);
+    }
+
+    private byte[] payload(byte[] key, RdbReader reader) throws IOException {
         byte[] payload = reader.payload();
         if (payload == null) {
             throw new BackupException(
@@ -142,6 +201,10 @@ public final class ValueRebuild {
                             + " must be sent in one piece, and is longer than 512 MB",
                     "start a node with that file as its dump.rdb");
         }
+        return payload;
+    }
+
+    private void restore(byte[] key, byte[] payload, RdbReader reader) throws IOException {
         // RESTORE refuses an inconsistent value, and RESTORE-ASKING repairs it.
         commands.command(reader.hasRepaired() ? "RESTORE-ASKING" : "RESTORE", key, 0, payload);
     }

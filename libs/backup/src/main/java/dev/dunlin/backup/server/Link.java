@@ -8,6 +8,7 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.ValueCommands;
+import dev.dunlin.formats.replication.RequestLimit;
 import dev.dunlin.formats.resp.MalformedReplyException;
 import dev.dunlin.formats.resp.Reply;
 import dev.dunlin.formats.resp.RespClient;
@@ -205,5 +206,16 @@ public final class Link implements Closeable {
     @Override
     public void close() {
         wire.close();
+    }
+
+    /// Asks the server for its largest request.
+    ///
+    /// @param key see [RequestLimit#probe]
+    public RequestLimit requestLimit(byte[] key) throws IOException {
+        return attempt(RequestLimit.probe("RESTORE".getBytes(ISO_8859_1), key))
+                                instanceof String number
+                        && number.matches("\\d{1,18}")
+                ? new RequestLimit(Long.parseLong(number))
+                : RequestLimit.UNKNOWN;
     }
 }

@@ -9,6 +9,7 @@ import dev.dunlin.backup.feed.FeedRules;
 import dev.dunlin.backup.feed.LossRules;
 import dev.dunlin.backup.feed.Sink;
 import dev.dunlin.backup.feed.Write;
+import dev.dunlin.backup.load.ValueRebuild;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Parallel;
@@ -19,10 +20,12 @@ import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.StandbyPosition;
 import dev.dunlin.formats.rdb.ValueCommands;
+import dev.dunlin.formats.replication.RequestLimit;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,10 +50,18 @@ final class StandbySink implements Sink {
     /// The errors of a shard that has changed nothing, and may take the same batch later.
     private static final Set<String> RETRYABLE = Set.of("OOM", "MISCONF", "NOREPLICAS", "BUSY");
 
+    /// A batch of this size is sent before the writes of another feed are added.
+    private static final long FULL_BYTES = 1 << 20;
+
+    /// What a batch may have beside its longest command: the writes of other feeds, short writes of the same feed, and the position.
+    private static final long OTHER_BYTES = 2 * FULL_BYTES;
+
     private static final class Shard {
         final Link link;
         final SlotSet slots;
         final List<byte[]> writes = new ArrayList<>();
+        long writesBytes;
+        RequestLimit limit = RequestLimit.LOWEST;
         String version;
         long sentNs = System.nanoTime() - IDLE_PERIOD.toNanos();
 
@@ -123,6 +134,40 @@ final class StandbySink implements Sink {
         shard.writes.add(Integer.toString(database).getBytes(US_ASCII));
         shard.writes.add(Integer.toString(words.size()).getBytes(US_ASCII));
         shard.writes.addAll(words);
+        shard.writesBytes += RequestLimit.bytesOf(words);
+    }
+
+    @Override
+    public boolean isFull() {
+        return shards.stream().anyMatch(shard -> shard.writesBytes >= FULL_BYTES);
+    }
+
+    @Override
+    public ValueRebuild.Limits requestLimits() throws IOException {
+        Map<Shard, RequestLimit> limits = new HashMap<>();
+        for (Shard shard : shards) {
+            limits.put(shard, askLimit(shard).less(OTHER_BYTES));
+        }
+        return slot -> limits.getOrDefault(owners[slot], RequestLimit.UNKNOWN);
+    }
+
+    private static RequestLimit askLimit(Shard shard) throws IOException {
+        shard.limit = shard.link.requestLimit(new byte[0]);
+        return shard.limit;
+    }
+
+    /// The shard would close the connection without a reason. Its limit may have been raised since it was asked.
+    private static void requireFit(Shard shard, List<byte[]> batch) throws IOException {
+        long bytes = RequestLimit.bytesOf(batch);
+        if (!shard.limit.allows(bytes) && !askLimit(shard).allows(bytes)) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "the next writes of the source need a request of "
+                            + bytes
+                            + " bytes to "
+                            + shard.link.address(),
+                    shard.limit.advice());
+        }
     }
 
     @Override
@@ -134,6 +179,7 @@ final class StandbySink implements Sink {
                     || !shard.writes.isEmpty()
                     || nowNs - shard.sentNs >= IDLE_PERIOD.toNanos()) {
                 List<byte[]> batch = batch(shard, rules);
+                requireFit(shard, batch);
                 shard.sentNs = nowNs;
                 shard.link.send(batch);
                 shard.link.flush();
@@ -167,6 +213,7 @@ final class StandbySink implements Sink {
                         position.encode());
         batch.addAll(shard.writes);
         shard.writes.clear();
+        shard.writesBytes = 0;
         shard.version = position.version();
         return batch;
     }

@@ -48,7 +48,8 @@ public final class MigrationCommands {
     public static List<Command> table() { return List.of(
         //       name              arity  keys                                  handler                       category              flags
         command("dump",              2,   KeySpec.first("RO", "access"),        MigrationCommands::dump,      "keyspace",           READONLY),
-        command("restore",          -4,   KeySpec.first("OW", "update"),        MigrationCommands::restore,   "keyspace dangerous", WRITE, DENYOOM),
+        command("restore",          -4,   KeySpec.first("OW", "update"),        MigrationCommands::restore,   "keyspace dangerous", WRITE, DENYOOM)
+                .askingOnlyIf(args -> sliceStep(args) == SliceStep.PROBE),
         command("restore-asking",   -4,   KeySpec.first("OW", "update"),        MigrationCommands::restore,   "keyspace dangerous", WRITE, DENYOOM, ASKING),
         command("migrate",          -6,   MigrateRequest.KEYS,                  MigrationCommands::migrate,   "keyspace dangerous", WRITE, Flag.MOVABLEKEYS)
                                          .findingKeysBy(MigrateRequest::forEachKey)
