@@ -73,6 +73,9 @@ public record Event(
     /// is the size of those writes in bytes.
     public static final String MEMBER_LOST = "member-lost";
 
+    /// An atomic migration has failed. The key is its source, the value is a time in nanoseconds before it began, and the detail has the reason.
+    public static final String MIGRATION_FAILED = "migration-failed";
+
     /// Traffic has ended and all faults are healed. Later operations are the final reads.
     public static final String FINAL_READS = "final-reads";
 

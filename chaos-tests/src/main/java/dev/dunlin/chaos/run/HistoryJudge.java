@@ -7,6 +7,7 @@ import dev.dunlin.chaos.checker.ExpiryTimes;
 import dev.dunlin.chaos.checker.Journals;
 import dev.dunlin.chaos.checker.Linearizable;
 import dev.dunlin.chaos.checker.LossRules;
+import dev.dunlin.chaos.checker.MigrationRules;
 import dev.dunlin.chaos.checker.Model;
 import dev.dunlin.chaos.checker.MonotonicEpoch;
 import dev.dunlin.chaos.checker.PreloadSteps;
@@ -141,6 +142,7 @@ public final class HistoryJudge {
                         "no node ends by itself while its disk works",
                         exits.isEmpty(),
                         exits.isEmpty() ? "none did" : String.join(", ", exits)));
+        judgeMigrations();
         if (!journals.unread().isEmpty()) {
             claims.add(
                     Claim.liveness(
@@ -201,6 +203,23 @@ public final class HistoryJudge {
                     "a surviving write to preloaded data is never undone",
                     steps.size() + " operations",
                     PreloadSteps.check(steps));
+        }
+    }
+
+    private void judgeMigrations() {
+        int failures = history.observed(Event.MIGRATION_FAILED).size();
+        if (failures > 0) {
+            String figures = failures + " migrations failed";
+            add(
+                    "migration",
+                    "no target finds a migrated value damaged",
+                    figures,
+                    MigrationRules.damagedCopies(history));
+            add(
+                    "migration",
+                    "a migration fails only because of another fault",
+                    figures,
+                    MigrationRules.unexplainedFailures(history));
         }
     }
 

@@ -15,6 +15,8 @@ import dev.dunlin.chaos.run.FinalRestart;
 import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.run.RunContext;
 import dev.dunlin.chaos.run.Schedule;
+import dev.dunlin.chaos.traffic.MigrationObserver;
+import dev.dunlin.chaos.traffic.Workers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,16 @@ public final class MixedFaults implements Schedule {
             expected.set(
                     Item.DURABILITY,
                     DurabilityStatus.modeOf(Integer.toString(settings.options().minCopies())));
+        }
+        if (run.cluster().server().isDunlin()) {
+            run.traffic()
+                    .start(
+                            "migrations",
+                            Workers.forEach(
+                                    run.cluster()::nodes,
+                                    node ->
+                                            new MigrationObserver(
+                                                    run.cluster(), node, run.recorder())));
         }
         try (var operator = new Operator(run.cluster(), expected, length, run.plan().dir())) {
             unhealed =

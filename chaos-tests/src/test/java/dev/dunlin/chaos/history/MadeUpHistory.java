@@ -66,6 +66,21 @@ public final class MadeUpHistory {
         return this;
     }
 
+    /// A migration that began after this time has failed.
+    public MadeUpHistory migrationFailed(long sinceNs, String reason) {
+        add(
+                Event.OBSERVER,
+                Event.Kind.INFO,
+                "",
+                Event.MIGRATION_FAILED,
+                "n1",
+                Long.toString(sinceNs),
+                "-",
+                0,
+                reason);
+        return this;
+    }
+
     /// A fault that is healed at once.
     public MadeUpHistory fault(String name, String node) {
         return fault(name, node, Event.Kind.OK, () -> {});
