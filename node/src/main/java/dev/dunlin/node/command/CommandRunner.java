@@ -417,6 +417,7 @@ public final class CommandRunner {
             command.countCall();
             ctx.services().stats().commandsProcessed++;
         }
+        ctx.keyspace().keepUpWithGarbage();
         Effects effects = ctx.effects();
         boolean listening = log.isActive();
         effects.listening(listening);

@@ -317,6 +317,11 @@ public final class Keyspace implements AutoCloseable {
         reclaimer.limit();
     }
 
+    /// Frees dropped data as fast as commands allocate memory. Called before each command, because nothing dropped stays readable.
+    public void keepUpWithGarbage() {
+        reclaimer.keepUp(allocator);
+    }
+
     /// Takes over a table that nothing else refers to. Its entries are freed later, in slices.
     ///
     /// @param freeEntry frees one entry with everything that belongs to it

@@ -18,6 +18,9 @@ final class Reclaimer {
     /// Each waiting structure takes up to 300 bytes of the Java heap. The limit leaves room for the tables of all slots.
     private static final int QUEUED_MAX = 32 * 1024;
 
+    /// How far memory may grow while garbage waits.
+    private static final long GROWTH_BYTES_MAX = 16 << 20;
+
     private static final int SLICE_ENTRIES = 1024;
     private static final int AT_ONCE_ENTRIES = 256;
 
@@ -46,6 +49,9 @@ final class Reclaimer {
 
     private boolean freeing;
     private long freed;
+
+    /// The least memory that [#keepUp] has seen in use since garbage began to wait.
+    private long lowestBytes = Long.MAX_VALUE;
 
     Reclaimer(HashIndex index) {
         this.index = index;
@@ -97,6 +103,19 @@ final class Reclaimer {
     void limit() {
         while (queue.size() > QUEUED_MAX) {
             boolean _ = reclaim(SLICE_ENTRIES);
+        }
+    }
+
+    /// Frees as much as memory has grown since garbage began to wait, less a margin. So the work is in proportion to what commands have
+    /// allocated, and one large deletion is still freed in the background.
+    void keepUp(Allocator allocator) {
+        if (isEmpty()) {
+            lowestBytes = Long.MAX_VALUE;
+            return;
+        }
+        lowestBytes = Math.min(lowestBytes, allocator.usedBytes());
+        while (!isEmpty() && allocator.usedBytes() - lowestBytes > GROWTH_BYTES_MAX) {
+            boolean _ = reclaim(AT_ONCE_ENTRIES);
         }
     }
 
