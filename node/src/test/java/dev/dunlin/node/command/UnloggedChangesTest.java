@@ -57,4 +57,13 @@ class UnloggedChangesTest {
         call("SORT k BY none* ALPHA STORE to");
         assertThat(call("LRANGE to 0 -1").strings()).hasSize(8).isSorted();
     }
+
+    @Test
+    void givenASmallSetWithEqualWeights_whenSortedAndStored_thenTheResultIsLogged() {
+        call("CONFIG SET set-max-intset-entries 0");
+        call("SADD k 5 0");
+        harness.takeLog();
+        call("SORT k BY none* ALPHA STORE to");
+        assertThat(harness.takeLog()).containsSequence("0: DEL to", "0: RPUSH to 5 0");
+    }
 }

@@ -7,6 +7,7 @@ import static dev.dunlin.node.command.args.Flag.MOVABLEKEYS;
 import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.READS_ANY_KEY;
 import static dev.dunlin.node.command.args.Flag.WRITE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
@@ -34,6 +35,8 @@ public final class SortCommands {
     private static final KeySpec PATTERNS = unknown("RO", "access");
     private static final KeySpec STORE = unknown("OW", "update");
     private static final byte[] NOTHING = {};
+    private static final byte[] RPUSH = "RPUSH".getBytes(UTF_8);
+    private static final int LOGGED_TOGETHER_MAX = 1024;
 
     private SortCommands() {}
 
@@ -93,7 +96,7 @@ public final class SortCommands {
                     && request.stores()
                     && request.alphabetic()
                     && request.by() != null) {
-                // Equal weights keep their order, and each copy of a table has another one.
+                // Older logs have this command itself, and each copy of a table has another order.
                 elements.sort(SortOrder::compare);
             }
         }
@@ -111,7 +114,11 @@ public final class SortCommands {
             List<byte[]> window = request.window(sorted);
             WorkLimit.requireSteps(ctx, (double) window.size() * request.gets().size());
             if (request.stores()) {
-                store(ctx, args, request, results(window, request, lookup, room), reply);
+                List<byte[]> results = results(window, request, lookup, room);
+                store(ctx, args, request, results, reply);
+                if (isSet && request.alphabetic() && request.by() != null && request.sorts()) {
+                    logResults(ctx, args, request, results);
+                }
             } else {
                 reply(window, request, lookup, reply);
             }
@@ -160,6 +167,21 @@ public final class SortCommands {
             ctx.deleteTarget(args, request.storeArgument());
         }
         reply.integer(results.size());
+    }
+
+    /// Equal weights keep the order of the set. That depends on its encoding and history, which differ between copies.
+    private static void logResults(
+            CommandContext ctx, Args args, SortRequest request, List<byte[]> results) {
+        if (results.isEmpty() || !ctx.effects().listening()) {
+            return;
+        }
+        byte[] key = args.copy(request.storeArgument());
+        ctx.effects().instead(CommandContext.DEL, key);
+        for (int from = 0; from < results.size(); from += LOGGED_TOGETHER_MAX) {
+            List<byte[]> push = new ArrayList<>(List.of(RPUSH, key));
+            push.addAll(results.subList(from, Math.min(results.size(), from + LOGGED_TOGETHER_MAX)));
+            ctx.effects().instead(push.toArray(new byte[0][]));
+        }
     }
 
     private static void reply(
