@@ -110,7 +110,7 @@ memory:
   maxmemoryPercent: 60
   # -- Java heap of a node in MiB. It holds scripts and the state of clients, not data; 0 means an eighth of the memory limit if that is left, from 256 to 8192.
   heapMiB: 0
-  # -- Buffers of connections and replicas in MiB, outside the heap and `maxmemory`; they can reach twice this. 0 means 12 % of the memory limit if that fits, and at least 64.
+  # -- A fixed limit in MiB for the buffers of connections and replicas; they can reach twice this. With 0, buffers use the memory that is free in the pod.
   directMiB: 0
 
 # -- Resources of a node's container; a memory limit is required, because `maxmemory` is derived from it.

@@ -124,6 +124,12 @@ but no more than fits, and at least 64 MiB.
 {{- .Values.memory.directMiB | default (max 64 (min $fitsMiB (max 128 (div (mul $limit 12) 104857600)))) -}}
 {{- end -}}
 
+{{/* Without memory.directMiB, buffers borrow what is free of the limit, and the size above gives only the fixed limits. A JSON list. */}}
+{{- define "dunlin.memoryOptions" -}}
+{{- $limit := include "dunlin.bytes" .Values.resources.limits.memory | int64 -}}
+{{- toJson (empty .Values.memory.directMiB | ternary (list "-Ddunlin.defaultDirectMemory" (printf "-Ddunlin.memoryLimit=%dm" (div $limit 1048576))) list) -}}
+{{- end -}}
+
 {{/* By default an eighth of the limit, but no more than the buffers leave. */}}
 {{- define "dunlin.heapMiB" -}}
 {{- $limit := include "dunlin.bytes" .Values.resources.limits.memory | int64 -}}

@@ -91,7 +91,7 @@ spec:
           image: {{ include "dunlin.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command:
-            {{- include "dunlin.java" (dict "heapMiB" (include "dunlin.heapMiB" .) "directMiB" (include "dunlin.directMiB" .) "options" .Values.jvmOptions) | nindent 12 }}
+            {{- include "dunlin.java" (dict "heapMiB" (include "dunlin.heapMiB" .) "directMiB" (include "dunlin.directMiB" .) "options" (concat (include "dunlin.memoryOptions" . | fromJsonArray) (.Values.jvmOptions | default list))) | nindent 12 }}
           args:
             {{- include "dunlin.nodeArgs" . | nindent 12 }}
             {{- with include "dunlin.portArgs" (dict "root" . "shard" $shard) | trim }}

@@ -463,10 +463,25 @@ class ChartTest {
                         "@/opt/dunlin/java.options",
                         "-Xmx256m",
                         "-XX:MaxDirectMemorySize=217m", // half of what 2 GiB leave
+                        "-Ddunlin.defaultDirectMemory",
+                        "-Ddunlin.memoryLimit=2048m",
                         "-XX:+UseSerialGC");
         // With two garbage collectors selected, the JVM would not start.
         assertThat(container(Chart.rendered(PRODUCTION).shards().getFirst()).getCommand())
-                .endsWith("-Xmx512m", "-XX:MaxDirectMemorySize=7864m", "-XX:+UseZGC", "-Xlog:gc");
+                .endsWith(
+                        "-Xmx512m",
+                        "-XX:MaxDirectMemorySize=7864m",
+                        "-Ddunlin.defaultDirectMemory",
+                        "-Ddunlin.memoryLimit=65536m",
+                        "-XX:+UseZGC",
+                        "-Xlog:gc");
+    }
+
+    @Test
+    void givenASizeForBuffers_whenRendered_thenTheyDoNotBorrow() {
+        assertThat(Chart.helm(DEFAULT).set("memory.directMiB", 128).call())
+                .contains("-XX:MaxDirectMemorySize=128m")
+                .doesNotContain("-Ddunlin.defaultDirectMemory");
     }
 
     @Test

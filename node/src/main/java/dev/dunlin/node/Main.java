@@ -9,10 +9,13 @@ import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.CommandLine;
 import dev.dunlin.node.config.ConfigException;
 import dev.dunlin.node.config.ConfigFile;
+import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.ProcessDirectives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.config.Version;
+import dev.dunlin.node.memory.MemoryBudget;
+import dev.dunlin.node.memory.ProcessLimit;
 import dev.dunlin.node.process.Daemon;
 import dev.dunlin.node.process.ProcessLog;
 import dev.dunlin.node.server.Families;
@@ -24,8 +27,10 @@ import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
 import java.util.Locale;
@@ -72,7 +77,6 @@ public final class Main {
                     CheckConfig.run(
                             words.subList(1, words.size()), commands, System.in, System.out));
         }
-        BufferShares.ofProcess().sizePool();
         System.exit(run(words));
     }
 
@@ -82,6 +86,13 @@ public final class Main {
             return warmUp();
         }
         try {
+            var limit =
+                    ProcessLimit.read(
+                            System.getenv("DUNLIN_MEMORY"),
+                            ManagementFactory.getRuntimeMXBean().getInputArguments(),
+                            Path.of("/"));
+            MemoryBudget.limitProcess(limit);
+            BufferShares.ofProcess().sizePool();
             byte[] input =
                     readsInput(words)
                             ? System.in.readNBytes(ConfigFile.INPUT_BYTES_MAX + 1)
@@ -102,6 +113,7 @@ public final class Main {
             }
             openLog(settings);
             warnOfSecrets(words, settings);
+            shareMemory(limit, line.each());
             return new NodeProcess(line).run();
         } catch (ConfigException e) {
             System.err.println(e.getMessage());
@@ -115,6 +127,21 @@ public final class Main {
             log().error("the process ends because of an unexpected error", e);
         }
         return 1;
+    }
+
+    private static void shareMemory(ProcessLimit limit, List<Settings> nodes) {
+        if (limit.limitBytes() != ProcessLimit.UNKNOWN) {
+            long maxMemory =
+                    nodes.stream()
+                            .mapToLong(node ->
+                                    Math.min(limit.limitBytes(), node.get(Directives.MAX_MEMORY)))
+                            .sum();
+            MemoryBudget.fixShares(limit, maxMemory);
+            log().info(
+                            "buffers use the memory that is free limit_bytes={} request_limit_bytes={}",
+                            limit.limitBytes(),
+                            BufferShares.ofProcess().requestBytes());
+        }
     }
 
     /// Not a field, so that the tools and `--version` do not wait for Logback to start.
@@ -157,6 +184,7 @@ public final class Main {
     }
 
     private static int warmUp() {
+        BufferShares.ofProcess().sizePool();
         try {
             Recording.run();
             return 0;

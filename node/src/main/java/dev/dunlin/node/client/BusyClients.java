@@ -127,8 +127,9 @@ public final class BusyClients {
                     memory.grow(
                             connection.client(),
                             before,
-                            before.readableBytes() + more,
-                            connection.parser().bytesNeeded());
+                            RequestRoom.bytes(
+                                    before.readableBytes() + more,
+                                    connection.parser().bytesNeeded()));
         }
         if (both == null) {
             bytes.release();

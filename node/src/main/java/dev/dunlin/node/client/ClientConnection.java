@@ -34,16 +34,13 @@ import org.jspecify.annotations.Nullable;
 /// Thread: owned by the node's loop.
 final class ClientConnection extends ChannelInboundHandlerAdapter
         implements ClientLink, DirectReceive.Receiver {
-    /// How long a client may take to read its last replies before its connection is closed.
-    private static final long LAST_WORDS_MS_MAX = 5000;
-
     /// The wait of a client whose blocked command has ended, but whose reply is not queued yet.
     private static final ClientWait ANSWERED = () -> {};
 
     /// A read of more bytes than this is run at once: it is a pipeline, and large enough for a batch of its own.
     private static final int GATHERED_BYTES_MAX = 2048;
 
-    /// How many bytes a client may send while its commands may not run. After that, nothing more is read from its socket.
+    /// How many bytes a client may send while its commands may not run, unless they wait for memory. After that, nothing more is read.
     private static final int BLOCKED_BYTES_MAX = 64 * 1024;
 
     /// Room for the end of a short request that has arrived in part.
@@ -101,6 +98,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     /// When the client last sent something, or was sent a reply.
     private long activeAtMs;
+
+    /// When the client last sent something, or the node went on reading.
+    private long receivedAtMs;
 
     private boolean processing;
     private boolean closed;
@@ -174,6 +174,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     @Override
     public void onReadComplete() {
         activeAtMs = processor.steadyMs();
+        receivedAtMs = activeAtMs;
         countUnauthenticated(isUnauthenticated() && !closed ? client.memoryBytes() : 0);
     }
 
@@ -200,6 +201,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
                 outputBufferBytes() > 0 ? takesNothingMs() : Long.MAX_VALUE);
     }
 
+    /// {@return for how long the client has neither sent anything nor read the replies that it was sent}
+    long stuckMs() {
+        return Math.min(
+                processor.steadyMs() - receivedAtMs,
+                outputBufferBytes() > 0 ? takesNothingMs() : Long.MAX_VALUE);
+    }
+
     /// Passes a buffer to [#receive], and releases it.
     void read(ByteBuf received) {
         try {
@@ -217,6 +225,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         if (waiting != null) {
             append(waiting, address, bytes);
             processRest();
+            limitReading();
         } else if (bytes > GATHERED_BYTES_MAX || !takesCommands() || !gather(address, bytes)) {
             runOrKeep(address, address + bytes);
         }
@@ -267,6 +276,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         countUnauthenticated(0);
         replies.drop();
         dropRest();
+        processor.pressure().forget(this);
         registry.remove(client);
     }
 
@@ -406,6 +416,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         rest = waiting;
         processor.countWaiting(waiting.capacity());
         limitRest(waiting);
+        limitReading();
     }
 
     private void append(ByteBuf waiting, long address, int bytes) {
@@ -418,8 +429,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         ByteBuf enough = waiting;
         if (waiting.writableBytes() < bytes) {
             int all = waiting.readableBytes() + bytes;
-            enough = processor.memory().grow(client, waiting, all, parser.bytesNeeded());
-            rest = enough;
+            enough = grow(waiting, RequestRoom.bytes(all, parser.bytesNeeded()));
             processor.countWaiting(bytes);
         }
         if (enough != null) {
@@ -427,18 +437,69 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         }
     }
 
+    /// {@return the new `rest`; null if the client was disconnected for its size}
+    private @Nullable ByteBuf grow(ByteBuf waiting, long bytes) {
+        ByteBuf larger = processor.memory().grow(client, waiting, bytes);
+        rest = larger;
+        return larger;
+    }
+
     private void limitRest(ByteBuf waiting) {
-        if (waiting.readableBytes() > processor.queryBufferBytesMax()) {
-            processor.queryBufferOverrun(client);
+        long bytesMax = processor.queryBufferBytesMax(mustPause());
+        if (waiting.readableBytes() > bytesMax) {
+            processor.queryBufferOverrun(client, bytesMax);
             close();
+        }
+    }
+
+    /// Stops reading if more input would have no room, or could not run. Otherwise goes on. A little input is always read, which also
+    /// shows when the client has disconnected.
+    void limitReading() {
+        ByteBuf waiting = rest;
+        if (waiting == null
+                || waiting.readableBytes() <= BLOCKED_BYTES_MAX
+                || processing
+                || closed
+                || client.unfinished() != null) {
             return;
         }
-        // A blocked client that has sent more than this is not read any further
-        // until it is served. Below the limit it is cheaper to go on reading,
-        // which also shows when the client has disconnected.
-        if (mustPause() && waiting.readableBytes() > BLOCKED_BYTES_MAX) {
-            channel.config().setAutoRead(false);
+        boolean reads = mustPause() ? hasRoomForPipeline(waiting) : hasRoomForRequest(waiting);
+        if (!closed) {
+            reading(reads);
         }
+    }
+
+    /// Many clients send a whole pipeline before they read. If the node waited for them to read, both would wait for ever.
+    private boolean hasRoomForPipeline(ByteBuf waiting) {
+        BackPressure pressure = processor.pressure();
+        return pressure.holds(this)
+                && (waiting.capacity() - waiting.readableBytes() > waiting.capacity() / OVERSIZE
+                        || pressure.hasRoomForPipeline(2L * waiting.capacity()));
+    }
+
+    private boolean hasRoomForRequest(ByteBuf waiting) {
+        BackPressure pressure = processor.pressure();
+        long bytesNeeded = parser.bytesNeeded();
+        if (bytesNeeded <= waiting.capacity()
+                || bytesNeeded > processor.queryBufferBytesMax(false)
+                || !ClientMemory.counts(client)
+                || !pressure.reservesRequests()) {
+            pressure.forget(this);
+            return true;
+        }
+        long bytes = RequestRoom.wholeBytes(waiting.readableBytes(), bytesNeeded);
+        return pressure.admitsRequest(this, bytes) && grow(waiting, bytes) != null;
+    }
+
+    private void reading(boolean on) {
+        if (on != isReading()) {
+            receivedAtMs = processor.steadyMs();
+            channel.config().setAutoRead(on);
+        }
+    }
+
+    boolean isReading() {
+        return channel.config().isAutoRead();
     }
 
     /// {@return whether no command of this client may run now}
@@ -600,9 +661,21 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         var sent = channel.writeAndFlush(io.netty.buffer.Unpooled.EMPTY_BUFFER);
         sent.addListener(ChannelFutureListener.CLOSE);
         if (!sent.isDone()) {
-            channel.eventLoop()
-                    .schedule(() -> channel.close(), LAST_WORDS_MS_MAX, TimeUnit.MILLISECONDS);
+            closeIfStuck(replies.takenBytes());
         }
+    }
+
+    /// The client may read its last replies as slowly as it likes, but not stop.
+    private void closeIfStuck(long takenBytes) {
+        Runnable check =
+                () -> {
+                    if (channel.isOpen() && replies.takenBytes() > takenBytes) {
+                        closeIfStuck(replies.takenBytes());
+                    } else {
+                        channel.close();
+                    }
+                };
+        channel.eventLoop().schedule(check, BackPressure.STUCK_MS_MAX, TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -660,12 +733,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         }
         // What a client sends after a command that takes many turns would pile up behind it.
         boolean unfinished = client.unfinished() != null;
-        channel.config().setAutoRead(!unfinished);
+        reading(!unfinished);
         try {
             processRest();
             if (unfinished && client.unfinished() == null) {
-                channel.config().setAutoRead(true);
+                reading(true);
             }
+            limitReading();
         } catch (RuntimeException | Error e) {
             failed(e);
         }
@@ -683,6 +757,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         channel.close();
         dropRest();
         processor.busy().forget(this);
+        processor.pressure().forget(this);
         // Remove the client now, so that nothing finds it while the socket is being closed.
         registry.remove(client);
     }

@@ -4,16 +4,16 @@ package dev.dunlin.node.client;
 import dev.dunlin.formats.memory.MappedBuffer;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.ClientLine;
-import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.stats.KeyspaceStats;
+import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.eviction.ClientLimit;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.heap.HeapWatch;
 import dev.dunlin.node.loop.BufferMemory;
+import dev.dunlin.node.memory.MemoryAccount;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.resp.RespError;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,16 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Limits the memory that all clients take together, to `maxmemory-clients` and always to the node's share for clients' buffers.
-/// When they take too much, the client that takes the most is disconnected first.
-///
-/// ```
-/// 0 ............................. 3/4 ....................... the whole share
-///   every reply is made at once    |  long replies wait        |  the largest client is disconnected
-/// ```
-///
-/// So when many clients ask for large values at the same time, they get them one after the other. A client that does not read
-/// its replies cannot hold up the others for long.
+/// Measures the memory that all clients take together, and limits it to `maxmemory-clients` and to their room in the [MemoryAccount].
+/// [BackPressure] makes clients wait before the room is full. If they still take too much, the largest is disconnected first.
 ///
 /// Measuring all clients in every turn would cost too much. Instead, the bytes by which they may have grown are added up. They
 /// are measured only when the last result plus that growth could be above a limit, and, if `maxmemory` is set, after much growth
@@ -45,22 +37,16 @@ import org.slf4j.LoggerFactory;
 /// are disconnected when the heap is nearly full.
 ///
 /// Replicas and the link to the primary do not count. Clients that have sent CLIENT NO-EVICT count, but are disconnected only
-/// when they read nothing while others wait for memory.
+/// when they are stuck while others wait for memory.
 ///
 /// Thread: owned by the node's loop.
 public final class ClientMemory {
     private static final Logger LOG = LoggerFactory.getLogger(ClientMemory.class);
 
-    /// How long a client may read nothing while others wait for the memory that its replies take.
-    private static final long STUCK_MS_MAX = 2_000;
-
     /// A longer buffer gets its pages as the request arrives. Clearing all of them at once would hold up the loop.
     private static final int POOLED_BYTES_MAX = 4 << 20;
 
-    /// Up to this size, a reply does not wait for slow readers, and a request grows without making room first.
-    private static final int MEDIUM_BYTES_MAX = 64 * 1024;
-
-    /// Within a turn, clients may exceed their limit by this part of the node's share.
+    /// Within a turn, clients may exceed their limit by this part of their room.
     private static final int EXCESS_PART = 8;
 
     /// The heap is checked after so many bytes of traffic. A waiting reply of a few bytes takes some hundred of the heap.
@@ -69,7 +55,7 @@ public final class ClientMemory {
     /// Closing a client that takes less would not help a full heap.
     private static final int SMALL_CLIENT_BYTES = 1024;
 
-    /// Clients may grow unmeasured by this part of `maxmemory`, or by [#UNMEASURED_BYTES_MIN] if that is more.
+    /// Clients may grow unmeasured by this part of `maxmemory` or of what they can borrow, or by [#UNMEASURED_BYTES_MIN] if that is more.
     private static final int UNMEASURED_PART = 32;
 
     private static final long UNMEASURED_BYTES_MIN = 1 << 20;
@@ -84,14 +70,17 @@ public final class ClientMemory {
     /// What the node's account had when growth was last noted.
     private long knownHeapBytes;
 
-    private final ReplyWriter.NoRoom noRoom = new ReplyWriter.NoRoom();
     private final ClientRegistry registry;
     private final Settings settings;
-    private final long bytesMax;
+    private final MemoryAccount node;
     private final ReplyRoomRules replies;
     private final KeyspaceStats stats;
     private final LongSupplier steadyMs;
-    private long limitBytes;
+    private long configuredBytes;
+
+    /// What all clients may take, as of the last turn.
+    private long roomBytes;
+
     private long measuredBytes;
     private long measuredAtMs;
     private long grownBytes;
@@ -108,25 +97,24 @@ public final class ClientMemory {
     /// The clients are measured again when they may have grown by so much, so that `maxmemory` sees it before the next tick.
     private long grownBytesMax;
 
-    /// Whether there seemed to be no room for a reply since the last tick. All clients were measured
-    /// then, which is not repeated before the next tick.
-    private boolean crowded;
+    /// Whether a shortage has caused a measurement since the last tick.
+    private boolean measuredForShortage;
 
-    /// @param bytesMax the node's share for the buffers of all clients
     /// @param steadyMs the loop's clock
     /// @param heap the node's account
     public ClientMemory(
             ClientRegistry registry,
             Settings settings,
-            long bytesMax,
+            MemoryAccount node,
             KeyspaceStats stats,
             LongSupplier steadyMs,
             HeapAccount heap) {
         this.heap = heap;
         this.registry = registry;
         this.settings = settings;
-        this.bytesMax = bytesMax;
-        this.replies = new ReplyRoomRules(bytesMax);
+        this.node = node;
+        this.roomBytes = node.clientRoomBytes(0);
+        this.replies = new ReplyRoomRules(BufferShares.ofProcess().clientBytes());
         this.stats = stats;
         this.steadyMs = steadyMs;
         settings.onChange(this::configure, Directives.MAX_MEMORY, Directives.MAX_MEMORY_CLIENTS);
@@ -138,55 +126,64 @@ public final class ClientMemory {
                 ClientLimit.bytes(
                         settings.get(Directives.MAX_MEMORY_CLIENTS),
                         settings.get(Directives.MAX_MEMORY));
-        limitBytes = wanted == ClientLimit.NONE ? bytesMax : Math.min(wanted, bytesMax);
+        configuredBytes = wanted == ClientLimit.NONE ? Long.MAX_VALUE : wanted;
         long maxMemory = settings.get(Directives.MAX_MEMORY);
+        long wholeBytes = node.borrows() ? node.clientRoomBytesMax() : maxMemory;
         grownBytesMax =
-                maxMemory == 0
+                wholeBytes == 0
                         ? Long.MAX_VALUE
-                        : Math.max(UNMEASURED_BYTES_MIN, maxMemory / UNMEASURED_PART);
+                        : Math.max(UNMEASURED_BYTES_MIN, wholeBytes / UNMEASURED_PART);
     }
 
     ReplyRoomRules replies() {
         return replies;
     }
 
-    /// Returns if the replies of one client may take so many bytes.
+    /// {@return the room and what is taken of it} The estimate counts all traffic as growth, so a shortage is confirmed by measuring.
     ///
-    /// @param ownBytes the part of them that belongs to the running command
-    /// @throws ReplyWriter.NoRoom when there will be room later
-    /// @throws CommandException when there can never be room for them
-    public void require(long bytes, long ownBytes) {
-        if (bytes <= MEDIUM_BYTES_MAX) {
-            if (!replies.mayQueueMore()) {
-                throw noRoom;
-            }
-            return;
+    /// @param unqueuedBytes replies that are allocated, but belong to no client yet
+    /// @param moreBytes what is about to be allocated. Free space inside the pool may not fit it, so that is no part of the room.
+    PressureRules pressure(long unqueuedBytes, long moreBytes) {
+        PressureRules estimate = estimate(unqueuedBytes);
+        if (estimate.isShort(unqueuedBytes + moreBytes)
+                && grownBytes > 0
+                && (!measuredForShortage || grownBytes > estimate.roomBytes() / UNMEASURED_PART)) {
+            measuredForShortage = true;
+            measure();
+            return estimate(unqueuedBytes);
         }
-        long room = bytesMax / 4 * 3;
-        if (measuredBytes + grownBytes + bytes <= room) {
-            return;
-        }
-        if (ownBytes > room) {
-            throw new CommandException(RespError.replyTooLong(room));
-        }
-        if (!crowded) {
-            crowded = true;
-            if (measure() + bytes <= room) {
-                return;
-            }
-        }
-        throw noRoom;
+        return estimate;
     }
 
-    /// If a reply had to wait, disconnects the largest of the clients that read nothing. Then enforces the limit.
+    private PressureRules estimate(long unqueuedBytes) {
+        long takenBytes = measuredBytes + grownBytes;
+        return new PressureRules(node.clientRoomBytes(takenBytes + unqueuedBytes), takenBytes);
+    }
+
+    /// {@return false if at least half of the room is free} Cheap enough for each batch.
+    boolean mayBeShort() {
+        return measuredBytes + grownBytes > roomBytes / 2;
+    }
+
+    long replyBytesMax() {
+        return PressureRules.replyBytesMax(node.clientRoomBytesMax());
+    }
+
+    /// {@return whether long replies were waiting to be sent at the last measurement}
+    boolean hasUnreadReplies() {
+        return measuredOutputBytes > ReplyWriter.SHORT_BYTES_MAX;
+    }
+
+    /// {@return the size above which the largest client is disconnected}
+    private long limitBytes() {
+        roomBytes = node.clientRoomBytes(measuredBytes + grownBytes);
+        return Math.min(configuredBytes, roomBytes + node.clientExcessBytesMax());
+    }
+
     public void tick() {
-        if (crowded) {
-            crowded = false;
-            registry.all().stream()
-                    .filter(client ->
-                            counts(client) && client.link().takesNothingMs() > STUCK_MS_MAX)
-                    .max(Comparator.comparingLong(Client::memoryBytes))
-                    .ifPresent(client -> evict(client, "reads nothing"));
+        measuredForShortage = false;
+        if (node.borrows()) {
+            measureIfDue();
         }
         unwatchedBytes = UNWATCHED_BYTES;
         enforce();
@@ -211,6 +208,7 @@ public final class ClientMemory {
             }
         }
         measuredBytes = sum;
+        node.clientsTake(sum);
         measuredAtMs = steadyMs.getAsLong();
         measuredClients = registry.count();
         grownBytes = 0;
@@ -227,9 +225,9 @@ public final class ClientMemory {
         }
     }
 
-    /// {@return the result of the last measurement}
-    public long measuredBytes() {
-        return measuredBytes;
+    /// {@return what of the last measurement counts towards `maxmemory`} Borrowed memory must not cause evictions.
+    public long countedBytes() {
+        return node.borrows() ? 0 : measuredBytes;
     }
 
     /// Measures again if clients have disconnected or may have read long replies, so that no key is evicted for memory that is free.
@@ -251,9 +249,10 @@ public final class ClientMemory {
             measure();
         }
         mayHaveDrained = measuredOutputBytes > grownBytesMax;
-        if (measuredBytes + grownBytes <= limitBytes || measure() <= limitBytes) {
+        if (measuredBytes + grownBytes <= limitBytes() || measure() <= limitBytes()) {
             return;
         }
+        long limitBytes = limitBytes();
         List<Client> largest = new ArrayList<>(registry.all());
         largest.removeIf(client -> !counts(client) || client.noEvict());
         largest.sort(Comparator.comparingLong(Client::memoryBytes).reversed());
@@ -273,8 +272,9 @@ public final class ClientMemory {
 
     /// Same as [#enforce], in the middle of a turn. The margin keeps it from measuring all clients for each that it disconnects.
     void enforceIfFarOver() {
-        if (Math.min(measuredBytes, limitBytes) + grownBytes
-                > limitBytes + bytesMax / EXCESS_PART) {
+        long limitBytes = limitBytes();
+        long excessBytes = node.borrows() ? node.clientExcessBytesMax() : roomBytes / EXCESS_PART;
+        if (Math.min(measuredBytes, limitBytes) + grownBytes > limitBytes + excessBytes) {
             enforce();
         }
     }
@@ -310,11 +310,9 @@ public final class ClientMemory {
 
     /// Moves what a client has sent into a buffer that can take more. Other clients may have to make room for it.
     ///
-    /// @param bytesMin how many bytes must fit
-    /// @param bytesNeeded how many there will be, as far as that is known; see [RequestRoom]
+    /// @param bytes the new size; see [RequestRoom]
     /// @return null when the client takes too much itself, and was disconnected; that has released `full`
-    @Nullable ByteBuf grow(Client client, ByteBuf full, int bytesMin, long bytesNeeded) {
-        long bytes = RequestRoom.bytes(bytesMin, bytesNeeded);
+    @Nullable ByteBuf grow(Client client, ByteBuf full, long bytes) {
         if (!makeRoom(client, bytes)) {
             return null;
         }
@@ -335,8 +333,10 @@ public final class ClientMemory {
         if (!counts(client)) {
             return true;
         }
-        if (bytes > MEDIUM_BYTES_MAX && measuredBytes + grownBytes + bytes > limitBytes) {
+        if (bytes > ReplyWriter.SHORT_BYTES_MAX
+                && measuredBytes + grownBytes + bytes > limitBytes()) {
             measure();
+            long limitBytes = limitBytes();
             while (measuredBytes + bytes > limitBytes) {
                 Client largest = largest();
                 if (largest != null && largest != client && largest.memoryBytes() >= bytes) {
@@ -369,7 +369,7 @@ public final class ClientMemory {
                 .orElse(null);
     }
 
-    private void evict(Client client, String reason) {
+    void evict(Client client, String reason) {
         measuredBytes -= client.memoryBytes();
         LOG.info(
                 "client evicted reason=\"{}\" client=\"{}\"",
@@ -379,7 +379,7 @@ public final class ClientMemory {
         client.link().close();
     }
 
-    private static boolean counts(Client client) {
+    static boolean counts(Client client) {
         return !client.replica() && !client.fromPrimary();
     }
 }

@@ -59,6 +59,7 @@ public final class CommandProcessor {
     private final TurnReplies turn;
     private final ReplyBarrier barrier;
     private final ClientMemory clientMemory;
+    private final BackPressure pressure;
     private final BusyClients busy;
     private final LongGets longGets;
     private final @Nullable Command get;
@@ -122,6 +123,7 @@ public final class CommandProcessor {
             TurnReplies turn,
             ReplyBarrier barrier,
             ClientMemory clientMemory,
+            BackPressure pressure,
             BusyClients busy) {
         this.loop = loop;
         this.table = table;
@@ -137,11 +139,13 @@ public final class CommandProcessor {
         this.turn = turn;
         this.barrier = barrier;
         this.clientMemory = clientMemory;
+        this.pressure = pressure;
         this.busy = busy;
         ReplicationLog log = ctx.services().replication().log();
         this.longGets = new LongGets(loop, barrier, () -> log.publishedOffset() == log.offset());
         this.get = table.find("get");
         reply.shortcut(this::sendLongGet);
+        reply.unchanged(runner::hasChangedNothing);
     }
 
     /// Runs all complete requests between two addresses, and queues their replies.
@@ -409,6 +413,7 @@ public final class CommandProcessor {
             ClientConnection connection, int first, int end, long start, long parsed) {
         Client client = connection.client();
         boolean limited = settings.outputBuffer().hardBytes() > 0;
+        boolean mustRead = pressure.begin(connection);
         for (int i = first; i < end; i++) {
             requests.bindTo(args, i);
             runningRequest = i;
@@ -419,8 +424,10 @@ public final class CommandProcessor {
                 continueInTask(client);
                 return i == first ? start : requests.end(i - 1);
             }
-            if (reply.takenBytes() > repliesBytesMax || !run(connection, rows[i])) {
-                hold(client, called(rows[i]));
+            boolean waitsForMemory =
+                    (mustRead || reply.takenBytes() > repliesBytesMax) && showsData(rows[i]);
+            if (waitsForMemory || !run(connection, rows[i])) {
+                hold(connection, called(rows[i]), waitsForMemory || pressure.lackedRoom());
                 return i == first ? start : requests.end(i - 1);
             }
             if (limited && connection.limitOutput(reply.writtenBytes())) {
@@ -433,12 +440,19 @@ public final class CommandProcessor {
         return parsed;
     }
 
-    private void hold(Client client, @Nullable Command command) {
+    private boolean showsData(@Nullable Command row) {
+        Command called = called(row);
+        return called != null && called.showsData();
+    }
+
+    private void hold(ClientConnection connection, @Nullable Command command, boolean forMemory) {
         ReplyRoomRules room = clientMemory.replies();
-        if (!room.mayQueueMore() && command != null && command.has(Flag.READONLY)) {
-            held.holdForRoom(client, room);
+        if (forMemory) {
+            pressure.hold(connection);
+        } else if (!room.mayQueueMore() && command != null && command.has(Flag.READONLY)) {
+            held.holdForRoom(connection.client(), room);
         } else {
-            held.hold(client);
+            held.hold(connection.client());
         }
     }
 
@@ -467,8 +481,7 @@ public final class CommandProcessor {
         if (underCommit && client.awaitsCommit()) {
             // A subscriber's replies may carry keyspace events. A script that takes long sends
             // earlier replies before it ends.
-            Command called = called(row);
-            showsData |= client.isSubscribed() || (called != null && called.showsData());
+            showsData |= client.isSubscribed() || showsData(row);
         }
         if (!runner.run(client, row, args, loop.unixMs(), reply)) {
             return false;
@@ -579,17 +592,21 @@ public final class CommandProcessor {
         return ctx.access().users().requiresAuthentication();
     }
 
-    long queryBufferBytesMax() {
-        return Math.min(settings.queryBufferBytesMax(), requestBytesMax);
+    /// {@return how many bytes of a client's requests may wait}
+    ///
+    /// @param isPipeline whether they are complete requests that the node holds back
+    long queryBufferBytesMax(boolean isPipeline) {
+        long configured = settings.queryBufferBytesMax();
+        return isPipeline ? configured : Math.min(configured, requestBytesMax);
     }
 
-    void queryBufferOverrun(Client client) {
+    void queryBufferOverrun(Client client, long bytesMax) {
         stats.inputOverruns++;
         LOG.warn(
                 "client closed reason=query_buffer_limit id={} addr={} limit_bytes={}",
                 client.id(),
                 client.link().peerAddress(),
-                queryBufferBytesMax());
+                bytesMax);
     }
 
     BufferLimits.Limit outputLimit(Client client) {
@@ -630,6 +647,10 @@ public final class CommandProcessor {
     /// A reply has to wait until the node is sure that it still is the primary.
     void waitsForLease() {
         stats.leaseWaits.begin(steadyMs());
+    }
+
+    BackPressure pressure() {
+        return pressure;
     }
 
     ClientMemory memory() {

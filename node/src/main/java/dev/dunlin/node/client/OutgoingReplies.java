@@ -10,6 +10,7 @@ import dev.dunlin.node.loop.DirectSend;
 import dev.dunlin.node.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOutboundBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -50,6 +51,9 @@ final class OutgoingReplies {
 
     /// What `room` has counted for `queued`.
     private long countedBytes;
+
+    /// Large unused parts of the buffers that the channel has. A long reply keeps its whole buffer, also if most of it was sent at once.
+    private long unusedBytes;
 
     /// Created for the first shared buffer.
     private @Nullable SharedWrites shared;
@@ -148,7 +152,18 @@ final class OutgoingReplies {
         }
         // Behind others, a reply of a few bytes would occupy two kilobytes but count as a few.
         ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
-        channel.write(pending == null || pending.isEmpty() ? reply : BufferMemory.fitted(reply));
+        ByteBuf kept = pending == null || pending.isEmpty() ? reply : BufferMemory.fitted(reply);
+        int unused = unusedBytes(kept);
+        ChannelFuture sent = channel.write(kept);
+        if (unused > 0) {
+            unusedBytes += unused;
+            sent.addListener(_ -> unusedBytes -= unused);
+        }
+    }
+
+    private static int unusedBytes(ByteBuf reply) {
+        int bytes = reply.capacity() - reply.readableBytes();
+        return bytes > ReplyWriter.SHORT_BYTES_MAX ? bytes : 0;
     }
 
     /// {@return whether [#sendAhead] is possible: no earlier reply is waiting}
@@ -183,7 +198,7 @@ final class OutgoingReplies {
                 + (shared == null ? 0 : shared.pendingBytes());
     }
 
-    /// {@return the same, but with only this client's part of what it shares with others}
+    /// {@return the memory that they take, with only this client's part of what it shares with others}
     long memoryBytes() {
         long bytes = bytes();
         if (bytes == 0) {
@@ -193,8 +208,11 @@ final class OutgoingReplies {
             ByteBuf reply = queued.get(i);
             if (BufferMemory.isShared(reply)) {
                 bytes -= reply.readableBytes() - BufferMemory.partBytes(reply);
+            } else {
+                bytes += unusedBytes(reply);
             }
         }
+        bytes += unusedBytes;
         return shared == null ? bytes : Math.max(0, bytes - shared.othersBytes());
     }
 
@@ -213,6 +231,16 @@ final class OutgoingReplies {
 
     /// {@return for how many milliseconds the client has taken nothing although something was sent to it; 0 when nothing is pending}
     long takesNothingMs(long steadyMs) {
+        long waitingBytes = waitingBytes();
+        return waitingBytes == 0 ? 0 : watch.sameForMs(writtenBytes - waitingBytes, steadyMs);
+    }
+
+    /// {@return a number that rises when the socket takes bytes}
+    long takenBytes() {
+        return writtenBytes - waitingBytes();
+    }
+
+    private long waitingBytes() {
         long[] waitingBytes = {shared == null ? 0 : shared.unencryptedBytes()};
         ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
         if (pending != null) {
@@ -225,6 +253,6 @@ final class OutgoingReplies {
                 throw Invariant.broken("looking at a buffer does not fail", e);
             }
         }
-        return waitingBytes[0] == 0 ? 0 : watch.sameForMs(writtenBytes - waitingBytes[0], steadyMs);
+        return waitingBytes[0];
     }
 }

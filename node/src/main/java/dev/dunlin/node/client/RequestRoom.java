@@ -28,4 +28,11 @@ final class RequestRoom {
                         ? bytesNeeded + bytesNeeded / SPARE_SHARE
                         : 2L * bytesThere);
     }
+
+    /// {@return a size that holds the argument that is arriving, so that it needs no further memory}
+    static long wholeBytes(int bytesThere, long bytesNeeded) {
+        return Math.max(
+                bytes(bytesThere, bytesNeeded),
+                Math.min(Integer.MAX_VALUE, bytesNeeded + bytesNeeded / SPARE_SHARE));
+    }
 }

@@ -94,6 +94,9 @@ public final class CommandRunner {
     /// Whether there was no memory for the reply to the last command, so that the command must run again later.
     private boolean waitsForRoom;
 
+    /// The sum of both counts of changes when the running command began.
+    private long changesAtCall;
+
     /// The error that the last command has ended with, or null.
     private @Nullable RespError failure;
 
@@ -316,13 +319,14 @@ public final class CommandRunner {
             Client client, Command command, Args args, ReplyWriter reply, boolean again) {
         long mark = reply.mark();
         boolean dropped;
-        reply.mayWait(command.has(Flag.READONLY));
+        changesAtCall = ctx.keyspace().changes() + ctx.dirty();
+        reply.mayWait(command.has(Flag.READONLY), command.has(Flag.WRITE));
         reply.beginDroppable(replyBytesMax);
         running++;
         try {
             invoke(client, command, args, reply, again || client.unfinished() != null);
         } finally {
-            reply.mayWait(false);
+            reply.mayWait(false, false);
             dropped = reply.endDroppable(mark);
             running--;
         }
@@ -331,6 +335,11 @@ public final class CommandRunner {
             ctx.services().stats().countError(RespError.REPLY_DROPPED);
             reply.error(RespError.REPLY_DROPPED);
         }
+    }
+
+    /// {@return whether the running command has changed nothing so far, so that it can still wait and run again}
+    public boolean hasChangedNothing() {
+        return ctx.keyspace().changes() + ctx.dirty() == changesAtCall && ctx.effects().isEmpty();
     }
 
     /// Holds the running command, which has done a slice of long work and has neither replied nor changed a key. When held clients are
@@ -529,7 +538,7 @@ public final class CommandRunner {
             ctx.services().stats().countError(e.error());
         }
         // An error is short, and nothing here could make it wait for room.
-        reply.mayWait(false);
+        reply.mayWait(false, false);
         reply.mayStop(false);
         reply.rewind(mark);
         reply.error(e.error());

@@ -3,25 +3,40 @@ package dev.dunlin.node.config;
 
 import io.netty.util.internal.PlatformDependent;
 
-/// What a node's buffers may take, whatever limits are set for single clients and replicas. One number says it all: N, the JVM's
-/// `-XX:MaxDirectMemorySize`.
+/// The fixed limits of buffers, whatever limits are set for single clients and replicas. They follow from one number, N.
+///
+/// With a known memory limit, N is half of what the limit leaves beside `maxmemory`, and clients and old values borrow more (ADR 94).
+/// Otherwise it is the JVM's `-XX:MaxDirectMemorySize`:
 ///
 /// ```
 /// N, direct memory       1/2 clients: requests and replies | 1/4 old data that a snapshot still has to write | the rest: sockets, files
 /// N once more, outside   1/4 the log beyond its backlog, which replicas and the append-only file share | the rest: fragmentation
 /// ```
 ///
-/// So data, heap and 2 N are what a node takes besides the JVM itself. The backlog and clients' buffers also count for `maxmemory`.
-///
 /// @param directBytes N
-public record BufferShares(long directBytes) {
+/// @param requestBytes how long a request may be
+public record BufferShares(long directBytes, long requestBytes) {
+    private static final String DIRECT_PROPERTY = "dunlin.shareBytes";
+    private static final String REQUEST_PROPERTY = "dunlin.requestBytes";
     private static final long SNAPSHOT_BYTES_MAX = 256L << 20;
     private static final long FILE_BYTES_MAX = 64L << 20;
 
     private static final int PAGE_BYTES = 8192;
 
+    /// A request may take a quarter, because it is copied once while it grows.
+    public BufferShares(long directBytes) {
+        this(directBytes, directBytes / 4);
+    }
+
     public static BufferShares ofProcess() {
-        return new BufferShares(PlatformDependent.maxDirectMemory());
+        long directBytes = Long.getLong(DIRECT_PROPERTY, PlatformDependent.maxDirectMemory());
+        return new BufferShares(directBytes, Long.getLong(REQUEST_PROPERTY, directBytes / 4));
+    }
+
+    /// Makes these the shares of [#ofProcess].
+    public void applyToProcess() {
+        System.setProperty(DIRECT_PROPERTY, Long.toString(directBytes));
+        System.setProperty(REQUEST_PROPERTY, Long.toString(requestBytes));
     }
 
     /// Makes the chunks of Netty's pool small beside N: between 256 KiB and the usual 4 MiB. One small buffer keeps its whole chunk, so a few
@@ -35,14 +50,9 @@ public record BufferShares(long directBytes) {
         System.getProperties().putIfAbsent("io.netty.allocator.type", "pooled");
     }
 
-    /// {@return what requests and replies of all clients may take}
+    /// {@return what requests and replies of all clients may take without borrowing, and one script in any case}
     public long clientBytes() {
         return directBytes / 2;
-    }
-
-    /// {@return how long a request may be, which is copied once while it grows}
-    public long requestBytes() {
-        return directBytes / 4;
     }
 
     /// {@return what may wait for its place in a snapshot}

@@ -53,7 +53,7 @@ public final class Directives {
     public static final Setting<Integer> MAX_CLIENTS = CLIENTS.mutable("maxclients", integer(1, MAX), 10000,
             "maximum number of client connections");
     public static final Setting<String> MAX_MEMORY_CLIENTS = CLIENTS.mutable("maxmemory-clients", SpecialTypes.memoryOrPercent(), "0",
-            "memory for the buffers of all clients, as bytes or as a share of `maxmemory`; the largest are disconnected first; 0 applies only the limit that follows from `DUNLIN_DIRECT`");
+            "memory for the buffers of all clients, as bytes or as a share of `maxmemory`; the largest are disconnected first; 0 applies only the limit of buffer memory");
     public static final Setting<BufferLimits> OUTPUT_BUFFER_LIMIT = CLIENTS.mutable("client-output-buffer-limit", new BufferLimits.Type(), BufferLimits.DEFAULT,
             "limits of a client's output buffer, above which the client is disconnected: hard limit, soft limit, and seconds for which the soft limit may be exceeded. For replicas, the hard limit counts memory beyond the backlog, and the soft limit applies only while they read nothing; see `repl-spill-limit`");
     public static final Setting<Long> QUERY_BUFFER_BYTES_MAX = CLIENTS.mutable("client-query-buffer-limit", memory(1 << 20), 1L << 30,

@@ -148,6 +148,7 @@ public interface InfoFacts {
             long inputBytesMax,
             long outputBytesMax,
             int blocked,
+            int waitingForMemory,
             int tracking,
             int subscribed,
             int withTimeout,
@@ -170,7 +171,7 @@ public interface InfoFacts {
     /// @param startup `used` when the node had started
     /// @param allocated live blocks of the data set, including the bytes by which their sizes are rounded up
     /// @param allocatorResident what the data set's allocator has taken from the system
-    /// @param notCounted the part of `used` that does not count towards `max`: what the log keeps for replicas that lag behind
+    /// @param notCounted the part of `used` that does not count towards `max`: the log of lagging replicas, data that only a snapshot needs, and borrowed buffers
     /// @param pendingEntries entries that were dropped and are still being freed in the background
     /// @param freedEntries large values and tables that were freed in the background
     /// @param defragPercent CPU time that defragmenting may take now, 0 when it does not run

@@ -183,6 +183,7 @@ public final class InfoSections {
                 .field("client_recent_max_input_buffer", clients.inputBytesMax())
                 .field("client_recent_max_output_buffer", clients.outputBytesMax())
                 .field("blocked_clients", clients.blocked())
+                .field("clients_waiting_for_memory", clients.waitingForMemory())
                 .field("tracking_clients", clients.tracking())
                 .field("pubsub_clients", clients.subscribed())
                 .field("watching_clients", clients.awaited().watching())

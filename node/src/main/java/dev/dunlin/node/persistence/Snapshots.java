@@ -7,6 +7,7 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.disk.DiskBudget;
 import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.memory.MemoryAccount;
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
 import dev.dunlin.node.persistence.snapshot.SnapshotForm;
 import dev.dunlin.node.persistence.snapshot.Spill;
@@ -42,6 +43,7 @@ public final class Snapshots {
     private final NodeLoop loop;
     private final Keyspace keyspace;
     private final Settings settings;
+    private final MemoryAccount memory;
     private final DiskBudget diskBudget;
     private final Executor background;
     private final Runnable onRoom;
@@ -65,6 +67,7 @@ public final class Snapshots {
             NodeLoop loop,
             Keyspace keyspace,
             Settings settings,
+            MemoryAccount memory,
             DiskBudget diskBudget,
             Executor background,
             Runnable onRoom) {
@@ -75,6 +78,8 @@ public final class Snapshots {
         this.background = background;
         this.onRoom = onRoom;
         this.rules = rules(settings);
+        this.memory = memory;
+        memory.count(() -> spill == null ? 0 : spill.memoryBytes());
     }
 
     private static SnapshotMemoryRules rules(Settings settings) {
@@ -120,6 +125,7 @@ public final class Snapshots {
         var oldValues = new Spill(rules.heldBytesMax(), file, this::spilled);
         KeyspaceSnapshot opened =
                 KeyspaceSnapshot.begin(keyspace, form, loop.unixMs(), this::released, oldValues);
+        opened.afterOldValue(() -> limit(opened, oldValues));
         open = opened;
         spill = oldValues;
         use = forUse;
@@ -162,10 +168,25 @@ public final class Snapshots {
         } else if (loop.steadyMs() - progressMs > HOLD_MS_MAX) {
             oldValues.stall();
         }
-        if (rules.fails(keyspace.usedBytes(), keyspace.keptBytes(), oldValues.memoryBytes())) {
-            snapshot.failForKept(rules.excessBytesMax());
-        }
+        limit(snapshot, oldValues);
         writeAhead();
+    }
+
+    /// Called for each old value too, because one transaction can change all data before the next tick.
+    private void limit(KeyspaceSnapshot snapshot, Spill oldValues) {
+        long keptBytes = keyspace.keptBytes();
+        long heldBytes = oldValues.memoryBytes();
+        if (memory.borrows()) {
+            if (keptBytes + heldBytes > rules.excessBytesMax() && memory.isExhausted()) {
+                snapshot.failForKept(
+                        "old values have used up the free memory; raise the memory limit");
+            }
+        } else if (rules.fails(keyspace.usedBytes(), keptBytes, heldBytes)) {
+            snapshot.failForKept(
+                    "old values exceed maxmemory by more than "
+                            + rules.excessBytesMax()
+                            + " bytes; raise maxmemory");
+        }
     }
 
     /// Moves kept data to disk, a slice per turn. A save or rewrite already does that as fast as it can.

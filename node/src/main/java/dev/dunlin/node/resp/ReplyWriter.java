@@ -14,6 +14,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Writes replies in RESP2 or RESP3 into buffers that go to the socket as they are.
@@ -44,6 +45,9 @@ public final class ReplyWriter {
     /// Copying a shorter value costs less than a system call of its own.
     private static final int SHORTCUT_BYTES_MIN = 16 * 1024;
 
+    /// Up to this size, a reply does not wait for slow readers.
+    public static final int SHORT_BYTES_MAX = 64 * 1024;
+
     /// Room for a type byte, a 64-bit number and a line end.
     private static final int NUMBER_BYTES_MAX = 24;
 
@@ -59,11 +63,22 @@ public final class ReplyWriter {
     /// Decides whether there is memory for long replies.
     @FunctionalInterface
     public interface Room {
-        /// Called before the replies to one client take this many bytes; returns if they may.
+        /// Called before the replies to one client grow; returns if they may.
         ///
-        /// @param ownBytes the part of them that belongs to the running command
+        /// @param takenBytes what they take so far
+        /// @param ownBytes the part of both that belongs to the running command
         /// @throws NoRoom when they have to wait until there is room
-        void require(long bytes, long ownBytes);
+        void require(long takenBytes, long moreBytes, long ownBytes);
+
+        /// {@return whether replies that cannot wait may grow beyond what [#beginDroppable] allows}
+        default boolean lends(long takenBytes, long moreBytes) {
+            return false;
+        }
+
+        /// {@return whether less than half of the room is free}
+        default boolean isShort() {
+            return false;
+        }
     }
 
     /// May send a reply that consists of one long value straight from where the value is stored.
@@ -118,6 +133,8 @@ public final class ReplyWriter {
     private long earlierBytes;
 
     private boolean mayWait;
+    private boolean mayWaitIfUnchanged;
+    private BooleanSupplier unchanged = () -> false;
     private boolean mayStop;
 
     /// From how many bytes a reply is dropped; 0 when it never is.
@@ -131,7 +148,7 @@ public final class ReplyWriter {
 
     /// For replies that are short, or that are discarded.
     public ReplyWriter(ByteBufAllocator allocator) {
-        this(allocator, (_, _) -> {});
+        this(allocator, (_, _, _) -> {});
     }
 
     /// @param allocator if it has no pool, no buffer is reused here either
@@ -150,9 +167,32 @@ public final class ReplyWriter {
         shortcut = wanted;
     }
 
-    /// Sets whether the following replies may be interrupted by [NoRoom]. Only a command that changes nothing can be run again.
-    public void mayWait(boolean yes) {
-        mayWait = yes;
+    /// Sets what knows whether the running command has changed nothing so far.
+    public void unchanged(BooleanSupplier test) {
+        unchanged = test;
+    }
+
+    /// Sets whether the following replies may be interrupted by [NoRoom]. Only a command that has changed nothing can be run again.
+    ///
+    /// @param always for a read
+    /// @param ifUnchanged for a write, whose long reply can wait until its first change
+    public void mayWait(boolean always, boolean ifUnchanged) {
+        mayWait = always;
+        mayWaitIfUnchanged = ifUnchanged;
+    }
+
+    /// For a write that replies after its first change. Called before that change.
+    ///
+    /// @throws NoRoom when a reply of about so many bytes has to wait
+    public void requireRoom(long bytes) {
+        if (mayWaitIfUnchanged && bytes > SHORT_BYTES_MAX && unchanged.getAsBoolean()) {
+            room.require(takenBytes, bytes, bytes);
+        }
+    }
+
+    /// {@return whether memory is so short that even a usual write should call [#requireRoom]}
+    public boolean isRoomShort() {
+        return mayWaitIfUnchanged && room.isShort();
     }
 
     /// Sets whether the following reply may be interrupted by [Dropped]. A read can ask for terabytes, which would take hours to drop.
@@ -163,7 +203,7 @@ public final class ReplyWriter {
     /// From now on, a reply for which there is no memory is dropped. So a command that has changed something always runs
     /// to its end.
     ///
-    /// @param bytesMax the most that the replies to one client may take
+    /// @param bytesMax the most that the replies to one client may take, unless the [Room] lends more
     public void beginDroppable(long bytesMax) {
         droppedFromBytes = bytesMax;
         earlierBytes = takenBytes;
@@ -188,7 +228,7 @@ public final class ReplyWriter {
     /// Starts replies to one client.
     public void begin(boolean resp3Client) {
         resp3 = resp3Client;
-        mayWait = false;
+        mayWait(false, false);
     }
 
     /// Switches the protocol between two replies to the same client, as HELLO and RESET do.
@@ -643,8 +683,11 @@ public final class ReplyWriter {
                                 BUFFER_BYTES,
                                 LONG_BUFFER_BYTES);
         int nextBytes = (int) Math.max(usualBytes, bytes);
-        if (mayWait && takenBytes + nextBytes > FIRST_BUFFER_BYTES) {
-            room.require(takenBytes + nextBytes, takenBytes - earlierBytes + nextBytes);
+        long ownBytes = takenBytes - earlierBytes + nextBytes;
+        if (mayWait
+                ? takenBytes + nextBytes > FIRST_BUFFER_BYTES
+                : mayWaitIfUnchanged && ownBytes > SHORT_BYTES_MAX && unchanged.getAsBoolean()) {
+            room.require(takenBytes, nextBytes, ownBytes);
         }
         ByteBuf next = allocate(nextBytes);
         takenBytes += next.capacity();
@@ -660,7 +703,7 @@ public final class ReplyWriter {
             return firstBuffers.take(bytes, allocator);
         }
         try {
-            return takenBytes + bytes < droppedFromBytes
+            return takenBytes + bytes < droppedFromBytes || room.lends(takenBytes, bytes)
                     ? firstBuffers.take(bytes, allocator)
                     : drop();
         } catch (OutOfMemoryError full) {

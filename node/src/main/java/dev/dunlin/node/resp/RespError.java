@@ -103,6 +103,9 @@ public final class RespError {
         return of("MISCONF Errors writing to the AOF file: " + reason);
     }
 
+    public static final RespError NO_ROOM_FOR_REPLY =
+            of(
+                    "ERR other clients hold the memory that the reply needs; see tot-mem in CLIENT LIST");
     public static final RespError REPLY_DROPPED =
             of("ERR the command has run, but there is no memory for its reply");
     public static final RespError OOM =

@@ -312,6 +312,7 @@ public final class Node implements AutoCloseable {
         parts.endThreads();
         parts.auditLog.close();
         parts.keyspace.close();
+        parts.memory.close();
         if (parts.http != null) {
             parts.http.close();
         }

@@ -9,6 +9,7 @@ import dev.dunlin.node.backup.KnownCopies;
 import dev.dunlin.node.backup.LastBackup;
 import dev.dunlin.node.backup.ServiceReports;
 import dev.dunlin.node.backup.StateFiles;
+import dev.dunlin.node.client.BackPressure;
 import dev.dunlin.node.client.BusyClients;
 import dev.dunlin.node.client.ClientMemory;
 import dev.dunlin.node.client.ClientRegistry;
@@ -41,6 +42,8 @@ import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.loop.Transport;
 import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.lossless.Incarnation;
+import dev.dunlin.node.memory.MemoryAccount;
+import dev.dunlin.node.memory.MemoryBudget;
 import dev.dunlin.node.migration.ArrivedKeys;
 import dev.dunlin.node.migration.ClusterSide;
 import dev.dunlin.node.migration.KeyMigrator;
@@ -148,6 +151,7 @@ final class NodeParts {
     final LibraryWriter libraryWriter;
 
     // Memory
+    final MemoryAccount memory;
     final ExpiryAndReclaim expiryAndReclaim;
     final ClientMemory clientMemory;
     final MemoryLimit memoryLimit;
@@ -174,6 +178,7 @@ final class NodeParts {
     final ClientRegistry clients;
     final Network network;
     final BusyClients busyClients;
+    final BackPressure backPressure;
     final RespServer server;
     final PrimaryPort primaryPort;
     final Sentinel sentinel;
@@ -252,6 +257,12 @@ final class NodeParts {
                         new ConfigurationGuard(configurationSync),
                         heldSlots);
         log = new ReplicationLog(ReplicationLog.CHUNK_BYTES, replicationConfig().backlogBytes());
+        memory =
+                new MemoryAccount(
+                        MemoryBudget.ofProcess(),
+                        BufferShares.ofProcess().clientBytes(),
+                        keyspace.allocator()::residentBytes);
+        memory.count(log::memoryBytes);
         writeLog = new LogWriter(log);
         runner = new CommandRunner(commands, context, guards, writeLog);
         loop.onBroken(() -> {
@@ -265,7 +276,8 @@ final class NodeParts {
                         () -> Path.of(settings.get(Directives.DIR)),
                         keyspace::usedBytes,
                         disk::space);
-        snapshots = new Snapshots(loop, keyspace, settings, diskBudget, background, retries);
+        snapshots =
+                new Snapshots(loop, keyspace, settings, memory, diskBudget, background, retries);
         setAsideFiles = new SetAsideFiles(loop, settings, disk, background, wallClock::millis);
         setAside = newSetAside();
         dataSet = newDataSet();
@@ -322,6 +334,7 @@ final class NodeParts {
         replies = new TurnReplies(loop, barrier, this::beforeReplies, clientMemory::enforce);
         retries.add(replies::retry);
         busyClients = new BusyClients(loop, runner, newArgs(), hotSettings, replies, clientMemory);
+        backPressure = new BackPressure(loop, clients, clientMemory, stats);
         CommandProcessor processor = newProcessor(barrier);
 
         Files.createDirectories(Path.of(settings.get(Directives.DIR)));
@@ -522,13 +535,7 @@ final class NodeParts {
     }
 
     private ClientMemory newClientMemory() {
-        return new ClientMemory(
-                clients,
-                settings,
-                BufferShares.ofProcess().clientBytes(),
-                stats,
-                loop::steadyMs,
-                heap);
+        return new ClientMemory(clients, settings, memory, stats, loop::steadyMs, heap);
     }
 
     private MemoryLimit newMemoryLimit() {
@@ -596,11 +603,12 @@ final class NodeParts {
                 newArgs(),
                 stats,
                 hotSettings,
-                new ReplyWriter(PooledByteBufAllocator.DEFAULT, clientMemory::require),
+                new ReplyWriter(PooledByteBufAllocator.DEFAULT, backPressure),
                 held,
                 replies,
                 barrier,
                 clientMemory,
+                backPressure,
                 busyClients);
     }
 

@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// ```
 /// counted        keys, their tables | clients' buffers | the log, up to the size of its backlog
-/// not counted    what the log keeps beyond that for slow replicas: evicting keys would only make it longer
+/// not counted    clients' buffers, if they borrow from a known memory limit
+///                what the log keeps beyond that for slow replicas: evicting keys would only make it longer
 ///                the part of the backlog that only uses free memory (BacklogSize)
 ///                deleted data that a running snapshot still has to write
 /// ```
@@ -165,7 +166,7 @@ public final class MemoryLimit {
 
     /// {@return the bytes that count towards the limit}
     private long usedBytes() {
-        return dataBytes() + logBytes + clients.measuredBytes();
+        return dataBytes() + logBytes + clients.countedBytes();
     }
 
     private long dataBytes() {
@@ -181,7 +182,7 @@ public final class MemoryLimit {
             logBytes = Math.min(log.memoryBytes(), log.backlogBytes());
             clients.measureIfDue();
         }
-        long freeBytes = limitBytes - keyspace.usedBytes() - clients.measuredBytes();
+        long freeBytes = limitBytes - keyspace.usedBytes() - clients.countedBytes();
         log.extendBacklog(Math.clamp(freeBytes, 0, backlogBytesWanted));
     }
 

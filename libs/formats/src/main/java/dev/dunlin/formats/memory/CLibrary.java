@@ -6,6 +6,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
+import org.jspecify.annotations.Nullable;
 
 /// Functions of the C library that the JDK has no call for, and that take up to six integers or addresses.
 ///
@@ -45,6 +46,11 @@ public final class CLibrary {
                 throw new LinkageError(name, t);
             }
         }
+    }
+
+    /// {@return the function of this name, or null if this C library lacks it}
+    public static @Nullable Function find(String name) {
+        return Linker.nativeLinker().defaultLookup().find(name).isPresent() ? function(name) : null;
     }
 
     /// {@return the function of this name}

@@ -179,7 +179,8 @@ public final class SortCommands {
         ctx.effects().instead(CommandContext.DEL, key);
         for (int from = 0; from < results.size(); from += LOGGED_TOGETHER_MAX) {
             List<byte[]> push = new ArrayList<>(List.of(RPUSH, key));
-            push.addAll(results.subList(from, Math.min(results.size(), from + LOGGED_TOGETHER_MAX)));
+            push.addAll(
+                    results.subList(from, Math.min(results.size(), from + LOGGED_TOGETHER_MAX)));
             ctx.effects().instead(push.toArray(new byte[0][]));
         }
     }

@@ -23,6 +23,7 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.memory.MemoryBudget;
 import dev.dunlin.node.observe.HotKeySession;
 import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.observe.Observation;
@@ -160,6 +161,7 @@ public final class NodeFacts implements InfoFacts {
                 inputMax,
                 outputMax,
                 blocked,
+                services.stats().clientsWaitingForMemory,
                 services.tracking().clients(),
                 subscribed,
                 withTimeout,
@@ -204,7 +206,8 @@ public final class NodeFacts implements InfoFacts {
                 replicas,
                 normal,
                 Math.max(0, log - services.replication().log().backlogBytes())
-                        + keyspace.keptBytes(),
+                        + keyspace.keptBytes()
+                        + (MemoryBudget.ofProcess().isKnown() ? normal : 0),
                 keyspace.garbageEntries(),
                 keyspace.freedEntries(),
                 services.stats().defragPercent,

@@ -28,6 +28,9 @@ final class SetRandomCommands {
     /// At most so many members are in one SREM, as in Redis since 7.2.
     private static final int LOGGED_TOGETHER_MAX = 1024;
 
+    /// About what RESP adds to a member.
+    private static final int MEMBER_HEADER_BYTES = 8;
+
     private SetRandomCommands() {}
 
     static void spop(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -78,6 +81,8 @@ final class SetRandomCommands {
         boolean logged = ctx.effects().listening();
         List<byte[]> removal = new ArrayList<>(List.of(SREM, args.copy(1)));
         long[] removalBytes = {0};
+        // The members are not known before they are removed, so one stands for all.
+        reply.requireRoom((long) count * (set.random(ctx.random()).bytes() + MEMBER_HEADER_BYTES));
         reply.set(count);
         set.pop(
                 count,

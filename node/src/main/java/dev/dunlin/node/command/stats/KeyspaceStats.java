@@ -18,6 +18,9 @@ public final class KeyspaceStats {
     public long evictedKeys;
     public long evictedClients;
 
+    /// How many clients wait for memory, as of the last tick. Not a counter, so it is never reset.
+    public int clientsWaitingForMemory;
+
     /// How long memory use was above `maxmemory`, without the current period.
     public long evictionExceededNs;
 

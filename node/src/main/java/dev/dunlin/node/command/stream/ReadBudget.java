@@ -75,6 +75,11 @@ final class ReadBudget {
         return counts;
     }
 
+    /// {@return about how long the reply is} Call [#divide] first.
+    long bytes() {
+        return bytes;
+    }
+
     private void takeNew(StreamValue stream, StreamId behind) {
         long extraBytes = request.claims() ? CLAIM_BYTES : 0;
         if (request.claims()) {

@@ -30,6 +30,9 @@ public final class StreamReadCommands {
     /// A blocked CLAIM on more streams is not compared with others, which would take quadratic time.
     private static final int COMPARED_STREAMS_MAX = 16;
 
+    /// A group's read of at most so many entries is not measured while memory is plentiful.
+    private static final int UNMEASURED_ENTRIES_MAX = 128;
+
     private StreamReadCommands() {}
 
     static void xread(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -48,6 +51,7 @@ public final class StreamReadCommands {
         resolve(ctx, args, request);
         if (request.ofGroup()) {
             requireRoomToLog(ctx, args, request);
+            requireRoomToReply(ctx, args, request, reply);
         }
         if (serve(ctx, args, request, reply)) {
             return;
@@ -56,6 +60,19 @@ public final class StreamReadCommands {
             await(ctx, args, request);
         } else {
             reply.nilArray();
+        }
+    }
+
+    /// Entries are delivered while the reply is written, so the command can wait only before. Measuring reads each entry once more.
+    private static void requireRoomToReply(
+            CommandContext ctx, Args args, StreamRead request, ReplyWriter reply) {
+        if (!ctx.client().fromPrimary()
+                && (request.count() == 0
+                        || request.count() > UNMEASURED_ENTRIES_MAX
+                        || reply.isRoomShort())) {
+            var budget = new ReadBudget(ctx, args, request);
+            long[] _ = budget.divide();
+            reply.requireRoom(budget.bytes());
         }
     }
 

@@ -95,6 +95,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
     private final HeldBytes ahead;
 
     private Runnable onMore = () -> {};
+    private Runnable afterOldValue = () -> {};
     private long keysTotal;
     private long keysProcessed;
     private long visits;
@@ -242,15 +243,19 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         return keptTooMuch;
     }
 
-    /// Fails the snapshot, because what it keeps in memory exceeds `maxmemory` by more than `excessBytesMax`.
-    public void failForKept(long excessBytesMax) {
+    /// Fails the snapshot, because it keeps too much in memory.
+    ///
+    /// @param reason the limit, and how to raise it
+    public void failForKept(String reason) {
         if (writing) {
             keptTooMuch = true;
-            warnAndFail(
-                    "old values exceed maxmemory by more than "
-                            + excessBytesMax
-                            + " bytes; raise maxmemory, or give dir a faster disk with more free space");
+            warnAndFail(reason + ", or give dir a faster disk with more free space");
         }
+    }
+
+    /// Sets what is called when an old value may have been set aside. It may call [#failForKept].
+    public void afterOldValue(Runnable check) {
+        afterOldValue = check;
     }
 
     @Override
@@ -581,6 +586,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
             failForMemory(e);
         }
         checkHeld();
+        afterOldValue.run();
     }
 
     @Override
@@ -604,6 +610,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
             failForMemory(e);
         }
         checkHeld();
+        afterOldValue.run();
     }
 
     private @Nullable LargeBlob blob(int ref) {

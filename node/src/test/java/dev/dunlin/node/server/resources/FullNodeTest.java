@@ -215,24 +215,23 @@ class FullNodeTest {
     }
 
     @Test
-    void givenLongRequests_whenThereIsNoRoomForAll_thenOnlyTheirClientsAreDropped()
+    void givenLongRequestsThatNeverEnd_whenAnotherWaitsForTheirRoom_thenOnlyTheirClientsAreDropped()
             throws Exception {
-        try (var node = start()) {
-            List<RawConnection> senders = new ArrayList<>();
-            try (var _ = new Pinger(node.port())) {
-                sendAlmostAll(node, senders);
-                // There is room for two of them.
-                Await.until(
-                        "the others are dropped",
-                        () -> Integer.parseInt(node.info("evicted_clients")) >= 10);
-                try (var last = new RawConnection(node.port())) {
-                    last.send(LONG_HEAD).send(LONG_VALUE);
-                    assertThat(last.send("z\r\n").reply()).isEqualTo("+OK");
-                }
-            } finally {
-                senders.forEach(RawConnection::close);
-            }
-            assertThat(node.log()).contains("takes most").doesNotContain("OutOfMemoryError");
+        try (var node = start();
+                var _ = new Pinger(node.port());
+                var first = new RawConnection(node.port());
+                var second = new RawConnection(node.port());
+                var last = new RawConnection(node.port())) {
+            first.send(LONG_HEAD).send(LONG_VALUE);
+            second.send(LONG_HEAD).send(LONG_VALUE);
+            Await.until(
+                    "they have all room",
+                    () -> Long.parseLong(node.info("mem_clients_normal")) > 12 << 20);
+
+            last.send(LONG_HEAD).send(LONG_VALUE);
+
+            assertThat(last.send("z\r\n").reply()).isEqualTo("+OK");
+            assertThat(node.log()).contains("sends nothing").doesNotContain("OutOfMemoryError");
         }
     }
 
@@ -323,7 +322,8 @@ class FullNodeTest {
     }
 
     @Test
-    void givenAWriteWhoseReplyNeverFits_whenItRuns_thenTheClientIsToldThatItRan() throws Exception {
+    void givenAWriteWhoseReplyNeverFits_whenItIsSent_thenItRunsOnlyInATransaction()
+            throws Exception {
         try (var node = start();
                 var c = new RawConnection(node.port())) {
             for (int i = 0; i < 50; i++) {
@@ -335,10 +335,10 @@ class FullNodeTest {
                     "PING\r\nLPOP list 49\r\nMULTI\r\nINCR n\r\nGETDEL huge\r\nINCR list\r\nINCR n\r\nEXEC\r\n");
 
             assertThat(c.reply()).isEqualTo("+PONG");
-            assertThat(c.reply()).startsWith("-ERR the command has run");
+            assertThat(c.reply()).startsWith("-ERR the reply takes more than");
             assertThat(Stream.generate(c::reply).limit(6).toList().getLast())
                     .startsWith("-ERR the command has run");
-            assertThat(c.call("LLEN", "list")).isEqualTo(":1");
+            assertThat(c.call("LLEN", "list")).isEqualTo(":50");
             assertThat(c.call("MGET", "n", "huge")).isEqualTo("[$2 $-1]");
         }
     }

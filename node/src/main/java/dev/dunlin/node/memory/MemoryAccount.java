@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.memory;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/// One node's part of the [MemoryBudget]. It reads the counters of the node's allocators whenever it is asked, so its answers are
+/// current in the middle of a command too.
+///
+/// Without a known limit nothing is borrowed, and clients have a fixed share.
+///
+/// Thread: owned by the node's loop.
+public final class MemoryAccount implements AutoCloseable {
+    /// Smaller changes reach the other nodes at the next tick.
+    private static final long UNREPORTED_BYTES_MAX = 1 << 20;
+
+    private final MemoryBudget budget;
+    private final boolean borrows;
+    private final long clientShareBytes;
+    private final LongSupplier dataBytes;
+    private final List<LongSupplier> passingBytes = new ArrayList<>();
+    private long clientBytes;
+    private long reportedBytes;
+    private long reportedClientBytes;
+
+    /// @param clientShareBytes what clients may take without a known limit
+    /// @param dataBytes the resident memory of the data and its garbage
+    public MemoryAccount(MemoryBudget budget, long clientShareBytes, LongSupplier dataBytes) {
+        this.budget = budget;
+        this.borrows = budget.isKnown();
+        this.clientShareBytes = clientShareBytes;
+        this.dataBytes = dataBytes;
+    }
+
+    /// Adds memory that becomes free again without a client's help, such as the log.
+    public void count(LongSupplier bytes) {
+        passingBytes.add(bytes);
+    }
+
+    /// {@return whether buffers and old values may use what is free} Then they do not count towards `maxmemory`.
+    public boolean borrows() {
+        return borrows;
+    }
+
+    /// Notes what the node's clients take.
+    public void clientsTake(long bytes) {
+        clientBytes = bytes;
+    }
+
+    /// {@return what the node's clients may take together now}
+    ///
+    /// @param takenBytes what they take at most
+    public long clientRoomBytes(long takenBytes) {
+        return borrows
+                ? Math.max(budget.rules().clientBytesMin(), takenBytes + freeBytes(takenBytes))
+                : clientShareBytes;
+    }
+
+    /// {@return what they could take after all other users of buffers have finished}
+    public long clientRoomBytesMax() {
+        return borrows
+                ? Math.max(
+                        budget.rules().clientBytesMin(),
+                        budget.usableBytes() - dataBytes.getAsLong())
+                : clientShareBytes;
+    }
+
+    /// {@return how far clients may exceed their room before one is disconnected}
+    public long clientExcessBytesMax() {
+        return budget.rules().reserveBytes() / 2;
+    }
+
+    /// {@return whether the process has a known limit, and nothing is free within it}
+    public boolean isExhausted() {
+        return borrows && freeBytes(clientBytes) < 0;
+    }
+
+    private long freeBytes(long takenBytes) {
+        long bytes = ownBytes();
+        if (Math.abs(bytes - reportedBytes) + Math.abs(clientBytes - reportedClientBytes)
+                > UNREPORTED_BYTES_MAX) {
+            report(bytes, clientBytes);
+        }
+        return budget.freeBytes(bytes - reportedBytes, takenBytes - reportedClientBytes);
+    }
+
+    private long ownBytes() {
+        long bytes = dataBytes.getAsLong();
+        for (int i = 0; i < passingBytes.size(); i++) {
+            bytes += passingBytes.get(i).getAsLong();
+        }
+        return bytes;
+    }
+
+    private void report(long bytes, long ofClients) {
+        budget.add(bytes - reportedBytes, ofClients - reportedClientBytes);
+        reportedBytes = bytes;
+        reportedClientBytes = ofClients;
+    }
+
+    public void tick() {
+        if (borrows) {
+            report(ownBytes(), clientBytes);
+            budget.tick();
+        }
+    }
+
+    /// Leaves the node's memory to the others. Called after the loop has ended.
+    @Override
+    public void close() {
+        report(0, 0);
+    }
+}

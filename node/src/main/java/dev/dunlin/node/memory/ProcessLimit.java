@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.memory;
+
+import dev.dunlin.node.config.ConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// What a process knows about its memory when it starts.
+///
+/// @param limitBytes [#UNKNOWN] if it has no limit, or if the user has chosen the size of buffer memory
+/// @param directBytes `-XX:MaxDirectMemorySize`, or [Long#MAX_VALUE]
+public record ProcessLimit(long limitBytes, long directBytes) {
+    public static final long UNKNOWN = 0;
+
+    private static final String VARIABLE = "DUNLIN_MEMORY";
+    private static final String LIMIT_OPTION = "-Ddunlin.memoryLimit=";
+    private static final String DIRECT_OPTION = "-XX:MaxDirectMemorySize=";
+
+    /// The launcher and the chart put this after a [#DIRECT_OPTION] that the user has not chosen.
+    private static final String DEFAULT_OPTION = "-Ddunlin.defaultDirectMemory";
+
+    private static final long LIMIT_BYTES_MIN = 128L << 20;
+
+    /// Version 1 of control groups shows a number near 2^63 for no limit.
+    private static final long UNLIMITED_BYTES = 1L << 60;
+
+    private static final Pattern SIZE = Pattern.compile("(\\d{1,18})(?:([kmgt])(?:i?b?))?");
+
+    /// {@return the limit from the variable, else from the JVM's options, else from the control group}
+    ///
+    /// @param variable the value of `DUNLIN_MEMORY`
+    /// @param root the directory that has `proc` and `sys`
+    public static ProcessLimit read(@Nullable String variable, List<String> jvmOptions, Path root)
+            throws ConfigException, IOException {
+        long limitBytes = UNKNOWN;
+        long directBytes = Long.MAX_VALUE;
+        boolean capped = false;
+        for (String option : jvmOptions) {
+            if (option.startsWith(DIRECT_OPTION)) {
+                directBytes = size(option.substring(DIRECT_OPTION.length()));
+                capped = true;
+            } else if (option.equals(DEFAULT_OPTION)) {
+                capped = false;
+            } else if (option.startsWith(LIMIT_OPTION)) {
+                limitBytes = limit("dunlin.memoryLimit", option.substring(LIMIT_OPTION.length()));
+            }
+        }
+        if (variable != null && !variable.isBlank()) {
+            limitBytes = limit(VARIABLE, variable);
+        }
+        if (capped) {
+            return new ProcessLimit(UNKNOWN, directBytes);
+        }
+        return new ProcessLimit(
+                limitBytes == UNKNOWN ? ofControlGroups(root) : limitBytes, directBytes);
+    }
+
+    private static long limit(String name, String text) throws ConfigException {
+        long bytes = size(text);
+        if (bytes < LIMIT_BYTES_MIN) {
+            throw new ConfigException(
+                    name + " must be a size of at least 128m, such as 2g, but is '" + text + "'");
+        }
+        return bytes;
+    }
+
+    /// {@return bytes, or -1} Units are powers of 1,024, as in the JVM's options.
+    private static long size(String text) {
+        Matcher size = SIZE.matcher(text.strip().toLowerCase(Locale.ROOT));
+        if (!size.matches()) {
+            return -1;
+        }
+        int shift = size.group(2) == null ? 0 : 10 * (1 + "kmgt".indexOf(size.group(2)));
+        long number = Long.parseLong(size.group(1));
+        return number < UNLIMITED_BYTES >> shift ? number << shift : -1;
+    }
+
+    /// The limits of all parents hold too. A container may see only its own group, as the root of the hierarchy.
+    private static long ofControlGroups(Path root) throws IOException {
+        Path groups = root.resolve("proc/self/cgroup");
+        long lowest = UNLIMITED_BYTES;
+        for (String line :
+                Files.isReadable(groups) ? Files.readAllLines(groups) : List.<String>of()) {
+            String[] fields = line.split(":", 3);
+            if (fields.length < 3 || !(fields[1].isEmpty() || fields[1].contains("memory"))) {
+                continue;
+            }
+            boolean unified = fields[1].isEmpty();
+            Path top = root.resolve(unified ? "sys/fs/cgroup" : "sys/fs/cgroup/memory");
+            for (Path group = Path.of(top + fields[2]);
+                    group != null && group.startsWith(top);
+                    group = group.getParent()) {
+                Path file = group.resolve(unified ? "memory.max" : "memory.limit_in_bytes");
+                long bytes = Files.isReadable(file) ? size(Files.readString(file)) : -1;
+                lowest = bytes > 0 ? Math.min(lowest, bytes) : lowest;
+            }
+        }
+        return lowest == UNLIMITED_BYTES ? UNKNOWN : lowest;
+    }
+}

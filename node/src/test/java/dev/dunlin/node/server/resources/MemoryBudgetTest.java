@@ -1,0 +1,237 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server.resources;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.node.server.RawConnection;
+import dev.dunlin.node.server.ServerProcess;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.RespClient;
+import dev.dunlin.testkit.SystemTest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// A node with a known memory limit. Data and buffers have 184 MiB together. Without borrowing, clients would have 16.
+@SystemTest
+@SuppressWarnings("NullAway.Init") // JUnit sets the fields.
+class MemoryBudgetTest {
+    private static final int MIB = 1 << 20;
+    private static final String ELEMENT = "e".repeat(100_000);
+
+    @TempDir private static Path dir;
+    private static ServerProcess node;
+
+    private final List<RawConnection> connections = new ArrayList<>();
+
+    @BeforeAll
+    static void start() throws IOException {
+        node = startNode();
+    }
+
+    private static ServerProcess startNode() throws IOException {
+        return ServerProcess.standalone(
+                List.of(
+                        "-Xmx64m",
+                        "-XX:MaxDirectMemorySize=32m",
+                        "-Ddunlin.defaultDirectMemory",
+                        "-Ddunlin.memoryLimit=370m"),
+                dir,
+                "--enable-debug-command yes",
+                "--rdbcompression no",
+                "--repl-diskless-sync-delay 0");
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @AfterEach
+    void checkAndEmpty() {
+        String evicted = node.info("evicted_clients");
+        connections.forEach(RawConnection::close);
+        node.ask("CONFIG", "SET", "maxmemory", "0", "maxmemory-policy", "noeviction");
+        node.ask("FLUSHALL", "SYNC");
+        node.ask("CONFIG", "RESETSTAT");
+        Await.until("all is freed", () -> number("used_memory") < 8 * MIB);
+        node.ask("MEMORY", "PURGE");
+        assertThat(evicted).as(node.log()).isEqualTo("0");
+    }
+
+    private RawConnection connect() {
+        var connection = new RawConnection(node.port());
+        connections.add(connection);
+        return connection;
+    }
+
+    private static long number(String field) {
+        return Long.parseLong(node.info(field));
+    }
+
+    private static void setLong(String key, int bytes) {
+        node.ask("SETRANGE", key, Integer.toString(bytes - 1), "x");
+    }
+
+    /// Each client reads in its own thread, because the node may answer in any order.
+    private static <T> List<T> each(List<RawConnection> clients, Function<RawConnection, T> work) {
+        List<Future<T>> results = new ArrayList<>();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            clients.forEach(client -> results.add(threads.submit(() -> work.apply(client))));
+        }
+        return results.stream().map(Future::resultNow).toList();
+    }
+
+    private List<RawConnection> sendFromEach(int clients, String request) {
+        List<RawConnection> all = new ArrayList<>();
+        for (int i = 0; i < clients; i++) {
+            all.add(connect().send(request));
+        }
+        return all;
+    }
+
+    private static void awaitWaitingClient() {
+        Await.until("a client waits for memory", () -> number("clients_waiting_for_memory") > 0);
+    }
+
+    @Test
+    void givenAFullCache_whenRepliesAreUnread_thenNoKeyIsEvictedForThem() {
+        RawConnection writer = connect();
+        for (int i = 0; i < 300; i++) {
+            writer.call("SET", "key:" + i, ELEMENT);
+        }
+        setLong("large", 30 * MIB);
+        String full = Long.toString(number("used_memory") + MIB);
+        node.ask("CONFIG", "SET", "maxmemory", full, "maxmemory-policy", "allkeys-lru");
+
+        List<RawConnection> readers = sendFromEach(2, "GET large\r\n");
+        Await.until("the replies wait", () -> number("mem_clients_normal") > 40 * MIB);
+
+        assertThat(writer.call("SET", "key:0", ELEMENT)).isEqualTo("+OK");
+        assertThat(each(readers, reader -> reader.reply().length())).containsOnly(1 + 30 * MIB);
+        assertThat(number("evicted_keys")).isZero();
+    }
+
+    @Test
+    void givenReadsThatWait_whenTicksPass_thenTheyAreNotTriedAgainUntilThereIsRoom() {
+        setLong("large", 30 * MIB);
+        List<RawConnection> readers = sendFromEach(12, "GET large\r\n");
+        awaitWaitingClient();
+
+        long since = number("uptime_in_seconds");
+        Await.until("ticks have passed", () -> number("uptime_in_seconds") >= since + 2);
+
+        assertThat(each(readers, reader -> reader.reply().length())).containsOnly(1 + 30 * MIB);
+        String calls = node.info("cmdstat_get").replaceAll("calls=(\\d+),usec.*", "$1");
+        assertThat(Integer.parseInt(calls)).isLessThanOrEqualTo(3 * 12);
+    }
+
+    @Test
+    void givenAPipelineThatIsSentBeforeAnyReplyIsRead_whenItsRepliesDoNotFit_thenOnlyItWaits() {
+        node.ask("SET", "small", "s".repeat(2000));
+        setLong("medium", MIB);
+        int pairs = 120_000;
+        String padding = "p".repeat(100);
+        String pair = "GET small\r\n" + RespClient.request("HINCRBY", "hits", padding, "1");
+
+        RawConnection exporter = connect().send(pair.repeat(pairs));
+        awaitWaitingClient();
+
+        assertThat(node.ask("GET", "medium").length()).isEqualTo(1 + MIB);
+        exporter.skipReplies(2 * pairs - 1);
+        assertThat(exporter.reply()).isEqualTo(":" + pairs);
+    }
+
+    /// The replies take more than the room, even with the memory that the pops free.
+    @ParameterizedTest
+    @CsvSource({
+        "RPUSH jobs,  LPOP jobs 50",
+        "SADD jobs,   SPOP jobs 50",
+        "ZADD jobs 1, ZPOPMIN jobs 50",
+        "XADD jobs * f, XREADGROUP GROUP g c COUNT 50 STREAMS jobs >"
+    })
+    void givenMemoryIsShort_whenManyWorkersPop_thenEachJobReachesOne(String add, String pop) {
+        RawConnection producer = connect();
+        for (int i = 0; i < 400; i++) {
+            producer.call((add + " job" + i + ELEMENT).split(" ", -1));
+        }
+        producer.call("XGROUP", "CREATE", "jobs", "g", "0");
+        setLong("large", 16 * MIB);
+        List<RawConnection> readers = sendFromEach(12, "GET large\r\n");
+        awaitWaitingClient();
+        String before = node.ask("DEBUG", "DIGEST-VALUE", "jobs");
+
+        List<RawConnection> workers = sendFromEach(8, pop + "\r\n");
+        Await.until("the pops wait", () -> number("clients_waiting_for_memory") > 8);
+
+        assertThat(node.ask("DEBUG", "DIGEST-VALUE", "jobs")).isEqualTo(before);
+        readers.forEach(RawConnection::close);
+        assertThat(each(workers, worker -> worker.reply().split("job\\d", -1).length - 1))
+                .containsOnly(50);
+    }
+
+    @Test
+    void givenUploadsThatDoNotFitTogether_whenAllAreSentAtOnce_thenEachIsServed() {
+        byte[] request = RespClient.request("SET", "k", "u".repeat(12 * MIB)).getBytes(ISO_8859_1);
+        List<RawConnection> senders = sendFromEach(30, "");
+
+        assertThat(each(senders, sender -> sender.send(request).reply())).containsOnly("+OK");
+    }
+
+    /// The receiver reads nothing, so the snapshot has written almost no key.
+    @Test
+    void givenASnapshot_whenOneTransactionChangesAllData_thenOldValuesStayWithinTheLimit()
+            throws IOException {
+        try (var primary = startNode();
+                var client = new RawConnection(primary.port());
+                var receiver = new RawConnection(primary.port())) {
+            var transaction = new StringBuilder("MULTI\r\n");
+            for (int i = 0; i < 1500; i++) {
+                client.call("SET", "key:" + i, ELEMENT);
+                transaction.append("EXPIRE key:").append(i).append(" 1000\r\n");
+            }
+            receiver.call("REPLCONF", "capa", "eof", "capa", "psync2");
+            assertThat(receiver.call("PSYNC", "?", "-1")).startsWith("+FULLRESYNC");
+
+            client.send(transaction + "EXEC\r\n").skipReplies(1502);
+
+            Await.until("the snapshot fails", () -> primary.log().contains("snapshot failed"));
+            String heldBytes = primary.log().replaceAll("(?s).*held_bytes=(\\d+).*", "$1");
+            assertThat(Long.parseLong(heldBytes)).isBetween(8L * MIB, 48L * MIB);
+            assertThat(client.call("TTL", "key:1499")).isNotEqualTo(":-1");
+        }
+    }
+
+    /// It reads 2 MiB for each second of the node's uptime.
+    @Test
+    @Tag(Repetition.TAG)
+    void givenQuitAfterALongReply_whenTheClientReadsSlowly_thenItGetsAll() throws IOException {
+        setLong("large", 40 * MIB);
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
+            socket.getOutputStream().write("GET large\r\nQUIT\r\n".getBytes(ISO_8859_1));
+            for (int i = 0; i < 20; i++) {
+                long second = number("uptime_in_seconds");
+                Await.until("a second", () -> number("uptime_in_seconds") > second);
+                assertThat(socket.getInputStream().readNBytes(2 * MIB).length).isEqualTo(2 * MIB);
+            }
+            assertThat(new String(socket.getInputStream().readAllBytes(), ISO_8859_1))
+                    .endsWith("x\r\n+OK\r\n");
+        }
+    }
+}
