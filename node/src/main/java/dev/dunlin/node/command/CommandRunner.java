@@ -43,7 +43,7 @@ public final class CommandRunner {
 
     private static final RespError TOO_MANY_MESSAGES =
             RespError.of(
-                    "ERR the messages of this transaction or script exceed the memory for buffers; publish fewer at once, or raise DUNLIN_DIRECT");
+                    "ERR the messages of this transaction or script exceed the memory for buffers; publish fewer at once, or raise the memory limit (DUNLIN_DIRECT, if set)");
 
     /// An earlier release logged this command after the libraries that it had changed. It is skipped in files and streams, because
     /// each node gets its stored configuration directly, and may have a newer one.

@@ -77,7 +77,7 @@ public final class BufferMemory {
         long dueNs = NEXT_WARNING_NS.get();
         if (nowNs - dueNs >= 0 && NEXT_WARNING_NS.compareAndSet(dueNs, nowNs + WARNING_PAUSE_NS)) {
             LOG.warn(
-                    "out of buffer memory; raise DUNLIN_DIRECT used_bytes={} limit_bytes={}",
+                    "out of buffer memory; raise the memory limit (DUNLIN_DIRECT, if set) used_bytes={} limit_bytes={}",
                     PlatformDependent.usedDirectMemory(),
                     PlatformDependent.maxDirectMemory());
         }

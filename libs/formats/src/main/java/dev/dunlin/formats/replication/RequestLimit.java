@@ -58,7 +58,7 @@ public record RequestLimit(long bytes) {
 
     /// {@return what an operator can do about a request that this limit does not allow}
     public String advice() {
-        return "raise DUNLIN_DIRECT and client-query-buffer-limit of the target, which takes "
+        return "raise the memory limit (DUNLIN_DIRECT, if set) and client-query-buffer-limit of the target, which takes "
                 + bytes
                 + " bytes at once";
     }

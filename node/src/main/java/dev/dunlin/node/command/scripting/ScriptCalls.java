@@ -45,7 +45,7 @@ final class ScriptCalls {
 
     private static final RespError WROTE_TOO_MUCH =
             RespError.of(
-                    "ERR the script has written more than can be buffered for replicas and the append-only file; write less in one script, or raise DUNLIN_DIRECT");
+                    "ERR the script has written more than can be buffered for replicas and the append-only file; write less in one script, or raise the memory limit (DUNLIN_DIRECT, if set)");
 
     /// The address and the length of an argument, in arrays that double.
     private static final int ARGUMENT_BYTES = 24;

@@ -155,7 +155,7 @@ public final class Spill {
         return pooledBytes - POOLED_BYTES_MAX > memoryBytesMax
                 ? "more than "
                         + memoryBytesMax
-                        + " bytes of old values wait in buffer memory; raise DUNLIN_DIRECT, or give dir a faster disk"
+                        + " bytes of old values wait in buffer memory; raise the memory limit (DUNLIN_DIRECT, if set), or give dir a faster disk"
                 : null;
     }
 

@@ -279,7 +279,7 @@ public final class JsonPrinter {
             throw new JsonException(
                     "ERR the JSON text is longer than the "
                             + (limit - start)
-                            + " bytes that a reply may take; ask for less, or raise DUNLIN_DIRECT");
+                            + " bytes that a reply may take; ask for less, or raise the memory limit (DUNLIN_DIRECT, if set)");
         }
     }
 }
