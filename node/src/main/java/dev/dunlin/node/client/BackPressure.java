@@ -98,8 +98,11 @@ public final class BackPressure implements ReplyWriter.Room {
         Demand demand = rules.demand(ownBytes, connection.outputMemoryBytes(), bytes - ownBytes);
         if (rules.admits(demand, bytes, isBehindOthers(connection))) {
             recentBytes = demand == Demand.LONG ? ownBytes : recentBytes;
-        } else if (lastTry) {
-            throw new CommandException(RespError.NO_ROOM_FOR_REPLY);
+        } else if (lastTry && takenBytes + moreBytes == ownBytes) {
+            throw new CommandException(
+                    rules.takenBytes() < ownBytes / 4
+                            ? RespError.replyTooLong(Math.max(0, ownBytes - moreBytes))
+                            : RespError.NO_ROOM_FOR_REPLY);
         } else {
             wantedBytes = ownBytes;
             longDemandWaits |= demand == Demand.LONG;
@@ -214,24 +217,30 @@ public final class BackPressure implements ReplyWriter.Room {
             boolean guesses = demand == Demand.LONG && !wait.isRequest && memory.hasUnreadReplies();
             long bytes = guesses ? rules.expectedBytes(wait.bytes, recentBytes) : wait.bytes;
             boolean waitsOn;
-            if (rules.admits(demand, bytes, behindOthers)) {
-                waitsOn = !resume(connection, wait);
+            boolean isLast =
+                    demand == Demand.LONG
+                            && !wait.isRequest
+                            && rules.isNearlyEmpty()
+                            && memory.hasMostOfItsRoom();
+            if (isLast || rules.admits(demand, bytes, behindOthers)) {
+                waitsOn = !resume(connection, wait, isLast);
             } else {
                 waitsOn = true;
                 if (!wait.isRequest) {
                     connection.limitReading();
                 }
             }
-            behindOthers |= waitsOn && demand == Demand.LONG;
+            behindOthers |= waitsOn && demand == Demand.LONG && rules.fitsAlone(wait.bytes);
         }
         longDemandWaits = behindOthers;
     }
 
     /// {@return whether the client has made progress} Only then does it lose its place.
     @SuppressWarnings("ReferenceEquality") // A new wait may have the same fields.
-    private boolean resume(ClientConnection connection, Wait wait) {
+    private boolean resume(ClientConnection connection, Wait wait, boolean isLast) {
         long bytesBefore = connection.queryBufferBytes();
         served = connection;
+        lastTry = isLast;
         try {
             if (wait.isRequest) {
                 connection.limitReading();
@@ -241,6 +250,7 @@ public final class BackPressure implements ReplyWriter.Room {
             }
         } finally {
             served = null;
+            lastTry = false;
         }
         Wait next = waits.get(connection);
         if (next == null || next == wait) {
@@ -250,6 +260,9 @@ public final class BackPressure implements ReplyWriter.Room {
         boolean ran = connection.queryBufferBytes() < bytesBefore;
         if (ran) {
             waits.putLast(connection, next);
+        } else if (!next.isRequest) {
+            long bytes = Math.max(next.bytes, PressureRules.afterFailedTry(wait.bytes));
+            waits.put(connection, new Wait(bytes, false, wait.sinceMs));
         }
         return ran;
     }
@@ -277,12 +290,7 @@ public final class BackPressure implements ReplyWriter.Room {
         if (busy.isEmpty()
                 && first != null
                 && loop.steadyMs() - first.getValue().sinceMs > STUCK_MS_MAX) {
-            lastTry = true;
-            try {
-                boolean _ = resume(first.getKey(), first.getValue());
-            } finally {
-                lastTry = false;
-            }
+            boolean _ = resume(first.getKey(), first.getValue(), true);
         }
     }
 

@@ -191,9 +191,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     }
 
     /// {@return for how long the client has neither sent nor read anything; 0 while its replies
-    /// wait for the node}
+    /// or requests wait for the node}
     long idleMs() {
-        if (awaitsSending) {
+        if (awaitsSending || !isReading()) {
             return 0;
         }
         return Math.min(
@@ -494,6 +494,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     private void reading(boolean on) {
         if (on != isReading()) {
             receivedAtMs = processor.steadyMs();
+            activeAtMs = receivedAtMs;
             channel.config().setAutoRead(on);
         }
     }

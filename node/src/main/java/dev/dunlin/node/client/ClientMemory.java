@@ -165,6 +165,11 @@ public final class ClientMemory {
         return measuredBytes + grownBytes > roomBytes / 2;
     }
 
+    /// See [MemoryAccount#hasMostOfItsRoom].
+    boolean hasMostOfItsRoom() {
+        return node.hasMostOfItsRoom();
+    }
+
     long replyBytesMax() {
         return PressureRules.replyBytesMax(node.clientRoomBytesMax());
     }

@@ -44,6 +44,22 @@ record PressureRules(long roomBytes, long takenBytes) {
         return takenBytes + moreBytes > roomBytes / 2;
     }
 
+    /// {@return whether waiting for other clients would gain a reply little room}
+    boolean isNearlyEmpty() {
+        return takenBytes <= roomBytes / 16;
+    }
+
+    /// {@return whether there would be room after all other clients have finished} If not, they need not wait for this demand.
+    boolean fitsAlone(long bytes) {
+        return bytes <= replyBytesMax(roomBytes);
+    }
+
+    /// {@return the room to wait for, after a try with room for `bytes` has failed} Buffers are rounded up, so a reply can lack room
+    /// although its length would fit.
+    static long afterFailedTry(long bytes) {
+        return bytes + bytes / 8;
+    }
+
     /// @param behindOthers whether a client with a long demand has waited longer
     boolean admits(Demand demand, long bytes, boolean behindOthers) {
         return switch (demand) {

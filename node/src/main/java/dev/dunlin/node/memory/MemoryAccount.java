@@ -66,6 +66,12 @@ public final class MemoryAccount implements AutoCloseable {
                 : clientShareBytes;
     }
 
+    /// {@return whether the log, old values and other nodes leave clients three quarters of their room, as of the last tick} Then
+    /// waiting for these gains little.
+    public boolean hasMostOfItsRoom() {
+        return !borrows || budget.unreportedBytes() >= clientRoomBytesMax() / 4 * 3;
+    }
+
     /// {@return how far clients may exceed their room before one is disconnected}
     public long clientExcessBytesMax() {
         return budget.rules().reserveBytes() / 2;

@@ -16,6 +16,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
@@ -192,6 +193,36 @@ class MemoryBudgetTest {
         List<RawConnection> senders = sendFromEach(30, "");
 
         assertThat(each(senders, sender -> sender.send(request).reply())).containsOnly("+OK");
+    }
+
+    /// The pool rounds these buffers up by a quarter, so the reply lacks room before its length says so.
+    @Test
+    void givenAReplyThatNeverFits_whenNobodyElseTakesMemory_thenItIsRefusedAfterOneMoreTry() {
+        node.ask("SADD", "set", "m".repeat(MIB));
+
+        assertThat(node.ask("SRANDMEMBER", "set", "-400"))
+                .startsWith("-ERR the reply takes more than");
+        assertThat(node.info("cmdstat_srandmember")).matches("calls=[123],.*");
+    }
+
+    @Test
+    void givenATimeout_whenTheNodeMakesAnUploadWait_thenItsClientIsNotIdle() throws Exception {
+        setLong("large", 16 * MIB);
+        List<RawConnection> readers = sendFromEach(12, "GET large\r\n");
+        awaitWaitingClient();
+        long waiting = number("clients_waiting_for_memory");
+        RawConnection sender = connect();
+        var reply =
+                CompletableFuture.supplyAsync(() -> sender.call("SET", "k", "u".repeat(20 * MIB)));
+        Await.until("the upload waits", () -> number("clients_waiting_for_memory") > waiting);
+
+        node.ask("CONFIG", "SET", "timeout", "2");
+        long since = number("uptime_in_seconds");
+        Await.until("the timeout has passed", () -> number("uptime_in_seconds") >= since + 4);
+        node.ask("CONFIG", "SET", "timeout", "0");
+        readers.forEach(RawConnection::close);
+
+        assertThat(reply.get()).isEqualTo("+OK");
     }
 
     /// The receiver reads nothing, so the snapshot has written almost no key.
