@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/// Notes in the history when an atomic migration from a node has failed, whoever has started it.
+/// Notes in the history when an atomic migration from a node has failed, also one that the suite has not started.
 public final class MigrationObserver implements Workers.Body {
     private static final double PER_SECOND = 2;
 

@@ -8,7 +8,6 @@ import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.jsonpath.Ambiguity;
 import dev.dunlin.node.jsonpath.Dialect;
 import dev.dunlin.node.jsonpath.JsonPath;
-import dev.dunlin.store.value.json.JsonDeletion;
 import dev.dunlin.store.value.json.JsonDocument;
 import dev.dunlin.store.value.json.JsonEditor;
 import dev.dunlin.store.value.json.JsonKind;
