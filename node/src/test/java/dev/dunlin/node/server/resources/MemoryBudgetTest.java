@@ -20,9 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,44 +35,34 @@ class MemoryBudgetTest {
     private static final int MIB = 1 << 20;
     private static final String ELEMENT = "e".repeat(100_000);
 
-    @TempDir private static Path dir;
-    private static ServerProcess node;
+    @TempDir private Path dir;
+    private ServerProcess node;
 
     private final List<RawConnection> connections = new ArrayList<>();
 
-    @BeforeAll
-    static void start() throws IOException {
-        node = startNode();
-    }
-
-    private static ServerProcess startNode() throws IOException {
-        return ServerProcess.standalone(
-                List.of(
-                        "-Xmx64m",
-                        "-XX:MaxDirectMemorySize=32m",
-                        "-Ddunlin.defaultDirectMemory",
-                        "-Ddunlin.memoryLimit=370m"),
-                dir,
-                "--enable-debug-command yes",
-                "--rdbcompression no",
-                "--repl-diskless-sync-delay 0");
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
+    /// Each test has a new node, because partly used chunks of the pool reduce the room after a burst.
+    @BeforeEach
+    void start() throws IOException {
+        node =
+                ServerProcess.standalone(
+                        List.of(
+                                "-Xmx64m",
+                                "-XX:MaxDirectMemorySize=32m",
+                                "-Ddunlin.defaultDirectMemory",
+                                "-Ddunlin.memoryLimit=370m"),
+                        dir,
+                        "--enable-debug-command yes",
+                        "--rdbcompression no",
+                        "--repl-diskless-sync-delay 0");
     }
 
     @AfterEach
-    void checkAndEmpty() {
-        String evicted = node.info("evicted_clients");
-        connections.forEach(RawConnection::close);
-        node.ask("CONFIG", "SET", "maxmemory", "0", "maxmemory-policy", "noeviction");
-        node.ask("FLUSHALL", "SYNC");
-        node.ask("CONFIG", "RESETSTAT");
-        Await.until("all is freed", () -> number("used_memory") < 8 * MIB);
-        node.ask("MEMORY", "PURGE");
-        assertThat(evicted).as(node.log()).isEqualTo("0");
+    void checkAndStop() {
+        try (var ending = node) {
+            assertThat(ending.info("evicted_clients")).as(ending.log()).isEqualTo("0");
+        } finally {
+            connections.forEach(RawConnection::close);
+        }
     }
 
     private RawConnection connect() {
@@ -82,11 +71,11 @@ class MemoryBudgetTest {
         return connection;
     }
 
-    private static long number(String field) {
+    private long number(String field) {
         return Long.parseLong(node.info(field));
     }
 
-    private static void setLong(String key, int bytes) {
+    private void setLong(String key, int bytes) {
         node.ask("SETRANGE", key, Integer.toString(bytes - 1), "x");
     }
 
@@ -107,7 +96,7 @@ class MemoryBudgetTest {
         return all;
     }
 
-    private static void awaitWaitingClient() {
+    private void awaitWaitingClient() {
         Await.until("a client waits for memory", () -> number("clients_waiting_for_memory") > 0);
     }
 
@@ -227,26 +216,23 @@ class MemoryBudgetTest {
 
     /// The receiver reads nothing, so the snapshot has written almost no key.
     @Test
-    void givenASnapshot_whenOneTransactionChangesAllData_thenOldValuesStayWithinTheLimit()
-            throws IOException {
-        try (var primary = startNode();
-                var client = new RawConnection(primary.port());
-                var receiver = new RawConnection(primary.port())) {
-            var transaction = new StringBuilder("MULTI\r\n");
-            for (int i = 0; i < 1500; i++) {
-                client.call("SET", "key:" + i, ELEMENT);
-                transaction.append("EXPIRE key:").append(i).append(" 1000\r\n");
-            }
-            receiver.call("REPLCONF", "capa", "eof", "capa", "psync2");
-            assertThat(receiver.call("PSYNC", "?", "-1")).startsWith("+FULLRESYNC");
-
-            client.send(transaction + "EXEC\r\n").skipReplies(1502);
-
-            Await.until("the snapshot fails", () -> primary.log().contains("snapshot failed"));
-            String heldBytes = primary.log().replaceAll("(?s).*held_bytes=(\\d+).*", "$1");
-            assertThat(Long.parseLong(heldBytes)).isBetween(8L * MIB, 48L * MIB);
-            assertThat(client.call("TTL", "key:1499")).isNotEqualTo(":-1");
+    void givenASnapshot_whenOneTransactionChangesAllData_thenOldValuesStayWithinTheLimit() {
+        RawConnection client = connect();
+        RawConnection receiver = connect();
+        var transaction = new StringBuilder("MULTI\r\n");
+        for (int i = 0; i < 1500; i++) {
+            client.call("SET", "key:" + i, ELEMENT);
+            transaction.append("EXPIRE key:").append(i).append(" 1000\r\n");
         }
+        receiver.call("REPLCONF", "capa", "eof", "capa", "psync2");
+        assertThat(receiver.call("PSYNC", "?", "-1")).startsWith("+FULLRESYNC");
+
+        client.send(transaction + "EXEC\r\n").skipReplies(1502);
+
+        Await.until("the snapshot fails", () -> node.log().contains("snapshot failed"));
+        String heldBytes = node.log().replaceAll("(?s).*held_bytes=(\\d+).*", "$1");
+        assertThat(Long.parseLong(heldBytes)).isBetween(8L * MIB, 48L * MIB);
+        assertThat(client.call("TTL", "key:1499")).isNotEqualTo(":-1");
     }
 
     /// It reads 2 MiB for each second of the node's uptime.
