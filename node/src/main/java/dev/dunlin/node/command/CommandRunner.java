@@ -544,6 +544,13 @@ public final class CommandRunner {
         reply.error(e.error());
     }
 
+    /// Checks the heap for a client's command that will run as if the primary had sent it, and so would not be checked.
+    public void requireHeapFor(Command command, Args args) {
+        if (args.isLong()) {
+            requireRoom(ctx.client(), command, args, log.isActive());
+        }
+    }
+
     /// Refuses a command before it changes anything, unless the primary has sent it.
     private void requireRoom(Client client, Command command, Args args, boolean logged) {
         if (!client.fromPrimary()) {

@@ -173,7 +173,10 @@ final class SliceRunner {
                 callAsPrimary();
             }
             // A field from Valkey or from a payload can expire later than clients may ask for.
-            case HPEXPIREAT -> callAsPrimary();
+            case HPEXPIREAT -> {
+                context.runner().requireHeapFor(command(), args);
+                callAsPrimary();
+            }
             case LENGTH -> checkLength();
             case CONSUMER_TIMES -> setConsumerTimes();
             case IDEMPOTENCY_COUNTS -> {
@@ -270,13 +273,18 @@ final class SliceRunner {
         }
     }
 
-    /// Each command is a unit of its own in the log. A replica that does not know one would discard a whole transaction.
-    private void call() {
+    private Command command() {
         Command row = context.services().commands().findLogged(args);
         Command command = row != null && row.isContainer() ? row.resolve(args) : row;
         if (command == null || !command.acceptsArity(args.count())) {
             throw new CommandException(RespError.BAD_DATA_FORMAT);
         }
+        return command;
+    }
+
+    /// Each command is a unit of its own in the log. A replica that does not know one would discard a whole transaction.
+    private void call() {
+        Command command = command();
         CommandRunner runner = context.runner();
         long mark = reply.mark();
         runner.runTogether(() -> runner.callInside(context.client(), command, args, reply));
