@@ -249,12 +249,12 @@ public final class Database {
         boolean expires = expireAtMs != NO_EXPIRY;
         if (expires == Entry.expires(entry)) {
             if (expires) {
-                beforeEntryChange(ref);
+                beforeExpiryChange(ref);
                 Entry.expireAtMs(entry, expireAtMs);
             }
             return ref;
         }
-        beforeEntryChange(ref);
+        beforeExpiryChange(ref);
         int keyBytes = Entry.keyBytes(entry);
         int valueBytes = Entry.valueBytes(entry);
         int moved = allocator.allocate(Entry.bytes(keyBytes, valueBytes, expires));
@@ -376,6 +376,11 @@ public final class Database {
     /// Same as [#beforeChange(int)] if no byte of the value is overwritten.
     private void beforeEntryChange(int ref) {
         beforeChange(ref, 0, 0);
+    }
+
+    private void beforeExpiryChange(int ref) {
+        keyspace.countChange(this);
+        keyspace.beforeExpiryChange(number, ref);
     }
 
     /// Notifies a running snapshot that an element of a value that is a table is about to be

@@ -372,6 +372,13 @@ public final class Keyspace implements AutoCloseable {
         }
     }
 
+    void beforeExpiryChange(int database, int ref) {
+        SnapshotHook hook = snapshot;
+        if (hook != null) {
+            hook.beforeExpiryChange(database, ref);
+        }
+    }
+
     void beforeElementChange(int root, int element) {
         SnapshotHook hook = snapshot;
         if (hook != null) {

@@ -16,7 +16,10 @@ public interface SnapshotHook {
     /// @param offset with `bytes`, the part of the value that may be overwritten in place; it may reach beyond the value's end
     void beforeChange(int database, int ref, int offset, int bytes);
 
-    /// The entry has moved to another block, after [#beforeChange] was called for it. The bytes of its value have kept their offsets.
+    /// The entry's expiry is about to be set or removed. Its value stays as it is.
+    void beforeExpiryChange(int database, int ref);
+
+    /// The entry has moved to another block. The bytes of its value have kept their offsets.
     void moved(int ref, int newRef);
 
     /// The block of an entry is no longer in use.

@@ -62,6 +62,12 @@ public final class EntryWriter {
         return ValueKind.hasChain(Entry.kind(entry));
     }
 
+    /// {@return the entry's expiry time as a file has it}
+    static long expireAtMs(long entry) {
+        // A key that is kept although it has expired can have the time 0, which would mean no TTL.
+        return Entry.expires(entry) ? Math.max(1, Entry.expireAtMs(entry)) : RdbRecord.Entry.NEVER;
+    }
+
     /// {@return whether there is more to write after the nodes of an entry whose value is a chain}
     static boolean hasTail(long entry) {
         return Entry.kind(entry) == ValueKind.STREAM;
@@ -96,9 +102,9 @@ public final class EntryWriter {
     }
 
     /// Writes key, expiry and value of an entry.
-    void write(RdbEncoder values, ByteBuf out, int ref) {
+    void write(RdbEncoder values, ByteBuf out, int ref, long expireAtMs) {
         long entry = keyspace.allocator().address(ref);
-        key(values, out, entry);
+        key(values, out, entry, expireAtMs);
         value(values, out, entry);
         if (hasTail(entry)) {
             try (StreamTail tail = openTail(entry, typeOf(entry))) {
@@ -122,8 +128,8 @@ public final class EntryWriter {
 
     /// Writes what comes before the parts of an entry whose value is a table or a chain: key, expiry, and the
     /// current number of parts.
-    void head(RdbEncoder values, ByteBuf out, long entry) {
-        key(values, out, entry);
+    void head(RdbEncoder values, ByteBuf out, long entry, long expireAtMs) {
+        key(values, out, entry, expireAtMs);
         TypeMethods.of(Entry.kind(entry)).write(output(values, out), entry);
     }
 
@@ -168,7 +174,7 @@ public final class EntryWriter {
     }
 
     /// Writes what comes before the value of an entry.
-    void key(RdbEncoder values, ByteBuf out, long entry) {
+    void key(RdbEncoder values, ByteBuf out, long entry, long expireAtMs) {
         AccessStamp access = keyspace.access();
         switch (access.recorded()) {
             case IDLE_TIME, UNCHANGED_TIME ->
@@ -176,9 +182,6 @@ public final class EntryWriter {
             case FREQUENCY -> RdbWriter.frequency(out, access.frequency(Entry.access(entry)));
             case NOTHING -> {}
         }
-        // A key that is kept although it has expired can have the time 0, which would mean no TTL.
-        long expireAtMs =
-                Entry.expires(entry) ? Math.max(1, Entry.expireAtMs(entry)) : RdbRecord.Entry.NEVER;
         RdbWriter.beginEntry(
                 values, out, typeOf(entry), Entry.key(entry), Entry.keyBytes(entry), expireAtMs);
     }

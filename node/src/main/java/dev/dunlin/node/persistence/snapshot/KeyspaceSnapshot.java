@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /// dropped, and for a database that is emptied. Only when all databases are emptied does the snapshot fail, as Redis stops its
 /// saving child process then.
 ///
-/// A long string or sketch is a [LargeBlob], and the groups of a stream are a [StreamTail].
+/// A long string or sketch is a [LargeBlob], and the groups of a stream are a [StreamTail]. A change of a TTL keeps only the old time ([OldExpiries]).
 ///
 /// There is only one at a time. An abandoned snapshot continues its walk without writing, until all entries are marked again.
 ///
@@ -90,6 +90,8 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
 
     /// All long strings and sketches that are not completely written yet, by their entry.
     private final IntObjectMap<LargeBlob> byEntry = new IntObjectHashMap<>();
+
+    private final OldExpiries oldExpiries = new OldExpiries();
 
     /// The next bytes of the file, which [#writeAhead] has made before the receiver asked for them.
     private final HeldBytes ahead;
@@ -445,6 +447,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         }
         Entry.mark(entry, keyspace.currentMark());
         keysProcessed++;
+        long expireAtMs = oldExpiries.take(ref, entry);
         // Once a slice has done its share, any table or chain that it still
         // finds waits for a later slice.
         boolean mayWait = !early && visits >= sliceEnd;
@@ -455,7 +458,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
                         new LargeTable(spill, atCut, Entry.kind(entry), table, index.size(table));
 
                 byTable.put(table, value);
-                enqueue(value, entry);
+                enqueue(value, entry, expireAtMs);
                 return;
             }
             index.forEach(table, markElement);
@@ -467,7 +470,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
                             || tailItems > StreamWriter.SHORT_TAIL_ITEMS_MAX
                             || isLargeChain(header))) {
                 visits += NodeChain.nodes(header);
-                enqueue(new LargeChain(spill, atCut, Entry.kind(entry), chains, header), entry);
+                enqueue(new LargeChain(spill, atCut, Entry.kind(entry), chains, header), entry, expireAtMs);
                 return;
             }
             visits += tailItems;
@@ -483,18 +486,18 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         if (LargeBlob.suits(entry)) {
             var value = new LargeBlob(spill, atCut, Entry.kind(entry), keyspace, ref);
             byEntry.put(ref, value);
-            enqueue(value, entry);
+            enqueue(value, entry, expireAtMs);
         } else if (early) {
-            file.holdEntry(atCut, ref);
+            file.holdEntry(atCut, ref, expireAtMs);
         } else {
-            file.entry(atCut, ref);
+            file.entry(atCut, ref, expireAtMs);
         }
     }
 
-    private void enqueue(LargeValue value, long entry) {
+    private void enqueue(LargeValue value, long entry, long expireAtMs) {
         waiting.add(value);
         if (writing) {
-            file.holdHead(value, entry);
+            file.holdHead(value, entry, expireAtMs);
         }
     }
 
@@ -590,6 +593,14 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
     }
 
     @Override
+    public void beforeExpiryChange(int database, int ref) {
+        long entry = allocator.address(ref);
+        if (writing && !isMarked(entry) && !oldExpiries.keep(ref, entry)) {
+            beforeChange(database, ref, 0, 0);
+        }
+    }
+
+    @Override
     public void beforeElementChange(int root, int element) {
         visits++;
         long address = allocator.address(element);
@@ -619,6 +630,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
 
     @Override
     public void moved(int ref, int newRef) {
+        oldExpiries.moved(ref, newRef);
         LargeBlob blob = blob(ref);
         if (blob != null) {
             byEntry.remove(ref);
@@ -709,6 +721,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         ahead.release();
         spill.close();
         byEntry.clear();
+        oldExpiries.clear();
         walk.disposeOfDropped();
         waiting.forEach(this::giveBack);
         if (current != null) {

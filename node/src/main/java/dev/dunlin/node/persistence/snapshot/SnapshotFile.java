@@ -103,9 +103,9 @@ final class SnapshotFile implements AutoCloseable {
 
     // Data that is written directly
 
-    void entry(int atCut, int ref) {
+    void entry(int atCut, int ref, long expireAtMs) {
         select(atCut);
-        entries.write(values, out(entries.isLongEntry(ref)), ref);
+        entries.write(values, out(entries.isLongEntry(ref)), ref, expireAtMs);
     }
 
     /// Prepares for the head of a large value.
@@ -164,28 +164,28 @@ final class SnapshotFile implements AutoCloseable {
 
     // Data that has to wait
 
-    void holdEntry(int atCut, int ref) {
+    void holdEntry(int atCut, int ref, long expireAtMs) {
         boolean isLong = entries.isLongEntry(ref);
         ByteBuf out = held.out(isLong);
         if (!out.isReadable() || heldDatabase != atCut) {
             RdbWriter.selectDb(values, out, atCut);
             heldDatabase = atCut;
         }
-        entries.write(values, out, ref);
+        entries.write(values, out, ref, expireAtMs);
         spill.expectValue(isLong ? out.readableBytes() : 0);
         held.written();
     }
 
-    void holdHead(LargeValue value, long entry) {
+    void holdHead(LargeValue value, long entry, long expireAtMs) {
         ByteBuf head = value.head.out(EntryWriter.hasLongHead(entry));
         if (value instanceof LargeBlob blob) {
-            entries.key(values, head, entry);
+            entries.key(values, head, entry, expireAtMs);
             value.head.written();
             blob.split(entries, values);
             return;
         }
         value.elementForm = entries.elementForm(entry);
-        entries.head(values, head, entry);
+        entries.head(values, head, entry, expireAtMs);
         value.head.written();
         if (value instanceof LargeChain chain && EntryWriter.hasTail(entry)) {
             chain.tail = entries.openTail(entry, entries.typeOf(entry));

@@ -280,6 +280,27 @@ class KeyspaceSnapshotTest {
         }
     }
 
+    @Test
+    void givenLongValues_whenOnlyTheirTtlsChange_thenNothingIsHeldAndTheFileHasTheOldTtls()
+            throws Exception {
+        try (var box = new SnapshotBox(false)) {
+            for (int i = 0; i < 50; i++) {
+                box.set(0, "k" + i, i + "v".repeat(LARGE));
+                box.expire(0, "k" + i, i % 2 * 5_000_000L);
+            }
+            List<String> cut = box.content();
+            KeyspaceSnapshot snapshot = box.begin();
+            for (int i = 0; i < 150; i++) {
+                box.expire(0, "k" + i % 50, i % 3 * 7_000_000L);
+            }
+            assertThat(snapshot.keysProcessed()).isZero();
+
+            box.del(0, "k1");
+            box.rename(0, "k2", 0, "other");
+            assertFileHas(box, cut);
+        }
+    }
+
     private static SnapshotBox withLargeList() {
         var box = new SnapshotBox(false);
         for (int i = 0; i < LARGE; i++) {

@@ -222,7 +222,7 @@ class MemoryBudgetTest {
         var transaction = new StringBuilder("MULTI\r\n");
         for (int i = 0; i < 1500; i++) {
             client.call("SET", "key:" + i, ELEMENT);
-            transaction.append("EXPIRE key:").append(i).append(" 1000\r\n");
+            transaction.append("SETRANGE key:").append(i).append(" 0 x\r\n");
         }
         receiver.call("REPLCONF", "capa", "eof", "capa", "psync2");
         assertThat(receiver.call("PSYNC", "?", "-1")).startsWith("+FULLRESYNC");
@@ -232,7 +232,7 @@ class MemoryBudgetTest {
         Await.until("the snapshot fails", () -> node.log().contains("snapshot failed"));
         String heldBytes = node.log().replaceAll("(?s).*held_bytes=(\\d+).*", "$1");
         assertThat(Long.parseLong(heldBytes)).isBetween(8L * MIB, 48L * MIB);
-        assertThat(client.call("TTL", "key:1499")).isNotEqualTo(":-1");
+        assertThat(client.call("GET", "key:1499")).startsWith("$xe");
     }
 
     /// It reads 2 MiB for each second of the node's uptime.
