@@ -82,6 +82,11 @@ public final class MemoryAccount implements AutoCloseable {
         return borrows && freeBytes(clientBytes) < 0;
     }
 
+    /// {@return whether memory may be borrowed now}
+    public boolean canLend() {
+        return borrows && !isExhausted();
+    }
+
     private long freeBytes(long takenBytes) {
         long bytes = ownBytes();
         if (Math.abs(bytes - reportedBytes) + Math.abs(clientBytes - reportedClientBytes)

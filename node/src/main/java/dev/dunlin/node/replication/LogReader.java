@@ -152,7 +152,8 @@ public final class LogReader implements AutoCloseable {
     }
 
     boolean overHardLimit(long endOffset, long backlogBytes) {
-        return limit.overHard(endOffset - offset, backlogBytes);
+        return limit.overHard(endOffset - offset, backlogBytes)
+                && !log.mayBorrow(limit, endOffset - offset, backlogBytes);
     }
 
     void overrunNow() {

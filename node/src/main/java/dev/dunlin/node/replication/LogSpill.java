@@ -261,7 +261,8 @@ final class LogSpill implements AutoCloseable {
     private void limitPeak() {
         LogReader oldest = oldestInMemory();
         if (oldest == null
-                || !LagRules.isPeak(limit, oldest.available(), log.extendedBacklogBytes())) {
+                || !LagRules.isPeak(limit, oldest.available(), log.extendedBacklogBytes())
+                || mayBorrow(oldest.available())) {
             peakSinceMs = OptionalLong.empty();
         } else if (peakSinceMs.isEmpty()) {
             peakSinceMs = OptionalLong.of(host.steadyMs());
@@ -276,12 +277,18 @@ final class LogSpill implements AutoCloseable {
 
     private void dropReadersOverLimit() {
         boolean diskWorks = writeError == null;
+        boolean usesDisk = diskWorks && limit.spillBytes() > 0;
         for (FeedReader reader : List.copyOf(readers)) {
             if (LagRules.isOverLimit(
-                    limit, reader.available(), log.extendedBacklogBytes(), diskWorks)) {
+                    limit, reader.available(), log.extendedBacklogBytes(), diskWorks)
+                    && (usesDisk || !mayBorrow(reader.available()))) {
                 reader.fail(diskWorks ? overSpillLimit() : outOfMemory());
             }
         }
+    }
+
+    private boolean mayBorrow(long lagBytes) {
+        return log.mayBorrow(limit, lagBytes, log.extendedBacklogBytes());
     }
 
     private SyncFailure overSpillLimit() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import java.util.function.BooleanSupplier;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.base.Invariant;
@@ -80,6 +81,7 @@ public final class ReplicationLog implements AutoCloseable {
     private int idleSpares;
 
     private LogReader[] readers = {};
+    private BooleanSupplier hasFreeMemory = () -> false;
 
     private @Nullable LogChunk head;
     private @Nullable LogChunk tail;
@@ -474,6 +476,16 @@ public final class ReplicationLog implements AutoCloseable {
     }
 
     // ---- Readers ----
+
+    /// Lets readers lag up to [LogReaderLimit#borrowingBytes] while the node has free memory.
+    public void borrowWhile(BooleanSupplier isFree) {
+        hasFreeMemory = isFree;
+    }
+
+    /// {@return whether a lag beyond the log's share may stay in memory for now}
+    boolean mayBorrow(LogReaderLimit limit, long lagBytes, long keptBytes) {
+        return !limit.overBorrowing(lagBytes, keptBytes) && hasFreeMemory.getAsBoolean();
+    }
 
     /// Opens a reader at `offset`, which must still be in the log: `backlogFirstByte() - 1 <= offset <= offset()`.
     ///

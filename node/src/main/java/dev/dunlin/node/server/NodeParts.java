@@ -263,6 +263,7 @@ final class NodeParts {
                         BufferShares.ofProcess().clientBytes(),
                         keyspace.allocator()::residentBytes);
         memory.count(log::memoryBytes);
+        log.borrowWhile(memory::canLend);
         writeLog = new LogWriter(log);
         runner = new CommandRunner(commands, context, guards, writeLog);
         loop.onBroken(() -> {

@@ -75,7 +75,7 @@ public final class ReplicationSettings {
     }
 
     /// {@return how far a replica may lag} In memory, that is what `client-output-buffer-limit replica` allows,
-    /// but never more than the log's share.
+    /// but more than the log's share only while memory is free.
     public static LogReaderLimit limit(
             BufferLimits.Limit wanted, long spillBytes, BufferShares shares) {
         long room = shares.logBytes();
@@ -85,7 +85,8 @@ public final class ReplicationSettings {
                 shares.lastingLogBytes(),
                 wanted.softBytes(),
                 wanted.softSeconds() * 1000L,
-                spillBytes);
+                spillBytes,
+                wanted.hardBytes());
     }
 
     /// In a cluster, replicas come one at a time and should be in sync soon. So the default there

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.disk.DiskBudget;
@@ -228,6 +229,34 @@ class LogSpillTest {
         assertThat(reader.failure()).isNull();
         nowMs++;
         spill.tick();
+
+        assertDropped(reader, Reason.OUTPUT_BUFFER_LIMIT, "faster than the disk");
+    }
+
+    @Test
+    void givenFreeMemory_whenTheLogExceedsItsShare_thenTheReaderStaysUntilNothingIsFree() {
+        var free = new AtomicBoolean(true);
+        log.borrowWhile(free::get);
+        spill.limit(new LogReaderLimit(MB, MB / 2, 0, 0, 8 * MB, 4 * MB));
+        FeedReader reader = open();
+        append(3 * MB);
+        spill.tick();
+        nowMs += 2 * LagRules.PEAK_MS_MAX;
+        spill.tick();
+        assertThat(reader.failure()).isNull();
+
+        free.set(false);
+        append(8 * KB);
+
+        assertDropped(reader, Reason.OUTPUT_BUFFER_LIMIT, "faster than the disk");
+    }
+
+    @Test
+    void givenFreeMemory_whenTheLogExceedsTheConfiguredLimit_thenTheReaderIsDropped() {
+        log.borrowWhile(() -> true);
+        spill.limit(new LogReaderLimit(MB, MB / 2, 0, 0, 8 * MB, 2 * MB));
+        FeedReader reader = open();
+        append(3 * MB);
 
         assertDropped(reader, Reason.OUTPUT_BUFFER_LIMIT, "faster than the disk");
     }
