@@ -242,6 +242,15 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses new connections"
           description: "Look for leaked connections in CLIENT LIST, or raise maxclients and the limit of open files."
+      - alert: DunlinClientsWaitForMemory
+        expr: |-
+          dunlin_clients_waiting_for_memory{job=~".*dunlin.*"} > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Clients of {{ $labels.instance }} keep waiting for memory"
+          description: "Look for a large tot-mem in CLIENT LIST, or raise the memory limit."
       - alert: DunlinLoginsFailing
         expr: |-
           rate(redis_acl_access_denied_auth_total{job=~".*dunlin.*"}[5m]) > 0.1

@@ -299,6 +299,14 @@ tests:
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         eval_time: 20m
         exp_samples: [{labels: '{alertname="DunlinConnectionsRefused",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_clients_waiting_for_memory{job="dunlin",instance="bad"}', values: 2+0x20}
+      - {series: 'dunlin_clients_waiting_for_memory{job="dunlin",instance="good"}', values: 0+0x17 9+0x2}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinClientsWaitForMemory",instance="bad"}', value: 1}]
   # Backups are judged for a whole job, by the node that knows most.
   - interval: 1m
     input_series:

@@ -130,7 +130,7 @@ public final class Main {
     }
 
     private static void shareMemory(ProcessLimit limit, List<Settings> nodes) {
-        if (limit.limitBytes() != ProcessLimit.UNKNOWN) {
+        if (limit.lends()) {
             long maxMemory =
                     nodes.stream()
                             .mapToLong(node ->

@@ -116,6 +116,9 @@ public final class ClientMemory {
         this.roomBytes = node.clientRoomBytes(0);
         this.replies = new ReplyRoomRules(BufferShares.ofProcess().clientBytes());
         this.stats = stats;
+        stats.memoryLimitBytes = node.limitBytes();
+        stats.clientsBorrow = node.borrows();
+        stats.clientRoomBytes = roomBytes;
         this.steadyMs = steadyMs;
         settings.onChange(this::configure, Directives.MAX_MEMORY, Directives.MAX_MEMORY_CLIENTS);
         configure();
@@ -182,16 +185,17 @@ public final class ClientMemory {
     /// {@return the size above which the largest client is disconnected}
     private long limitBytes() {
         roomBytes = node.clientRoomBytes(measuredBytes + grownBytes);
-        return Math.min(configuredBytes, roomBytes + node.clientExcessBytesMax());
+        return Math.min(configuredBytes, node.clientLimitBytes(roomBytes));
     }
 
     public void tick() {
         measuredForShortage = false;
-        if (node.borrows()) {
+        if (node.limitBytes() > 0) {
             measureIfDue();
         }
         unwatchedBytes = UNWATCHED_BYTES;
         enforce();
+        stats.clientRoomBytes = roomBytes;
         BufferMemory.checkRoom();
     }
 

@@ -85,7 +85,7 @@ public final class Transaction {
     }
 
     /// {@return how much native memory the queued commands take}
-    long memoryBytes() {
+    public long memoryBytes() {
         return queue.memoryBytes();
     }
 

@@ -8,7 +8,8 @@ import java.util.function.LongSupplier;
 /// One node's part of the [MemoryBudget]. It reads the counters of the node's allocators whenever it is asked, so its answers are
 /// current in the middle of a command too.
 ///
-/// Without a known limit nothing is borrowed, and clients have a fixed share.
+/// Without a known limit nothing is borrowed, and clients have a fixed share. If the user has chosen the size of buffer memory, they have
+/// that share as far as it is free.
 ///
 /// Thread: owned by the node's loop.
 public final class MemoryAccount implements AutoCloseable {
@@ -16,6 +17,7 @@ public final class MemoryAccount implements AutoCloseable {
     private static final long UNREPORTED_BYTES_MAX = 1 << 20;
 
     private final MemoryBudget budget;
+    private final boolean isKnown;
     private final boolean borrows;
     private final long clientShareBytes;
     private final LongSupplier dataBytes;
@@ -28,7 +30,8 @@ public final class MemoryAccount implements AutoCloseable {
     /// @param dataBytes the resident memory of the data and its garbage
     public MemoryAccount(MemoryBudget budget, long clientShareBytes, LongSupplier dataBytes) {
         this.budget = budget;
-        this.borrows = budget.isKnown();
+        this.isKnown = budget.isKnown();
+        this.borrows = budget.lends();
         this.clientShareBytes = clientShareBytes;
         this.dataBytes = dataBytes;
     }
@@ -52,34 +55,43 @@ public final class MemoryAccount implements AutoCloseable {
     ///
     /// @param takenBytes what they take at most
     public long clientRoomBytes(long takenBytes) {
-        return borrows
-                ? Math.max(budget.rules().clientBytesMin(), takenBytes + freeBytes(takenBytes))
-                : clientShareBytes;
+        return isKnown ? room(takenBytes + freeBytes(takenBytes)) : clientShareBytes;
+    }
+
+    private long room(long availableBytes) {
+        long bytes = Math.max(budget.rules().clientBytesMin(), availableBytes);
+        return borrows ? bytes : Math.min(clientShareBytes, bytes);
     }
 
     /// {@return what they could take after all other users of buffers have finished}
     public long clientRoomBytesMax() {
-        return borrows
-                ? Math.max(
-                        budget.rules().clientBytesMin(),
-                        budget.usableBytes() - dataBytes.getAsLong())
-                : clientShareBytes;
+        return isKnown ? room(budget.usableBytes() - dataBytes.getAsLong()) : clientShareBytes;
     }
 
     /// {@return whether the log, old values and other nodes leave clients three quarters of their room, as of the last tick} Then
     /// waiting for these gains little.
     public boolean hasMostOfItsRoom() {
-        return !borrows || budget.unreportedBytes() >= clientRoomBytesMax() / 4 * 3;
+        return !isKnown || budget.unreportedBytes() >= clientRoomBytesMax() / 4 * 3;
     }
 
-    /// {@return how far clients may exceed their room before one is disconnected}
+    /// {@return what clients in a room of this size may take before one is disconnected}
+    public long clientLimitBytes(long roomBytes) {
+        return borrows ? roomBytes + clientExcessBytesMax() : Math.min(clientShareBytes, roomBytes + clientExcessBytesMax());
+    }
+
+    /// {@return how much of the reserve clients may take}
     public long clientExcessBytesMax() {
         return budget.rules().reserveBytes() / 2;
     }
 
+    /// {@return the memory limit of the process; 0 if it is unknown}
+    public long limitBytes() {
+        return budget.rules().limitBytes();
+    }
+
     /// {@return whether the process has a known limit, and nothing is free within it}
     public boolean isExhausted() {
-        return borrows && freeBytes(clientBytes) < 0;
+        return isKnown && freeBytes(clientBytes) < 0;
     }
 
     /// {@return whether memory may be borrowed now}
@@ -111,7 +123,7 @@ public final class MemoryAccount implements AutoCloseable {
     }
 
     public void tick() {
-        if (borrows) {
+        if (isKnown) {
             report(ownBytes(), clientBytes);
             budget.tick();
         }

@@ -13,31 +13,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: any.
 public final class MemoryBudget {
-    private static final String LIMIT_PROPERTY = "dunlin.budgetBytes";
-
-    /// Not created before the first node, so [#limitProcess] comes first.
-    private static final class OfProcess {
-        static final MemoryBudget BUDGET =
-                new MemoryBudget(
-                        rules(Long.getLong(LIMIT_PROPERTY, ProcessLimit.UNKNOWN)),
-                        PlatformDependent::usedDirectMemory,
-                        () -> CHeap.trim());
-    }
-
-    /// The C library keeps freed buffers for reuse, but the data cannot use them. Only glibc does so, and has the remedy.
-    private static final class CHeap {
-        private static final CLibrary.@Nullable Function TRIM = CLibrary.find("malloc_trim");
-
-        static void trim() {
-            if (TRIM != null) {
-                long _ = TRIM.call(0, 0, 0);
-            }
-        }
-    }
+    private static volatile MemoryBudget ofProcess = of(new ProcessLimit(ProcessLimit.UNKNOWN, Long.MAX_VALUE, false));
 
     private final BudgetRules rules;
-    private final LongSupplier poolBytes;
-    private final Runnable trim;
+    private final boolean lends;
+    private final BufferPool pool;
     private final AtomicLong nodeBytes = new AtomicLong();
     private final AtomicLong clientBytes = new AtomicLong();
 
@@ -46,27 +26,26 @@ public final class MemoryBudget {
 
     private volatile long usableBytes;
 
-    /// @param poolBytes what the pool of buffers has allocated, in use or not
-    /// @param trim gives the memory that the pool has freed back to the system
-    MemoryBudget(BudgetRules rules, LongSupplier poolBytes, Runnable trim) {
+    /// @param lends see [ProcessLimit#lends]
+    MemoryBudget(BudgetRules rules, boolean lends, BufferPool pool) {
         this.rules = rules;
-        this.poolBytes = poolBytes;
-        this.trim = trim;
+        this.lends = lends;
+        this.pool = pool;
         this.usableBytes = rules.usableBytes(0);
     }
 
+    private static MemoryBudget of(ProcessLimit limit) {
+        return new MemoryBudget(new BudgetRules(limit.limitBytes(), HeapBudget.maxBytes()), limit.lends(), new NettyPool());
+    }
+
     public static MemoryBudget ofProcess() {
-        return OfProcess.BUDGET;
+        return ofProcess;
     }
 
-    private static BudgetRules rules(long limitBytes) {
-        return new BudgetRules(limitBytes, HeapBudget.maxBytes());
-    }
-
-    /// Lets buffers borrow from a known limit. Must be called before any class of Netty is used.
+    /// Sets the limit of [#ofProcess]. Must be called before any class of Netty is used.
     public static void limitProcess(ProcessLimit limit) {
-        if (limit.limitBytes() != ProcessLimit.UNKNOWN) {
-            System.setProperty(LIMIT_PROPERTY, Long.toString(limit.limitBytes()));
+        ofProcess = of(limit);
+        if (limit.lends()) {
             System.setProperty("io.netty.maxDirectMemory", Long.toString(limit.limitBytes()));
         }
     }
@@ -75,8 +54,8 @@ public final class MemoryBudget {
     ///
     /// @param maxMemoryBytes `maxmemory` of all nodes together
     public static void fixShares(ProcessLimit limit, long maxMemoryBytes) {
-        if (limit.limitBytes() != ProcessLimit.UNKNOWN) {
-            BudgetRules rules = rules(limit.limitBytes());
+        if (limit.lends()) {
+            BudgetRules rules = ofProcess.rules;
             new BufferShares(
                             Math.min(limit.directBytes(), rules.shareBytes(maxMemoryBytes)),
                             rules.requestBytes(maxMemoryBytes))
@@ -84,9 +63,13 @@ public final class MemoryBudget {
         }
     }
 
-    /// {@return whether the process has a known limit, from which buffers borrow}
-    public boolean isKnown() {
+    boolean isKnown() {
         return rules.limitBytes() != ProcessLimit.UNKNOWN;
+    }
+
+    /// See [ProcessLimit#lends].
+    boolean lends() {
+        return lends;
     }
 
     BudgetRules rules() {
@@ -112,9 +95,9 @@ public final class MemoryBudget {
     /// @param moreNodeBytes what the asking node has not reported yet
     /// @param moreClientBytes the same for its clients
     long freeBytes(long moreNodeBytes, long moreClientBytes) {
-        long pool = poolBytes.getAsLong();
-        if (pool > poolPeakBytes.get()) {
-            poolPeakBytes.accumulateAndGet(pool, Math::max);
+        long poolBytes = pool.allocatedBytes();
+        if (poolBytes > poolPeakBytes.get()) {
+            poolPeakBytes.accumulateAndGet(poolBytes, Math::max);
         }
         return usableBytes
                 - (nodeBytes.get() + moreNodeBytes)
@@ -124,11 +107,14 @@ public final class MemoryBudget {
     /// Measures the heap, and gives freed buffers back to the system if they would matter.
     void tick() {
         usableBytes = rules.usableBytes(HeapBudget.committedBytes());
-        long pool = poolBytes.getAsLong();
-        long freedBytes = poolPeakBytes.get() - pool;
-        if (freedBytes > Math.max(rules.reserveBytes() / 4, freeBytes(0, 0) / 4)) {
-            poolPeakBytes.set(pool);
-            trim.run();
+        long slackBytesMax = Math.max(rules.reserveBytes() / 4, freeBytes(0, 0) / 16);
+        if (pool.allocatedBytes() - clientBytes.get() > slackBytesMax) {
+            pool.releaseCached();
+        }
+        long poolBytes = pool.allocatedBytes();
+        if (poolPeakBytes.get() - poolBytes > slackBytesMax) {
+            poolPeakBytes.set(poolBytes);
+            pool.returnFreed();
         }
     }
 }

@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /// What a process knows about its memory when it starts.
 ///
-/// @param limitBytes [#UNKNOWN] if it has no limit, or if the user has chosen the size of buffer memory
+/// @param limitBytes [#UNKNOWN] if it has no limit
 /// @param directBytes `-XX:MaxDirectMemorySize`, or [Long#MAX_VALUE]
-public record ProcessLimit(long limitBytes, long directBytes) {
+/// @param capped whether the user has chosen `directBytes`
+public record ProcessLimit(long limitBytes, long directBytes, boolean capped) {
     public static final long UNKNOWN = 0;
 
     private static final String VARIABLE = "DUNLIN_MEMORY";
@@ -54,11 +55,13 @@ public record ProcessLimit(long limitBytes, long directBytes) {
         if (variable != null && !variable.isBlank()) {
             limitBytes = limit(VARIABLE, variable);
         }
-        if (capped) {
-            return new ProcessLimit(UNKNOWN, directBytes);
-        }
         return new ProcessLimit(
-                limitBytes == UNKNOWN ? ofControlGroups(root) : limitBytes, directBytes);
+                limitBytes == UNKNOWN ? ofControlGroups(root) : limitBytes, directBytes, capped);
+    }
+
+    /// {@return whether buffers may use all memory that is free}
+    public boolean lends() {
+        return limitBytes != UNKNOWN && !capped;
     }
 
     private static long limit(String name, String text) throws ConfigException {

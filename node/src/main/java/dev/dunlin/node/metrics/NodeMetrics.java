@@ -88,6 +88,8 @@ final class NodeMetrics {
     private static void clients(Metrics page, InfoFacts.Clients clients, InfoFacts.Stats stats) {
         page.gauge("redis_connected_clients", clients.connected(), "Connections of clients.");
         page.gauge("redis_blocked_clients", clients.blocked(), "Clients that wait in a command such as BLPOP.");
+        page.gauge("dunlin_clients_waiting_for_memory", clients.waitingForMemory(), "Clients whose command or request waits for memory.");
+        page.gauge("dunlin_clients_memory_room_bytes", clients.roomBytes(), "What the requests and replies of all clients may take now.");
         page.gauge("redis_tracking_clients", clients.tracking(), "Clients that use CLIENT TRACKING.");
         page.gauge("redis_config_maxclients", clients.max(), "The directive maxclients.");
         page.counter("redis_connections_received_total", stats.connections(), "Connections that were accepted.");

@@ -176,12 +176,9 @@ public final class Snapshots {
     private void limit(KeyspaceSnapshot snapshot, Spill oldValues) {
         long keptBytes = keyspace.keptBytes();
         long heldBytes = oldValues.memoryBytes();
-        if (memory.borrows()) {
-            if (keptBytes + heldBytes > rules.excessBytesMax() && memory.isExhausted()) {
-                snapshot.failForKept(
-                        "old values have used up the free memory; raise the memory limit");
-            }
-        } else if (rules.fails(keyspace.usedBytes(), keptBytes, heldBytes)) {
+        if (keptBytes + heldBytes > rules.excessBytesMax() && memory.isExhausted()) {
+            snapshot.failForKept("old values have used up the free memory; raise the memory limit");
+        } else if (!memory.borrows() && rules.fails(keyspace.usedBytes(), keptBytes, heldBytes)) {
             snapshot.failForKept(
                     "old values exceed maxmemory by more than "
                             + rules.excessBytesMax()

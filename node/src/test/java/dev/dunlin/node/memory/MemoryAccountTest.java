@@ -12,10 +12,28 @@ class MemoryAccountTest {
     private static final BudgetRules POD = new BudgetRules(2048 * MIB, 256 * MIB);
 
     private final AtomicLong pool = new AtomicLong();
+    private final AtomicLong cached = new AtomicLong();
     private final AtomicLong trims = new AtomicLong();
     private final AtomicLong data = new AtomicLong();
-    private final MemoryBudget budget = new MemoryBudget(POD, pool::get, trims::incrementAndGet);
+    private final MemoryBudget budget = new MemoryBudget(POD, true, new Pool());
     private final MemoryAccount node = new MemoryAccount(budget, 108 * MIB, data::get);
+
+    private final class Pool implements BufferPool {
+        @Override
+        public long allocatedBytes() {
+            return pool.get() + cached.get();
+        }
+
+        @Override
+        public void releaseCached() {
+            cached.set(0);
+        }
+
+        @Override
+        public void returnFreed() {
+            trims.incrementAndGet();
+        }
+    }
 
     private long room(long takenMib) {
         return node.clientRoomBytes(takenMib * MIB) / MIB;
@@ -68,8 +86,31 @@ class MemoryAccountTest {
     }
 
     @Test
+    void givenChunksThatOnlyCachedBuffersKeep_whenATickPasses_thenTheyAreRoomAgain() {
+        data.set(1228 * MIB);
+        cached.set(60 * MIB);
+        assertThat(room(0)).isEqualTo(312);
+
+        node.tick();
+
+        assertThat(room(0)).isEqualTo(372);
+    }
+
+    @Test
+    void givenASizeThatTheUserChose_whenDataGrows_thenClientsHaveTheirShareAsFarAsItIsFree() {
+        var capped = new MemoryAccount(new MemoryBudget(POD, false, new Pool()), 500 * MIB, data::get);
+        assertThat(capped.clientRoomBytes(0)).isEqualTo(500 * MIB);
+        assertThat(capped.clientLimitBytes(500 * MIB)).isEqualTo(500 * MIB);
+        assertThat(capped.canLend()).isFalse();
+
+        data.set(1228 * MIB);
+
+        assertThat(capped.clientRoomBytes(0)).isEqualTo(372 * MIB);
+    }
+
+    @Test
     void givenNoKnownLimit_whenDataGrows_thenClientsHaveTheirShare() {
-        var unknown = new MemoryBudget(new BudgetRules(0, 256 * MIB), pool::get, () -> {});
+        var unknown = new MemoryBudget(new BudgetRules(0, 256 * MIB), false, new Pool());
         var fixed = new MemoryAccount(unknown, 108 * MIB, () -> 9000 * MIB);
 
         assertThat(fixed.clientRoomBytes(0)).isEqualTo(108 * MIB);

@@ -64,8 +64,10 @@ class ProcessLimitTest {
         String known = "-Ddunlin.memoryLimit=2048m";
 
         assertThat(limit(DIRECT, DEFAULT, known)).isEqualTo(2 * GIB);
-        assertThat(limit(DIRECT, known)).isEqualTo(ProcessLimit.UNKNOWN);
-        assertThat(limit(DIRECT, DEFAULT, known, DIRECT)).isEqualTo(ProcessLimit.UNKNOWN);
+        assertThat(limit(DIRECT, known)).isEqualTo(2 * GIB);
+        assertThat(ProcessLimit.read(null, List.of(DIRECT, DEFAULT, known), root).lends()).isTrue();
+        assertThat(ProcessLimit.read(null, List.of(DIRECT, known), root).lends()).isFalse();
+        assertThat(ProcessLimit.read(null, List.of(DIRECT, DEFAULT, known, DIRECT), root).lends()).isFalse();
     }
 
     @ParameterizedTest

@@ -162,6 +162,7 @@ public final class NodeFacts implements InfoFacts {
                 outputMax,
                 blocked,
                 services.stats().clientsWaitingForMemory,
+                services.stats().clientRoomBytes,
                 services.tracking().clients(),
                 subscribed,
                 withTimeout,
@@ -181,7 +182,7 @@ public final class NodeFacts implements InfoFacts {
         long replicas = 0;
         long normal = 0;
         for (Client client : services.clients()) {
-            long bytes = client.link().queryBufferBytes() + client.link().outputMemoryBytes();
+            long bytes = client.link().queryBufferBytes() + client.link().outputMemoryBytes() + client.transaction().memoryBytes();
             if (client.replica()) {
                 replicas += bytes;
             } else {
@@ -200,6 +201,7 @@ public final class NodeFacts implements InfoFacts {
                 keyspace.usedBytes(),
                 keyspace.allocator().residentBytes(),
                 ProcessStats.systemBytes(),
+                services.stats().memoryLimitBytes,
                 settings.get(Directives.MAX_MEMORY),
                 settings.get(Directives.MAX_MEMORY_POLICY),
                 log,
@@ -207,7 +209,7 @@ public final class NodeFacts implements InfoFacts {
                 normal,
                 Math.max(0, log - services.replication().log().backlogBytes())
                         + keyspace.keptBytes()
-                        + (MemoryBudget.ofProcess().isKnown() ? normal : 0),
+                        + (services.stats().clientsBorrow ? normal : 0),
                 keyspace.garbageEntries(),
                 keyspace.freedEntries(),
                 services.stats().defragPercent,

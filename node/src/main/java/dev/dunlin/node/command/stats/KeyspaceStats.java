@@ -21,6 +21,15 @@ public final class KeyspaceStats {
     /// How many clients wait for memory, as of the last tick. Not a counter, so it is never reset.
     public int clientsWaitingForMemory;
 
+    /// What all clients may take together, as of the last tick.
+    public long clientRoomBytes;
+
+    /// The memory limit of the process; 0 if it is unknown.
+    public long memoryLimitBytes;
+
+    /// Whether the memory of clients is borrowed, and so does not count towards `maxmemory`.
+    public boolean clientsBorrow;
+
     /// How long memory use was above `maxmemory`, without the current period.
     public long evictionExceededNs;
 
