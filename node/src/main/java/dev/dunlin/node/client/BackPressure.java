@@ -39,6 +39,7 @@ public final class BackPressure implements ReplyWriter.Room {
     private final ClientMemory memory;
     private final KeyspaceStats stats;
     private final SequencedMap<ClientConnection, Wait> waits = new LinkedHashMap<>();
+    private final LongTransactions transactions;
     private final ReplyWriter.NoRoom noRoom = new ReplyWriter.NoRoom();
 
     /// The connection whose commands are running.
@@ -63,18 +64,21 @@ public final class BackPressure implements ReplyWriter.Room {
         this.loop = loop;
         this.registry = registry;
         this.memory = memory;
+        this.transactions = new LongTransactions(memory, loop::steadyMs);
     }
 
     /// Called before the commands of a batch run.
     ///
-    /// @return whether those that use data must wait, because memory is short and the client has not read its replies
+    /// @return whether those that use data must wait, because memory is short and the client has not read its replies, or
+    ///     because another transaction comes first
     boolean begin(ClientConnection connection) {
         running = connection;
         wantedBytes = 0;
         return memory.mayBeShort()
                 && ClientMemory.counts(connection.client())
-                && connection.outputMemoryBytes() > SHORT_BYTES_MAX
-                && memory.pressure(0, 0).isShort(0);
+                && ((connection.outputMemoryBytes() > SHORT_BYTES_MAX
+                                && memory.pressure(0, 0).isShort(0))
+                        || transactions.mustWait(connection));
     }
 
     @Override
@@ -133,6 +137,12 @@ public final class BackPressure implements ReplyWriter.Room {
 
     /// Holds the client's next command until there is room for its reply. Its further requests are still read.
     void hold(ClientConnection connection) {
+        if (wantedBytes == 0
+                && ClientMemory.counts(connection.client())
+                && transactions.mustWait(connection)) {
+            transactions.hold(connection);
+            return;
+        }
         waits.put(connection, new Wait(wantedBytes, false, loop.steadyMs()));
         connection.client().block(() -> waits.remove(connection));
     }
@@ -187,7 +197,8 @@ public final class BackPressure implements ReplyWriter.Room {
                         .anyMatch(wait -> isStarved(wait.getKey(), wait.getValue()))) {
             makeProgress();
         }
-        stats.clientsWaitingForMemory = waits.size();
+        transactions.tick();
+        stats.clientsWaitingForMemory = waits.size() + transactions.waitingCount();
     }
 
     private void serve() {

@@ -91,7 +91,10 @@ public final class ClientMemory {
     /// The part of [#measuredBytes] that was waiting to be sent.
     private long measuredOutputBytes;
 
-    /// Whether much of that may have been sent since, in an earlier turn.
+    /// The part of [#measuredBytes] that transactions had queued.
+    private long measuredQueuedBytes;
+
+    /// Whether much of the output may have been sent since, in an earlier turn.
     private boolean mayHaveDrained;
 
     /// The clients are measured again when they may have grown by so much, so that `maxmemory` sees it before the next tick.
@@ -182,6 +185,11 @@ public final class ClientMemory {
         return measuredOutputBytes > ReplyWriter.SHORT_BYTES_MAX;
     }
 
+    /// {@return what transactions had queued at the last measurement}
+    long queuedBytes() {
+        return measuredQueuedBytes;
+    }
+
     /// {@return the size above which the largest client is disconnected}
     private long limitBytes() {
         roomBytes = node.clientRoomBytes(measuredBytes + grownBytes);
@@ -209,11 +217,13 @@ public final class ClientMemory {
     public long measure() {
         long sum = 0;
         measuredOutputBytes = 0;
+        measuredQueuedBytes = 0;
         mayHaveDrained = false;
         for (Client client : registry.all()) {
             if (counts(client)) {
                 sum += client.memoryBytes();
                 measuredOutputBytes += client.link().outputMemoryBytes();
+                measuredQueuedBytes += client.transaction().memoryBytes();
             }
         }
         measuredBytes = sum;

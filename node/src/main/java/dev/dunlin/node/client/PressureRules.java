@@ -44,6 +44,13 @@ record PressureRules(long roomBytes, long takenBytes) {
         return takenBytes + moreBytes > roomBytes / 2;
     }
 
+    /// {@return whether only one long transaction may queue more commands}
+    ///
+    /// @param queuedBytes the part of `takenBytes` that all transactions take
+    boolean transactionsTakeTurns(long queuedBytes) {
+        return isShort(0) && queuedBytes > roomBytes / 4;
+    }
+
     /// {@return whether waiting for other clients would gain a reply little room}
     boolean isNearlyEmpty() {
         return takenBytes <= roomBytes / 16;

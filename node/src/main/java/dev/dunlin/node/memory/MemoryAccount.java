@@ -76,7 +76,9 @@ public final class MemoryAccount implements AutoCloseable {
 
     /// {@return what clients in a room of this size may take before one is disconnected}
     public long clientLimitBytes(long roomBytes) {
-        return borrows ? roomBytes + clientExcessBytesMax() : Math.min(clientShareBytes, roomBytes + clientExcessBytesMax());
+        return borrows
+                ? roomBytes + clientExcessBytesMax()
+                : Math.min(clientShareBytes, roomBytes + clientExcessBytesMax());
     }
 
     /// {@return how much of the reserve clients may take}

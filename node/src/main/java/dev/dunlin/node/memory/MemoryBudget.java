@@ -2,18 +2,15 @@
 package dev.dunlin.node.memory;
 
 import dev.dunlin.base.HeapBudget;
-import dev.dunlin.formats.memory.CLibrary;
 import dev.dunlin.node.config.BufferShares;
-import io.netty.util.internal.PlatformDependent;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// The memory of a process, which all its nodes share. Each [MemoryAccount] reports what its node takes.
 ///
 /// Thread: any.
 public final class MemoryBudget {
-    private static volatile MemoryBudget ofProcess = of(new ProcessLimit(ProcessLimit.UNKNOWN, Long.MAX_VALUE, false));
+    private static volatile MemoryBudget ofProcess =
+            of(new ProcessLimit(ProcessLimit.UNKNOWN, Long.MAX_VALUE, false));
 
     private final BudgetRules rules;
     private final boolean lends;
@@ -35,7 +32,10 @@ public final class MemoryBudget {
     }
 
     private static MemoryBudget of(ProcessLimit limit) {
-        return new MemoryBudget(new BudgetRules(limit.limitBytes(), HeapBudget.maxBytes()), limit.lends(), new NettyPool());
+        return new MemoryBudget(
+                new BudgetRules(limit.limitBytes(), HeapBudget.maxBytes()),
+                limit.lends(),
+                new NettyPool());
     }
 
     public static MemoryBudget ofProcess() {

@@ -9,7 +9,12 @@ package dev.dunlin.node.replication;
 /// @param spillBytes how far a replica may lag if its log is on disk; 0 to use no disk
 /// @param borrowingBytes replaces `hardBytes` and `lastingBytes` while the node has free memory; 0 for no limit
 public record LogReaderLimit(
-        long hardBytes, long lastingBytes, long softBytes, long softMs, long spillBytes, long borrowingBytes) {
+        long hardBytes,
+        long lastingBytes,
+        long softBytes,
+        long softMs,
+        long spillBytes,
+        long borrowingBytes) {
     /// The default for replicas.
     public static final LogReaderLimit REPLICA =
             new LogReaderLimit(256L << 20, 0, 64L << 20, 60_000, 4L << 30);
@@ -18,7 +23,8 @@ public record LogReaderLimit(
     public static final LogReaderLimit NONE = new LogReaderLimit(0, 0, 0, 0, 0);
 
     /// A limit that free memory does not raise.
-    public LogReaderLimit(long hardBytes, long lastingBytes, long softBytes, long softMs, long spillBytes) {
+    public LogReaderLimit(
+            long hardBytes, long lastingBytes, long softBytes, long softMs, long spillBytes) {
         this(hardBytes, lastingBytes, softBytes, softMs, spillBytes, hardBytes);
     }
 

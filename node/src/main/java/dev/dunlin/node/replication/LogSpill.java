@@ -280,7 +280,7 @@ final class LogSpill implements AutoCloseable {
         boolean usesDisk = diskWorks && limit.spillBytes() > 0;
         for (FeedReader reader : List.copyOf(readers)) {
             if (LagRules.isOverLimit(
-                    limit, reader.available(), log.extendedBacklogBytes(), diskWorks)
+                            limit, reader.available(), log.extendedBacklogBytes(), diskWorks)
                     && (usesDisk || !mayBorrow(reader.available()))) {
                 reader.fail(diskWorks ? overSpillLimit() : outOfMemory());
             }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
-import java.util.function.BooleanSupplier;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.base.Invariant;
@@ -10,6 +9,7 @@ import dev.dunlin.formats.memory.Memory;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 

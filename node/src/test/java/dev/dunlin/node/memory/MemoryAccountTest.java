@@ -98,7 +98,8 @@ class MemoryAccountTest {
 
     @Test
     void givenASizeThatTheUserChose_whenDataGrows_thenClientsHaveTheirShareAsFarAsItIsFree() {
-        var capped = new MemoryAccount(new MemoryBudget(POD, false, new Pool()), 500 * MIB, data::get);
+        var capped =
+                new MemoryAccount(new MemoryBudget(POD, false, new Pool()), 500 * MIB, data::get);
         assertThat(capped.clientRoomBytes(0)).isEqualTo(500 * MIB);
         assertThat(capped.clientLimitBytes(500 * MIB)).isEqualTo(500 * MIB);
         assertThat(capped.canLend()).isFalse();

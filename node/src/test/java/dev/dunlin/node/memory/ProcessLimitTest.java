@@ -67,7 +67,8 @@ class ProcessLimitTest {
         assertThat(limit(DIRECT, known)).isEqualTo(2 * GIB);
         assertThat(ProcessLimit.read(null, List.of(DIRECT, DEFAULT, known), root).lends()).isTrue();
         assertThat(ProcessLimit.read(null, List.of(DIRECT, known), root).lends()).isFalse();
-        assertThat(ProcessLimit.read(null, List.of(DIRECT, DEFAULT, known, DIRECT), root).lends()).isFalse();
+        assertThat(ProcessLimit.read(null, List.of(DIRECT, DEFAULT, known, DIRECT), root).lends())
+                .isFalse();
     }
 
     @ParameterizedTest

@@ -23,7 +23,6 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
-import dev.dunlin.node.memory.MemoryBudget;
 import dev.dunlin.node.observe.HotKeySession;
 import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.observe.Observation;
@@ -182,7 +181,10 @@ public final class NodeFacts implements InfoFacts {
         long replicas = 0;
         long normal = 0;
         for (Client client : services.clients()) {
-            long bytes = client.link().queryBufferBytes() + client.link().outputMemoryBytes() + client.transaction().memoryBytes();
+            long bytes =
+                    client.link().queryBufferBytes()
+                            + client.link().outputMemoryBytes()
+                            + client.transaction().memoryBytes();
             if (client.replica()) {
                 replicas += bytes;
             } else {

@@ -470,7 +470,10 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
                             || tailItems > StreamWriter.SHORT_TAIL_ITEMS_MAX
                             || isLargeChain(header))) {
                 visits += NodeChain.nodes(header);
-                enqueue(new LargeChain(spill, atCut, Entry.kind(entry), chains, header), entry, expireAtMs);
+                enqueue(
+                        new LargeChain(spill, atCut, Entry.kind(entry), chains, header),
+                        entry,
+                        expireAtMs);
                 return;
             }
             visits += tailItems;

@@ -286,12 +286,12 @@ class KeyspaceSnapshotTest {
         try (var box = new SnapshotBox(false)) {
             for (int i = 0; i < 50; i++) {
                 box.set(0, "k" + i, i + "v".repeat(LARGE));
-                box.expire(0, "k" + i, i % 2 * 5_000_000L);
+                box.expire(0, "k" + i, i % 2 * 5_000_000L - 1);
             }
             List<String> cut = box.content();
             KeyspaceSnapshot snapshot = box.begin();
             for (int i = 0; i < 150; i++) {
-                box.expire(0, "k" + i % 50, i % 3 * 7_000_000L);
+                box.expire(0, "k" + i % 50, i % 3 * 7_000_000L - 1);
             }
             assertThat(snapshot.keysProcessed()).isZero();
 

@@ -40,7 +40,6 @@ class MemoryBudgetTest {
 
     private final List<RawConnection> connections = new ArrayList<>();
 
-    /// Each test has a new node, because partly used chunks of the pool reduce the room after a burst.
     @BeforeEach
     void start() throws IOException {
         node =
@@ -182,6 +181,24 @@ class MemoryBudgetTest {
         List<RawConnection> senders = sendFromEach(30, "");
 
         assertThat(each(senders, sender -> sender.send(request).reply())).containsOnly("+OK");
+    }
+
+    @Test
+    void givenTransactionsThatDoNotFitTogether_whenAllAreSentAtOnce_thenEachIsServed() {
+        int writes = 200;
+        byte[] request =
+                ("MULTI\r\n" + RespClient.request("SET", "k", ELEMENT).repeat(writes) + "EXEC\r\n")
+                        .getBytes(ISO_8859_1);
+
+        List<String> replies =
+                each(
+                        sendFromEach(16, ""),
+                        sender -> {
+                            sender.send(request).skipReplies(1 + writes);
+                            return sender.reply();
+                        });
+
+        assertThat(replies).allMatch(reply -> reply.split("OK", -1).length == 1 + writes);
     }
 
     /// The pool rounds these buffers up by a quarter, so the reply lacks room before its length says so.
