@@ -146,6 +146,7 @@ public final class CommandProcessor {
         this.get = table.find("get");
         reply.shortcut(this::sendLongGet);
         reply.unchanged(runner::hasChangedNothing);
+        ctx.listeners().blockedKeys().room(new BlockedReplyRoom(clientMemory, pressure), runner);
     }
 
     /// Runs all complete requests between two addresses, and queues their replies.

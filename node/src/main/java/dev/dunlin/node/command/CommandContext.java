@@ -78,6 +78,9 @@ public final class CommandContext {
     /// Changes since the node's start. A data command that has raised this number is logged.
     private long dirty;
 
+    /// The part of [Keyspace#changes] that has deleted expired keys and fields during lookups.
+    private long expiryChanges;
+
     /// Whether the running command is one that changes data.
     private boolean writing;
 
@@ -324,6 +327,19 @@ public final class CommandContext {
 
     public long dirty() {
         return dirty;
+    }
+
+    /// {@return a number that rises when a command begins to change something} The deletion of what it has found expired does not count,
+    /// because the command can run again after that.
+    long changesOfCommands() {
+        return keyspace.changes() - expiryChanges + dirty;
+    }
+
+    /// Notes that a lookup has deleted something expired.
+    ///
+    /// @param changesBefore [Keyspace#changes] before that
+    void expiredSince(long changesBefore) {
+        expiryChanges += keyspace.changes() - changesBefore;
     }
 
     public RandomGenerator random() {

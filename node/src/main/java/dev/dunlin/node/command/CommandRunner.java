@@ -94,7 +94,7 @@ public final class CommandRunner {
     /// Whether there was no memory for the reply to the last command, so that the command must run again later.
     private boolean waitsForRoom;
 
-    /// The sum of both counts of changes when the running command began.
+    /// [CommandContext#changesOfCommands] when the running command began.
     private long changesAtCall;
 
     /// The error that the last command has ended with, or null.
@@ -319,8 +319,9 @@ public final class CommandRunner {
             Client client, Command command, Args args, ReplyWriter reply, boolean again) {
         long mark = reply.mark();
         boolean dropped;
-        changesAtCall = ctx.keyspace().changes() + ctx.dirty();
-        reply.mayWait(command.has(Flag.READONLY), command.has(Flag.WRITE));
+        changesAtCall = ctx.changesOfCommands();
+        // Blocked readers share their reply, so they do not wait for room.
+        reply.mayWait(command.has(Flag.READONLY) && !again, command.has(Flag.WRITE));
         reply.beginDroppable(replyBytesMax);
         running++;
         try {
@@ -339,7 +340,7 @@ public final class CommandRunner {
 
     /// {@return whether the running command has changed nothing so far, so that it can still wait and run again}
     public boolean hasChangedNothing() {
-        return ctx.keyspace().changes() + ctx.dirty() == changesAtCall && ctx.effects().isEmpty();
+        return ctx.changesOfCommands() == changesAtCall && !ctx.effects().hasOwn();
     }
 
     /// Holds the running command, which has done a slice of long work and has neither replied nor changed a key. When held clients are
@@ -368,24 +369,38 @@ public final class CommandRunner {
         return client.transaction().isOpen() && !command.has(Flag.NOT_QUEUED);
     }
 
+    /// {@return whether the command of a blocked client would have to wait if it arrived now, for example for a pause or a migration}
+    boolean isHeld(Client client, Command command, Args args) {
+        return guards.admit(ctx, client, command, args, true) == Guards.WAIT;
+    }
+
     /// Runs the command of a blocked client again.
-    void retry(Client client, Command command, Args args, ReplyWriter reply) {
+    ///
+    /// @return false if there is no room for its reply; then it has changed nothing
+    boolean retry(Client client, Command command, Args args, ReplyWriter reply) {
         RespError refusal = guards.refusal(ctx, client, command, args);
         if (refusal != null) {
             countRefusedWait(command, refusal);
             reply.error(refusal);
-            return;
+            return true;
         }
         callAlone(client, command, args, reply, true);
+        if (waitsForRoom) {
+            waitsForRoom = false;
+            return false;
+        }
         if (log.isActive()) {
             client.logOffset(log.offset());
         }
+        return true;
     }
 
     /// Checks clients that are blocked on keys; called at each tick. Serves those whose keys have
-    /// changed without a command, because they have expired. Redirects those whose slots this node
-    /// does not serve any more, and refuses those that have lost the ACL permission.
+    /// changed without a command, because they have expired, and those that have lacked room for
+    /// their reply. Redirects those whose slots this node does not serve any more, and refuses those
+    /// that have lost the ACL permission.
     public void checkBlocked(long unixMs) {
+        ctx.listeners().blockedKeys().servePostponed(ctx, this, unixMs);
         if (ctx.listeners().blockedKeys().hasReady()) {
             ctx.listeners().blockedKeys().serve(ctx, this, unixMs);
         }
@@ -442,6 +457,9 @@ public final class CommandRunner {
         try {
             if (args.isLong() || heapOverfull || ctx.replicaKeys().isFull()) {
                 requireRoom(client, command, args, listening);
+                if (command.has(Flag.REPLIES_PER_ARG)) {
+                    reply.requireRoom((long) ReplyWriter.ELEMENT_BYTES * args.count());
+                }
             }
             try {
                 command.handler().run(ctx, args, reply);

@@ -51,7 +51,9 @@ public final class FieldExpiry {
         if (ctx.finder().mayDeleteExpired(slot) && isDue(ctx, ref, unixMs)) {
             var gone = new ArrayList<byte[]>();
             byte[] key = args.copy(argument);
+            long changesBefore = ctx.keyspace().changes();
             left = remove(ctx, database, slot, ref, keyHash, unixMs, gone);
+            ctx.expiredSince(changesBefore);
             ctx.effects().before(database.number(), command(key, gone));
             if (left == CommandContext.MISSING) {
                 return null;

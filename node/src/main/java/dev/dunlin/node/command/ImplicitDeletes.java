@@ -39,7 +39,9 @@ public final class ImplicitDeletes {
     void expireOnAccess(Database db, int slot, int ref, long hashOfKey) {
         Effects effects = ctx.effects();
         keyspace.limitGarbage();
+        long changesBefore = keyspace.changes();
         byte[] key = delete(db, slot, ref, hashOfKey, effects.listening(), KeyEvents.EXPIRED);
+        ctx.expiredSince(changesBefore);
         stats.expiredKeys++;
         if (key != null) {
             effects.before(db.number(), expiryWord(), key);

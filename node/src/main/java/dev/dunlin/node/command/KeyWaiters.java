@@ -36,6 +36,9 @@ public final class KeyWaiters {
     /// About what a wait takes of the Java heap for each of its keys, besides the name.
     private static final int KEY_BYTES = 420;
 
+    /// After so long without room for its reply, a client gets an error. The others of its queue wait behind it.
+    static final long ROOM_WAIT_MS_MAX = 10_000;
+
     /// What a command waits for.
     ///
     /// @param keys names of the keys; a change of any of them may end the wait
@@ -94,6 +97,11 @@ public final class KeyWaiters {
         /// Whether the current try has found nothing either, so that the client goes on waiting.
         private boolean asksAgain;
 
+        /// What the reply of the last try has lacked room for; 0 if it has not.
+        private long lackedBytes;
+
+        private long lacksSinceMs;
+
         Waiter(KeyWaiters owner, Client client, QueuedCommand command, Wish wish) {
             this.owner = owner;
             this.client = client;
@@ -136,10 +144,15 @@ public final class KeyWaiters {
     }
 
     private final Args args;
-    private final ReplyWriter reply = new ReplyWriter(PooledByteBufAllocator.DEFAULT);
+    private ReplyWriter.Room room = (_, _, _) -> {};
+    private ReplyWriter reply = new ReplyWriter(PooledByteBufAllocator.DEFAULT, room);
     private final Map<KeyName, Map<Need, SequencedSet<Waiter>>> byKey = new HashMap<>();
     private final Set<Waiter> all = new LinkedHashSet<>();
     private final LinkedHashSet<KeyName> ready = new LinkedHashSet<>();
+
+    /// Keys with a client that has lacked room for its reply. They are tried again at the next tick.
+    private final Set<KeyName> postponed = new LinkedHashSet<>();
+
     private final EqualAnswers answers = new EqualAnswers();
     private @Nullable Waiter trying;
     private long arrivals;
@@ -148,6 +161,13 @@ public final class KeyWaiters {
     /// @param args used only by this class
     KeyWaiters(Args args) {
         this.args = args;
+    }
+
+    /// Sets what decides whether there is memory for the long reply of a write.
+    public void room(ReplyWriter.Room wanted, CommandRunner runner) {
+        room = wanted;
+        reply = new ReplyWriter(PooledByteBufAllocator.DEFAULT, wanted);
+        reply.unchanged(runner::hasChangedNothing);
     }
 
     /// {@return whether no client is waiting} Writes check this first, because then they need not copy the key.
@@ -243,7 +263,7 @@ public final class KeyWaiters {
     void serve(CommandContext ctx, CommandRunner runner, long unixMs) {
         try {
             while (!ready.isEmpty()) {
-                serve(ready.removeFirst(), ctx, runner, unixMs);
+                serve(ready.removeFirst(), ctx, runner, unixMs, false);
             }
         } finally {
             answers.clear();
@@ -254,7 +274,20 @@ public final class KeyWaiters {
         }
     }
 
-    private void serve(KeyName key, CommandContext ctx, CommandRunner runner, long unixMs) {
+    /// Tries the clients again that have lacked room for their reply.
+    void servePostponed(CommandContext ctx, CommandRunner runner, long unixMs) {
+        List<KeyName> keys = List.copyOf(postponed);
+        postponed.clear();
+        try {
+            keys.forEach(key -> serve(key, ctx, runner, unixMs, true));
+        } finally {
+            answers.clear();
+        }
+    }
+
+    /// @param late whether no write has just run on the key, so that writes may be held now
+    private void serve(
+            KeyName key, CommandContext ctx, CommandRunner runner, long unixMs, boolean late) {
         var heads = new PriorityQueue<Head>();
         for (SequencedSet<Waiter> queue : byKey.getOrDefault(key, Map.of()).values()) {
             heads.add(new Head(queue.getFirst(), queue));
@@ -264,8 +297,10 @@ public final class KeyWaiters {
             Waiter waiter = head.waiter;
             if (waiter.waiting) {
                 ctx.enter(waiter.client, unixMs);
-                if (ctx.finder().holds(key, waiter.wish.kinds) || waiter.wish.alsoWithoutKey) {
-                    retry(runner, waiter);
+                if (!ctx.finder().holds(key, waiter.wish.kinds) && !waiter.wish.alsoWithoutKey) {
+                    waiter.lackedBytes = 0;
+                } else if ((late && isHeld(runner, waiter)) || !tryWithRoom(ctx, runner, waiter)) {
+                    postponed.add(key);
                 }
             }
             if (!waiter.waiting && !head.queue.isEmpty()) {
@@ -274,13 +309,43 @@ public final class KeyWaiters {
         }
     }
 
-    private void retry(CommandRunner runner, Waiter waiter) {
+    private boolean isHeld(CommandRunner runner, Waiter waiter) {
+        waiter.command.bindTo(args);
+        return runner.isHeld(waiter.client, waiter.command.command(), args);
+    }
+
+    /// {@return false if the client has to wait until there is room for its reply}
+    private boolean tryWithRoom(CommandContext ctx, CommandRunner runner, Waiter waiter) {
+        boolean lacked = waiter.lackedBytes > 0;
+        boolean isLast = lacked && ctx.steadyMs() - waiter.lacksSinceMs > ROOM_WAIT_MS_MAX;
+        if (lacked && !isLast && !room.admits(waiter.lackedBytes)) {
+            return false;
+        }
+        if (retry(runner, waiter)) {
+            waiter.lackedBytes = 0;
+            return true;
+        }
+        if (isLast) {
+            ctx.services().stats().countError(RespError.NO_ROOM_FOR_REPLY);
+            waiter.end(out -> out.error(RespError.NO_ROOM_FOR_REPLY));
+            return true;
+        }
+        waiter.lackedBytes = reply.askedBytes();
+        waiter.lacksSinceMs = lacked ? waiter.lacksSinceMs : ctx.steadyMs();
+        return false;
+    }
+
+    /// {@return false if there was no room for the reply}
+    private boolean retry(CommandRunner runner, Waiter waiter) {
         waiter.command.bindTo(args);
         waiter.asksAgain = false;
         trying = waiter;
         reply.begin(waiter.client.resp3());
         try {
-            runner.retry(waiter.client, waiter.command.command(), args, reply);
+            if (!runner.retry(waiter.client, waiter.command.command(), args, reply)) {
+                reply.finish(ByteBuf::release);
+                return false;
+            }
             Tracker tracker = waiter.client.tracker();
             if (tracker != null && !waiter.asksAgain && !waiter.client.wantsNoReply()) {
                 // As for a command that has not waited, invalidations follow the reply.
@@ -307,6 +372,7 @@ public final class KeyWaiters {
                 }
             });
         }
+        return true;
     }
 
     /// Ends the wait of clients whose keys this node does not serve any more.

@@ -48,6 +48,9 @@ public final class ReplyWriter {
     /// Up to this size, a reply does not wait for slow readers.
     public static final int SHORT_BYTES_MAX = 64 * 1024;
 
+    /// About what a short number takes in a reply, or what RESP adds to a string. For [#requireRoom].
+    public static final int ELEMENT_BYTES = 8;
+
     /// Room for a type byte, a 64-bit number and a line end.
     private static final int NUMBER_BYTES_MAX = 24;
 
@@ -73,6 +76,11 @@ public final class ReplyWriter {
         /// {@return whether replies that cannot wait may grow beyond what [#beginDroppable] allows}
         default boolean lends(long takenBytes, long moreBytes) {
             return false;
+        }
+
+        /// {@return whether a reply of so many bytes is worth another try}
+        default boolean admits(long bytes) {
+            return true;
         }
 
         /// {@return whether less than half of the room is free}
@@ -132,6 +140,9 @@ public final class ReplyWriter {
     /// The part of that which earlier commands have taken.
     private long earlierBytes;
 
+    /// What the reply that has last asked the [Room] would have taken.
+    private long askedBytes;
+
     private boolean mayWait;
     private boolean mayWaitIfUnchanged;
     private BooleanSupplier unchanged = () -> false;
@@ -186,8 +197,18 @@ public final class ReplyWriter {
     /// @throws NoRoom when a reply of about so many bytes has to wait
     public void requireRoom(long bytes) {
         if (mayWaitIfUnchanged && bytes > SHORT_BYTES_MAX && unchanged.getAsBoolean()) {
-            room.require(takenBytes, bytes, bytes);
+            ask(bytes, takenBytes - earlierBytes + bytes);
         }
+    }
+
+    private void ask(long moreBytes, long ownBytes) {
+        askedBytes = ownBytes;
+        room.require(takenBytes, moreBytes, ownBytes);
+    }
+
+    /// {@return what the reply needs at least, after [NoRoom]}
+    public long askedBytes() {
+        return askedBytes;
     }
 
     /// {@return whether memory is so short that even a usual write should call [#requireRoom]}
@@ -687,7 +708,7 @@ public final class ReplyWriter {
         if (mayWait
                 ? takenBytes + nextBytes > FIRST_BUFFER_BYTES
                 : mayWaitIfUnchanged && ownBytes > SHORT_BYTES_MAX && unchanged.getAsBoolean()) {
-            room.require(takenBytes, nextBytes, ownBytes);
+            ask(nextBytes, ownBytes);
         }
         ByteBuf next = allocate(nextBytes);
         takenBytes += next.capacity();

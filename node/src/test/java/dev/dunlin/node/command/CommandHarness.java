@@ -80,6 +80,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     boolean allowsInternalErrors;
     private final CheckedBuffers buffers = new CheckedBuffers();
     ByteBufAllocator replyMemory = buffers;
+    ReplyWriter.Room room = (_, _, _) -> {};
     public long nowMs = START_MS;
 
     private final HeapAccount heap = HeapAccount.ofNode();
@@ -291,7 +292,8 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
         var args = new Args(keyspace.index(), cluster);
         long internalErrors = stats.internalErrors;
         int request = buffers.request(words, args);
-        var reply = new ReplyWriter(replyMemory);
+        var reply = new ReplyWriter(replyMemory, room);
+        reply.unchanged(runner::hasChangedNothing);
         reply.begin(client.resp3());
         try {
             runner.run(client, null, args, nowMs, reply);

@@ -53,6 +53,8 @@ public enum Flag {
     STREAMS_ARGS,
     /// Copies its values for the log after it has stored them.
     LOGS_COPY,
+    /// A write that replies with a number for each argument, after its first change.
+    REPLIES_PER_ARG,
     /// Left out of the audit log despite ADMIN. Control planes and replicas send it all the time.
     SKIP_AUDIT,
     /// Recorded in the audit log without ADMIN.

@@ -6,6 +6,7 @@ import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.FAST;
 import static dev.dunlin.node.command.args.Flag.LOGS_COPY;
 import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.REPLIES_PER_ARG;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
 import dev.dunlin.node.command.Command;
@@ -33,11 +34,11 @@ public final class HashExpiryCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name           arity  keys                                      handler                            category  flags
-        command("hexpire",      -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hexpire,       "hash", WRITE, FAST, LOGS_COPY),
-        command("hpexpire",     -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hpexpire,      "hash", WRITE, FAST, LOGS_COPY),
-        command("hexpireat",    -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hexpireat,     "hash", WRITE, FAST, LOGS_COPY),
-        command("hpexpireat",   -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hpexpireat,    "hash", WRITE, FAST, LOGS_COPY),
-        command("hpersist",     -5,    KeySpec.first("RW", "update"),            HashExpiryCommands::hpersist,      "hash", WRITE, FAST, LOGS_COPY),
+        command("hexpire",      -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hexpire,       "hash", WRITE, FAST, LOGS_COPY, REPLIES_PER_ARG),
+        command("hpexpire",     -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hpexpire,      "hash", WRITE, FAST, LOGS_COPY, REPLIES_PER_ARG),
+        command("hexpireat",    -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hexpireat,     "hash", WRITE, FAST, LOGS_COPY, REPLIES_PER_ARG),
+        command("hpexpireat",   -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hpexpireat,    "hash", WRITE, FAST, LOGS_COPY, REPLIES_PER_ARG),
+        command("hpersist",     -5,    KeySpec.first("RW", "update"),            HashExpiryCommands::hpersist,      "hash", WRITE, FAST, LOGS_COPY, REPLIES_PER_ARG),
         command("httl",         -5,    KeySpec.first("RO", "access"),            HashExpiryCommands::httl,          "hash", READONLY, FAST),
         command("hpttl",        -5,    KeySpec.first("RO", "access"),            HashExpiryCommands::hpttl,         "hash", READONLY, FAST),
         command("hexpiretime",  -5,    KeySpec.first("RO", "access"),            HashExpiryCommands::hexpiretime,   "hash", READONLY, FAST),
@@ -195,6 +196,7 @@ public final class HashExpiryCommands {
             replyNil(fields, reply);
             return;
         }
+        requireRoomForValues(hash, args, fields, reply);
         var changes = new FieldChanges(ctx, args, hash);
         for (int i = fields.first(); i < fields.end(); i++) {
             if (!replyValue(hash, args, i, reply)) {
@@ -217,6 +219,7 @@ public final class HashExpiryCommands {
             replyNil(fields, reply);
             return;
         }
+        requireRoomForValues(hash, args, fields, reply);
         var changes = new FieldChanges(ctx, args, hash);
         for (int i = fields.first(); i < fields.end(); i++) {
             if (replyValue(hash, args, i, reply)) {
@@ -224,6 +227,19 @@ public final class HashExpiryCommands {
             }
         }
         changes.end(HashValue.NO_TIME);
+    }
+
+    /// Each field changes as soon as its value is in the reply, so only the first value could wait by itself.
+    private static void requireRoomForValues(
+            HashValue hash, Args args, FieldArgs fields, ReplyWriter reply) {
+        if (fields.count() == 1) {
+            return;
+        }
+        long bytes = (long) ReplyWriter.ELEMENT_BYTES * fields.count();
+        for (int i = fields.first(); i < fields.end(); i++) {
+            bytes += hash.find(args.address(i), args.bytes(i)) ? hash.valueBytes() : 0;
+        }
+        reply.requireRoom(bytes);
     }
 
     private static void replyNil(FieldArgs fields, ReplyWriter reply) {

@@ -105,6 +105,7 @@ final class JsonArrayCommands {
         }
         byte[][] plain = formats && call.ctx().effects().listening() ? withoutFormat(args) : null;
         spendOnMoves(call, 0, size -> nearest(index, size));
+        reply.requireRoom(poppedBytes(call, index));
         call.changes().toMoveElements(path);
         JsonEditor editor = call.changes().edit(args, next, hasIndex ? next + 1 : next);
         if (pop(call, editor, path, index, format, reply)) {
@@ -113,6 +114,24 @@ final class JsonArrayCommands {
                 call.ctx().effects().instead(plain);
             }
         }
+    }
+
+    /// {@return about how long the elements are that JSON.ARRPOP removes; 0 in a short document}
+    private static long poppedBytes(JsonCall call, long index) {
+        JsonDocument document = call.document();
+        if (document.usedBytes() <= ReplyWriter.SHORT_BYTES_MAX) {
+            return 0;
+        }
+        long bytes = 0;
+        // A path can match an array many times, but no element is removed twice.
+        for (int i = 0; i < call.matches().count() && bytes < document.usedBytes(); i++) {
+            int node = call.matches().node(i);
+            if (node != NONE && document.size(node) > 0) {
+                int element = document.child(node, nearest(index, document.size(node)));
+                bytes += document.treeBytes(element) + ReplyWriter.ELEMENT_BYTES;
+            }
+        }
+        return bytes;
     }
 
     private static byte[][] withoutFormat(Args args) {
@@ -192,6 +211,8 @@ final class JsonArrayCommands {
         int arrays = call.selectToChange(args, path, kind -> kind == JsonKind.ARRAY);
         if (arrays == 0) {
             JsonReplies.unchanged(call, path, JsonErrors.NO_ARRAY, reply);
+        } else {
+            JsonReplies.requireRoom(call, path, reply);
         }
         return arrays;
     }

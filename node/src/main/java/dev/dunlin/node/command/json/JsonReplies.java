@@ -55,6 +55,13 @@ final class JsonReplies {
         };
     }
 
+    /// For a write that replies with a number for each match. Called before its first change.
+    static void requireRoom(JsonCall call, JsonPath path, ReplyWriter reply) {
+        if (!path.isLegacy()) {
+            reply.requireRoom((long) ReplyWriter.ELEMENT_BYTES * call.matches().count());
+        }
+    }
+
     /// Changes each match that is not skipped. A JSONPath gets all results, and a legacy path one.
     ///
     /// @param change takes a node, and returns its result or [#NIL]

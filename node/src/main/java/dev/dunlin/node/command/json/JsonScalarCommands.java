@@ -51,6 +51,7 @@ final class JsonScalarCommands {
                             operator, call.parse(args, 3), call.ctx().client().fromPrimary());
             requireResults(call, arithmetic);
             call.requireBlockRoom(JsonGrowth.ofScalars(call.matches().count()));
+            JsonReplies.requireRoom(call, path, reply);
             call.changes().prepare(args, 3, 4);
         }
         int count = call.matches().count();
@@ -132,6 +133,7 @@ final class JsonScalarCommands {
             JsonReplies.unchanged(call, path, NO_BOOLEAN, reply);
             return;
         }
+        JsonReplies.requireRoom(call, path, reply);
         call.changes().prepare(args, 3, 3);
         IntUnaryOperator change = node -> negate(call, node) ? 1 : 0;
         if (path.isLegacy()) {
@@ -170,6 +172,7 @@ final class JsonScalarCommands {
                             call.matches().sortedNodes(),
                             suffix.stringBytes(root)));
         }
+        JsonReplies.requireRoom(call, path, reply);
         JsonEditor editor = call.changes().edit(args, argument, argument + 1);
         JsonReplies.changeEach(
                 call,

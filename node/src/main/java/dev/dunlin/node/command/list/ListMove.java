@@ -104,6 +104,8 @@ record ListMove(
         long count = Math.min(countMax, length);
         List<Blob> popped = copyElements(ctx, args, Lists.open(ctx, args, SOURCE, ref), count);
         List<Blob> moved = (keepsOrder ? !fromLeft : toLeft) ? popped.reversed() : popped;
+        reply.array(count);
+        moved.forEach(element -> reply.bulk(element.array()));
 
         // A list that is emptied loses its TTL, so one that moves as a whole grows first.
         boolean whole = sameKey && count == length;
@@ -118,8 +120,6 @@ record ListMove(
             commands.add(popsFirst ? 0 : commands.size(), pop);
             commands.forEach(ctx.effects()::instead);
         }
-        reply.array(count);
-        moved.forEach(element -> reply.bulk(element.array()));
 
         ListValue list = ListPops.target(ctx, args, TARGET, targetRef);
         if (popsFirst) {

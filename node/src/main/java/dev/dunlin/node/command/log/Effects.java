@@ -40,6 +40,7 @@ public final class Effects {
     private int nextForm;
     private boolean usesNextForm;
     private @Nullable Args form;
+    private boolean own;
     private boolean replaced;
     private boolean withheld;
     private boolean rewritten;
@@ -124,6 +125,7 @@ public final class Effects {
             heapBytes = 0;
         }
         effects.add(new Effect(database, command));
+        own |= database == OF_CLIENT;
         for (byte[] word : command) {
             heapBytes += WORD_BYTES + word.length;
         }
@@ -152,6 +154,11 @@ public final class Effects {
     /// {@return whether nothing is to be logged in addition to the command that ran, or in its place}
     public boolean isEmpty() {
         return effects.isEmpty();
+    }
+
+    /// {@return whether [#instead] or [#first] has added a command}
+    public boolean hasOwn() {
+        return own;
     }
 
     /// Writes the effects in their order.
@@ -189,6 +196,7 @@ public final class Effects {
             effects.clear();
             earlier.clear();
             heapBytes = 0;
+            own = false;
         }
         form = null;
         usesNextForm = false;

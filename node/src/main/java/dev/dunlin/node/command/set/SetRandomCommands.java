@@ -28,9 +28,6 @@ final class SetRandomCommands {
     /// At most so many members are in one SREM, as in Redis since 7.2.
     private static final int LOGGED_TOGETHER_MAX = 1024;
 
-    /// About what RESP adds to a member.
-    private static final int MEMBER_HEADER_BYTES = 8;
-
     private SetRandomCommands() {}
 
     static void spop(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -81,14 +78,15 @@ final class SetRandomCommands {
         boolean logged = ctx.effects().listening();
         List<byte[]> removal = new ArrayList<>(List.of(SREM, args.copy(1)));
         long[] removalBytes = {0};
-        // The members are not known before they are removed, so one stands for all.
-        reply.requireRoom((long) count * (set.random(ctx.random()).bytes() + MEMBER_HEADER_BYTES));
         reply.set(count);
         set.pop(
                 count,
                 ctx.random(),
-                // One member waits to be logged while the next is copied.
-                longest -> HeapRoom.require(logged ? 3L * longest : 0),
+                popped -> {
+                    // One member waits to be logged while the next is copied.
+                    HeapRoom.require(logged ? 3L * popped.longestBytes() : 0);
+                    reply.requireRoom(popped.bytes() + (long) ReplyWriter.ELEMENT_BYTES * count);
+                },
                 member -> {
                     SetCommands.reply(member, reply);
                     if (logged) {

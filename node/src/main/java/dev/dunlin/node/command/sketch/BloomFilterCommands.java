@@ -4,6 +4,7 @@ package dev.dunlin.node.command.sketch;
 import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.FAST;
 import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.REPLIES_PER_ARG;
 import static dev.dunlin.node.command.args.Flag.STREAMS_ARGS;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 import static dev.dunlin.node.command.sketch.Sketches.row;
@@ -36,8 +37,8 @@ public final class BloomFilterCommands {
         //  name            handler                          flags
         row("bf.reserve",   BloomFilterCommands::reserve,    WRITE, DENYOOM),
         row("bf.add",       BloomFilterCommands::add,        WRITE, DENYOOM),
-        row("bf.madd",      BloomFilterCommands::madd,       WRITE, DENYOOM, STREAMS_ARGS),
-        row("bf.insert",    BloomFilterCommands::insert,     WRITE, DENYOOM),
+        row("bf.madd",      BloomFilterCommands::madd,       WRITE, DENYOOM, STREAMS_ARGS, REPLIES_PER_ARG),
+        row("bf.insert",    BloomFilterCommands::insert,     WRITE, DENYOOM, REPLIES_PER_ARG),
         row("bf.exists",    BloomFilterCommands::exists,     READONLY, FAST),
         row("bf.mexists",   BloomFilterCommands::mexists,    READONLY, FAST, STREAMS_ARGS),
         row("bf.info",      BloomFilterCommands::info,       READONLY, FAST),

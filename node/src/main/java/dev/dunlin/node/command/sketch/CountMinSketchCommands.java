@@ -4,6 +4,7 @@ package dev.dunlin.node.command.sketch;
 import static dev.dunlin.node.command.args.CommandException.check;
 import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.REPLIES_PER_ARG;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 import static dev.dunlin.node.command.sketch.Sketches.fact;
 import static dev.dunlin.node.command.sketch.Sketches.row;
@@ -50,7 +51,7 @@ public final class CountMinSketchCommands {
         //  name              handler                               flags
         row("cms.initbydim",  CountMinSketchCommands::initByDim,    WRITE, DENYOOM),
         row("cms.initbyprob", CountMinSketchCommands::initByProb,   WRITE, DENYOOM),
-        row("cms.incrby",     CountMinSketchCommands::incrby,       WRITE, DENYOOM),
+        row("cms.incrby",     CountMinSketchCommands::incrby,       WRITE, DENYOOM, REPLIES_PER_ARG),
         row("cms.merge",      CountMinSketchCommands::merge,        WRITE, DENYOOM)
                 .reaching(Sketches::sources),
         row("cms.query",      CountMinSketchCommands::query,        READONLY),

@@ -5,6 +5,7 @@ import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.FAST;
 import static dev.dunlin.node.command.args.Flag.MAY_REPLICATE;
 import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.REPLIES_PER_ARG;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 import static dev.dunlin.node.command.sketch.Sketches.fact;
 import static dev.dunlin.node.command.sketch.Sketches.row;
@@ -41,8 +42,8 @@ public final class CuckooFilterCommands {
         row("cf.reserve",   CuckooFilterCommands::reserve,    WRITE, DENYOOM),
         row("cf.add",       CuckooFilterCommands::add,        WRITE, DENYOOM),
         row("cf.addnx",     CuckooFilterCommands::addnx,      WRITE, DENYOOM),
-        row("cf.insert",    CuckooFilterCommands::insert,     WRITE, DENYOOM),
-        row("cf.insertnx",  CuckooFilterCommands::insertnx,   WRITE, DENYOOM),
+        row("cf.insert",    CuckooFilterCommands::insert,     WRITE, DENYOOM, REPLIES_PER_ARG),
+        row("cf.insertnx",  CuckooFilterCommands::insertnx,   WRITE, DENYOOM, REPLIES_PER_ARG),
         row("cf.exists",    CuckooFilterCommands::exists,     READONLY, FAST),
         row("cf.mexists",   CuckooFilterCommands::mexists,    READONLY, FAST),
         row("cf.count",     CuckooFilterCommands::count,      READONLY, FAST),

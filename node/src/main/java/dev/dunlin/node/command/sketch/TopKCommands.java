@@ -95,6 +95,7 @@ public final class TopKCommands {
     private static void add(CommandContext ctx, Args args, ReplyWriter reply) {
         Sketches.requireCount(args, 3, Integer.MAX_VALUE);
         TopK value = openToAdd(ctx, args);
+        requireRoomToReply(value, args.count() - 2, reply);
         reply.array(args.count() - 2);
         for (int i = 2; i < args.count(); i++) {
             add(value, args, i, 1, reply);
@@ -119,6 +120,13 @@ public final class TopKCommands {
         return value;
     }
 
+    /// Each item may expel a leader. Which one is not known before, so the average name stands for it.
+    private static void requireRoomToReply(TopK value, long items, ReplyWriter reply) {
+        reply.requireRoom(
+                value.nameBytes() * Math.min(items, value.k()) / value.k()
+                        + ReplyWriter.ELEMENT_BYTES * items);
+    }
+
     private static void add(TopK value, Args args, int item, int increment, ReplyWriter reply) {
         byte[] expelled = value.add(args.address(item), args.bytes(item), increment);
         if (expelled == null) {
@@ -140,6 +148,7 @@ public final class TopKCommands {
             end += 2;
         }
         boolean all = end == args.count();
+        requireRoomToReply(value, (end - 2) / 2, reply);
         reply.array((end - 2) / 2 + (all ? 0 : 1));
         double increments = 0;
         for (int i = 2; i < end; i += 2) {

@@ -138,7 +138,7 @@ final class ReadBudget {
         }
     }
 
-    private static long entryBytes(StreamValue stream, StreamCursor entry) {
+    static long entryBytes(StreamValue stream, StreamCursor entry) {
         long fields = entry.fieldCount();
         long sum = idBytes(stream, entry.ms(), entry.seq()) + lineBytes(2 * fields);
         for (long i = 0; i < fields; i++) {
@@ -148,7 +148,7 @@ final class ReadBudget {
         return sum;
     }
 
-    private static long idBytes(StreamValue stream, long ms, long seq) {
+    static long idBytes(StreamValue stream, long ms, long seq) {
         return lineBytes(2) + bulkBytes(stream.idText().write(ms, seq).bytes());
     }
 

@@ -12,6 +12,7 @@ import dev.dunlin.store.value.stream.StreamGroups;
 import dev.dunlin.store.value.stream.StreamId;
 import dev.dunlin.store.value.stream.StreamValue;
 import java.util.Arrays;
+import java.util.BitSet;
 
 /// XCLAIM and XAUTOCLAIM: a consumer takes over pending entries from others.
 ///
@@ -109,6 +110,8 @@ public final class StreamClaimCommands {
         }
         ClaimOptions options = ClaimOptions.parse(ctx, args, afterIds);
         requireRoom(ctx, args, afterIds - 5L);
+        BitSet missing =
+                requireRoomForClaims(ctx, stream, args, afterIds, group, minIdleMs, options, reply);
         ctx.effects().none();
         StreamGroups groups = stream.groups();
         boolean advanced = options.lastId.comparedTo(groups.lastId(group, id)) > 0;
@@ -121,7 +124,7 @@ public final class StreamClaimCommands {
         for (int i = 5; i < afterIds; i++) {
             StreamIds.parse(args, i, id);
             boolean logged;
-            if (stream.contains(id.ms(), id.seq())) {
+            if (!missing.get(i)) {
                 logged = claim(ctx, stream, args, i, group, consumer, minIdleMs, options, id);
                 if (logged) {
                     claimed.add(id.ms(), id.seq());
@@ -140,6 +143,47 @@ public final class StreamClaimCommands {
             StreamEffects.groupAdvanced(ctx, stream, args.copy(1), args.copy(2), group);
         }
         replyClaimed(stream, claimed, options.justIds, reply);
+    }
+
+    /// Measures the reply of XCLAIM, which can wait only before its first change.
+    ///
+    /// @return the arguments whose entries are not in the stream
+    private static BitSet requireRoomForClaims(
+            CommandContext ctx,
+            StreamValue stream,
+            Args args,
+            int afterIds,
+            int group,
+            long minIdleMs,
+            ClaimOptions options,
+            ReplyWriter reply) {
+        StreamGroups groups = stream.groups();
+        var missing = new BitSet();
+        var id = new StreamId();
+        long bytes = 0;
+        for (int i = 5; i < afterIds; i++) {
+            StreamIds.parse(args, i, id);
+            if (!stream.find(stream.cursor(), id.ms(), id.seq())) {
+                missing.set(i);
+                continue;
+            }
+            int delivery = groups.findDelivery(group, id.ms(), id.seq());
+            if (delivery == StreamGroups.MISSING
+                    ? options.force
+                    : groups.isIdle(delivery, minIdleMs, ctx.unixMs())) {
+                bytes += claimedBytes(stream, options.justIds);
+            }
+        }
+        reply.requireRoom(bytes);
+        return missing;
+    }
+
+    /// {@return what the entry under the stream's cursor takes in the reply}
+    private static long claimedBytes(StreamValue stream, boolean justIds) {
+        StreamCursor entry = stream.cursor();
+        return justIds
+                ? ReadBudget.idBytes(stream, entry.ms(), entry.seq())
+                : ReadBudget.entryBytes(stream, entry);
     }
 
     private static int consumer(CommandContext ctx, StreamValue stream, int group, Args args) {
@@ -250,6 +294,40 @@ public final class StreamClaimCommands {
         }
     }
 
+    /// What XAUTOCLAIM will find.
+    ///
+    /// @param deliveries how many it looks at
+    /// @param missing those of them whose entries are not in the stream
+    private record Scan(int deliveries, BitSet missing, long replyBytes) {}
+
+    private static Scan scan(
+            CommandContext ctx,
+            StreamValue stream,
+            int group,
+            StreamId start,
+            long count,
+            long minIdleMs,
+            boolean justIds) {
+        StreamGroups groups = stream.groups();
+        var missing = new BitSet();
+        int seen = 0;
+        long found = 0;
+        long bytes = 0;
+        for (long at = groups.seekGroup(group, start.ms(), start.seq());
+                at != StreamGroups.NONE && found < count && seen < count * ATTEMPTS_PER_ENTRY;
+                at = groups.next(at), seen++) {
+            if (!stream.find(stream.cursor(), groups.ms(at), groups.seq(at))) {
+                missing.set(seen);
+                bytes += ReadBudget.idBytes(stream, groups.ms(at), groups.seq(at));
+                found++;
+            } else if (groups.isIdle(groups.delivery(at), minIdleMs, ctx.unixMs())) {
+                bytes += claimedBytes(stream, justIds);
+                found++;
+            }
+        }
+        return new Scan(seen, missing, bytes);
+    }
+
     static void xautoclaim(CommandContext ctx, Args args, ReplyWriter reply) {
         Streams.requireLoadableName(ctx, args, 3);
         long minIdleMs = Math.max(0, args.longAt(4, RespError.XAUTOCLAIM_MIN_IDLE));
@@ -277,18 +355,18 @@ public final class StreamClaimCommands {
         ctx.effects().none();
         StreamGroups groups = stream.groups();
         requireRoom(ctx, args, Math.min(count, groups.groupPending(group)));
+        Scan scan = scan(ctx, stream, group, id, count, minIdleMs, justIds);
+        reply.requireRoom(scan.replyBytes);
         int consumer = consumer(ctx, stream, group, args);
         var claimed = new Ids();
         var deleted = new Ids();
-        long attempts = count * ATTEMPTS_PER_ENTRY;
         long at = groups.seekGroup(group, id.ms(), id.seq());
-        while (attempts-- > 0 && count > 0 && at != StreamGroups.NONE) {
+        for (int i = 0; i < scan.deliveries; i++) {
             int delivery = groups.delivery(at);
             id.set(groups.ms(at), groups.seq(at));
-            if (!stream.contains(id.ms(), id.seq())) {
+            if (scan.missing.get(i)) {
                 drop(ctx, stream, args, StreamId.text(id.ms(), id.seq()), group, delivery, id);
                 deleted.add(id.ms(), id.seq());
-                count--;
                 at = groups.seekGroup(group, id.ms(), id.seq());
                 continue;
             }
@@ -304,7 +382,6 @@ public final class StreamClaimCommands {
                 byte[] idText = StreamId.text(id.ms(), id.seq());
                 taken(ctx, stream, args, idText, group, delivery);
                 claimed.add(id.ms(), id.seq());
-                count--;
             }
             // The group's own tree did not change, so the position is still valid.
             at = groups.next(at);

@@ -8,6 +8,7 @@ import static dev.dunlin.node.command.args.Flag.FAST;
 import static dev.dunlin.node.command.args.Flag.LOGS_COPY;
 import static dev.dunlin.node.command.args.Flag.MOVABLEKEYS;
 import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.REPLIES_PER_ARG;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
 import dev.dunlin.formats.rdb.Repair;
@@ -41,8 +42,8 @@ public final class StreamCommands {
         command("xrange",     -4,    KeySpec.first("RO", "access"),     StreamCommands::xrange,        "stream", READONLY),
         command("xrevrange",  -4,    KeySpec.first("RO", "access"),     StreamCommands::xrevrange,     "stream", READONLY),
         command("xdel",       -3,    KeySpec.first("RW", "delete"),     StreamDeleteCommands::xdel,    "stream", WRITE, FAST),
-        command("xdelex",     -5,    KeySpec.first("RW", "delete"),     StreamDeleteCommands::xdelex,  "stream", WRITE, FAST).emitting("xdel"),
-        command("xackdel",    -6,    KeySpec.first("RW", "update", "delete"), StreamDeleteCommands::xackdel, "stream", WRITE, FAST).emitting("xdel"),
+        command("xdelex",     -5,    KeySpec.first("RW", "delete"),     StreamDeleteCommands::xdelex,  "stream", WRITE, FAST, REPLIES_PER_ARG).emitting("xdel"),
+        command("xackdel",    -6,    KeySpec.first("RW", "update", "delete"), StreamDeleteCommands::xackdel, "stream", WRITE, FAST, REPLIES_PER_ARG).emitting("xdel"),
         command("xtrim",      -4,    KeySpec.first("RW", "delete"),     xtrim(options),                "stream", WRITE),
         command("xsetid",     -3,    KeySpec.first("RW", "update"),     StreamCommands::xsetid,        "stream", WRITE, DENYOOM, FAST),
         command("xread",      -4,    StreamRead.KEYS,                   StreamReadCommands::xread,     "stream", READONLY, BLOCKING, MOVABLEKEYS),

@@ -30,7 +30,7 @@ public final class StreamReadCommands {
     /// A blocked CLAIM on more streams is not compared with others, which would take quadratic time.
     private static final int COMPARED_STREAMS_MAX = 16;
 
-    /// A group's read of at most so many entries is not measured while memory is plentiful.
+    /// A group's read of at most so many new entries from small nodes is not measured while memory is plentiful.
     private static final int UNMEASURED_ENTRIES_MAX = 128;
 
     private StreamReadCommands() {}
@@ -50,8 +50,7 @@ public final class StreamReadCommands {
     private static void read(CommandContext ctx, Args args, StreamRead request, ReplyWriter reply) {
         resolve(ctx, args, request);
         if (request.ofGroup()) {
-            requireRoomToLog(ctx, args, request);
-            requireRoomToReply(ctx, args, request, reply);
+            requireRoom(ctx, args, request, reply);
         }
         if (serve(ctx, args, request, reply)) {
             return;
@@ -64,31 +63,42 @@ public final class StreamReadCommands {
     }
 
     /// Entries are delivered while the reply is written, so the command can wait only before. Measuring reads each entry once more.
-    private static void requireRoomToReply(
+    private static void requireRoom(
             CommandContext ctx, Args args, StreamRead request, ReplyWriter reply) {
-        if (!ctx.client().fromPrimary()
-                && (request.count() == 0
-                        || request.count() > UNMEASURED_ENTRIES_MAX
-                        || reply.isRoomShort())) {
+        long entries = 0;
+        long keyBytes = 0;
+        boolean measures = reply.isRoomShort();
+        for (int i = 0; i < request.streams(); i++) {
+            StreamValue stream = Streams.write(ctx, args, request.key(i));
+            long length = stream == null ? 0 : stream.length();
+            entries += request.count() > 0 ? Math.min(request.count(), length) : length;
+            keyBytes = Math.max(keyBytes, args.bytes(request.key(i)));
+            measures = measures || (stream != null && mayBeLong(stream, args, request, i));
+        }
+        // Each delivery is logged with the names of its stream, group and consumer.
+        ctx.requireRoomToLog(
+                Math.min(entries, request.entriesMax()),
+                keyBytes + args.bytes(request.group()) + args.bytes(request.group() + 1));
+        if (measures && !ctx.client().fromPrimary()) {
             var budget = new ReadBudget(ctx, args, request);
             long[] _ = budget.divide();
             reply.requireRoom(budget.bytes());
         }
     }
 
-    /// Each delivery is logged with the names of its stream, group and consumer.
-    private static void requireRoomToLog(CommandContext ctx, Args args, StreamRead request) {
-        long entries = 0;
-        long keyBytes = 0;
-        for (int i = 0; i < request.streams(); i++) {
-            StreamValue stream = Streams.write(ctx, args, request.key(i));
-            long length = stream == null ? 0 : stream.length();
-            entries += request.count() > 0 ? Math.min(request.count(), length) : length;
-            keyBytes = Math.max(keyBytes, args.bytes(request.key(i)));
+    /// {@return false if a stream's part of the reply is known to be short without reading an entry}
+    private static boolean mayBeLong(
+            StreamValue stream, Args args, StreamRead request, int number) {
+        StreamId behind = request.behind(number, stream.start());
+        if (request.count() == 0
+                || request.count() > UNMEASURED_ENTRIES_MAX
+                || request.claims()
+                || !behind.isMax()) {
+            return true;
         }
-        ctx.requireRoomToLog(
-                Math.min(entries, request.entriesMax()),
-                keyBytes + args.bytes(request.group()) + args.bytes(request.group() + 1));
+        stream.groups().lastId(findGroup(stream, args, request), behind);
+        return newEntries(stream, behind).nodeBytesAhead(request.count())
+                > ReplyWriter.SHORT_BYTES_MAX;
     }
 
     /// Blocks the client until there are entries. A client that reads for a group is also woken when the stream or the group

@@ -5,6 +5,7 @@ import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.FAST;
 import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.REPLIES_PER_ARG;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
 import dev.dunlin.formats.memory.Memory;
@@ -45,7 +46,7 @@ public final class BitmapCommands {
         command("bitop",       -4,   List.of(KeySpec.range(2, 0, 1, "OW", "update"), KeySpec.range(3, -1, 1, "RO", "access")),
                                                                                 BitopCommand::bitop,      "bitmap", WRITE, DENYOOM).emitting("set"),
         command("bitfield",    -2,   KeySpec.first("RW", "access", "update", "variable_flags"),
-                                                                                BitfieldCommand::bitfield, "bitmap", WRITE, DENYOOM).emitting("setbit")
+                                                                                BitfieldCommand::bitfield, "bitmap", WRITE, DENYOOM, REPLIES_PER_ARG).emitting("setbit")
                                                                                     .withKeyFlags(BitfieldCommand::keyFlags),
         command("bitfield_ro", -2,   KeySpec.first("RO", "access"),             BitfieldCommand::bitfieldReadOnly, "bitmap", READONLY, FAST)); }
     // spotless:on

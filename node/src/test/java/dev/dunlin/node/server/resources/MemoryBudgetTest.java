@@ -175,6 +175,45 @@ class MemoryBudgetTest {
                 .containsOnly(50);
     }
 
+    /// The reply is longer than what clients may take without borrowing.
+    @Test
+    void givenABlockedPop_whenItsReplyNeedsBorrowedMemory_thenItGetsAll() {
+        RawConnection producer = connect();
+        for (int i = 0; i < 200; i++) {
+            producer.call("RPUSH", "prepared", "job" + i + ELEMENT);
+        }
+        RawConnection worker = connect().send("BLMPOP 0 1 jobs LEFT COUNT 200\r\n");
+        Await.until("the worker is blocked", () -> number("blocked_clients") == 1);
+
+        producer.call("RENAME", "prepared", "jobs");
+
+        assertThat(worker.reply().split("job\\d", -1).length - 1).isEqualTo(200);
+    }
+
+    @Test
+    void givenMemoryIsShort_whenABlockedPopIsServed_thenItWaitsForRoomAndForAPause() {
+        RawConnection producer = connect();
+        for (int i = 0; i < 200; i++) {
+            producer.call("RPUSH", "prepared", "job" + i + ELEMENT);
+        }
+        RawConnection worker = connect().send("BLMPOP 0 1 jobs LEFT COUNT 200\r\n");
+        Await.until("the worker is blocked", () -> number("blocked_clients") == 1);
+        setLong("large", 16 * MIB);
+        List<RawConnection> readers = sendFromEach(12, "GET large\r\n");
+        awaitWaitingClient();
+
+        producer.call("RENAME", "prepared", "jobs");
+
+        assertThat(producer.call("LLEN", "jobs")).isEqualTo(":200");
+        producer.call("CLIENT", "PAUSE", "600000", "WRITE");
+        readers.forEach(RawConnection::close);
+        long since = number("uptime_in_seconds");
+        Await.until("ticks have passed", () -> number("uptime_in_seconds") >= since + 2);
+        assertThat(producer.call("LLEN", "jobs")).isEqualTo(":200");
+        producer.call("CLIENT", "UNPAUSE");
+        assertThat(worker.reply().split("job\\d", -1).length - 1).isEqualTo(200);
+    }
+
     @Test
     void givenUploadsThatDoNotFitTogether_whenAllAreSentAtOnce_thenEachIsServed() {
         byte[] request = RespClient.request("SET", "k", "u".repeat(12 * MIB)).getBytes(ISO_8859_1);

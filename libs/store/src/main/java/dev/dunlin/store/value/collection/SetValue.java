@@ -16,6 +16,7 @@ import dev.dunlin.store.value.encoding.Listpack;
 import dev.dunlin.store.value.encoding.ListpackElement;
 import dev.dunlin.store.value.encoding.Pack;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.random.RandomGenerator;
 
@@ -426,25 +427,33 @@ public final class SetValue extends OpenValue<SetValue> {
         return true;
     }
 
+    /// The members that [#pop] is about to remove.
+    ///
+    /// @param longestBytes the length of the longest one; 0 in a small set
+    /// @param bytes the length of all; an estimate in a small set
+    public record Popped(int longestBytes, long bytes) {}
+
     /// Removes `wanted` random members, and shows each of them first.
     ///
     /// @param wanted less than [#count]
-    /// @param check gets the length of the longest member of a large set before any is removed, and may throw
-    public void pop(int wanted, RandomGenerator random, IntConsumer check, MemberVisitor to) {
+    /// @param check is called before the set changes, and may throw
+    public void pop(int wanted, RandomGenerator random, Consumer<Popped> check, MemberVisitor to) {
+        if (kind() == ValueKind.SET_TABLE) {
+            popElements(wanted, random, check, to);
+            return;
+        }
+        boolean integers = kind() == ValueKind.SET_INTSET;
+        long allBytes = integers ? Intset.bytes(value()) : Pack.bytes(value());
+        check.accept(new Popped(0, allBytes * wanted / count()));
         beforeChange();
         var sample = new RandomSample(count(), wanted, random);
         long value = value();
-        switch (kind()) {
-            case ValueKind.SET_INTSET -> {
-                Intset.retain(
-                        value, at -> !sample.takesNext() || showTo(to, showInteger(value, at)));
-                resize(Intset.bytes(value));
-            }
-            case ValueKind.SET_LISTPACK -> {
-                Pack.retain(value, at -> !sample.takesNext() || showTo(to, showPacked(value, at)));
-                resize(Pack.bytes(value));
-            }
-            default -> popElements(wanted, random, check, to);
+        if (integers) {
+            Intset.retain(value, at -> !sample.takesNext() || showTo(to, showInteger(value, at)));
+            resize(Intset.bytes(value));
+        } else {
+            Pack.retain(value, at -> !sample.takesNext() || showTo(to, showPacked(value, at)));
+            resize(Pack.bytes(value));
         }
     }
 
@@ -455,11 +464,14 @@ public final class SetValue extends OpenValue<SetValue> {
     }
 
     private void popElements(
-            int wanted, RandomGenerator random, IntConsumer check, MemberVisitor to) {
+            int wanted, RandomGenerator random, Consumer<Popped> check, MemberVisitor to) {
         int[] chosen = new int[wanted];
         int[] count = {0};
         tables.forEachRandom(root(), wanted, random, there -> chosen[count[0]++] = there);
-        check.accept(Arrays.stream(chosen).map(there -> showEntry(there).bytes()).max().orElse(0));
+        var lengths =
+                Arrays.stream(chosen).map(there -> showEntry(there).bytes()).summaryStatistics();
+        check.accept(new Popped(Math.max(0, lengths.getMax()), lengths.getSum()));
+        beforeChange();
         for (int there : chosen) {
             to.visit(showEntry(there));
             removeElement(there, shown.hash());

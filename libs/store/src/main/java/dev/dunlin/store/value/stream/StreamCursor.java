@@ -252,6 +252,18 @@ public final class StreamCursor {
         return Math.min(count, max);
     }
 
+    /// {@return the size of the nodes that may hold so many further entries} It reads no entry. Only for a cursor that goes forwards.
+    public long nodeBytesAhead(long entries) {
+        long bytes = 0;
+        long left = entries;
+        for (int at = node; at != Allocator.NULL && left > 0; at = chains.next(at)) {
+            bytes += chains.bytes(at);
+            // All entries of the current node may be behind the cursor.
+            left -= at == node ? 0 : StreamNode.live(chains.content(at));
+        }
+        return bytes;
+    }
+
     private boolean isAtEdge() {
         return boundary == (backwards ? end : firstEntry);
     }
