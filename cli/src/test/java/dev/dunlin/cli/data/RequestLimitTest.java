@@ -125,6 +125,39 @@ class RequestLimitTest {
         assertThat(target.contents()).isEqualTo(source.contents());
     }
 
+    /// The limit of a transaction counts only its arguments, which take a sixth of its length as one request.
+    @Test
+    void givenATransactionAboveOneRequest_whenTheTargetCanQueueIt_thenItIsImportedWhole()
+            throws Exception {
+        TestServers source = open.add(TestServers.ofOneShard(temp, "--appendonly", "yes"));
+        TestServers target = open.add(TestServers.ofOneShard(temp, LIMIT, "1mb"));
+        source.call("EVAL", "for i = 1, 15000 do redis.call('RPUSH', KEYS[1], i) end", 1, "jobs");
+        source.run("WAITAOF 1 0 0");
+
+        target.clusterctl(0, "import", source.directory(0).resolve("appendonlydir"), "--yes");
+
+        assertThat(target.contents()).isEqualTo(source.contents());
+        assertThat(target.run("INFO commandstats")).contains("cmdstat_exec:calls=1,");
+    }
+
+    @Test
+    void givenAnMsetAboveAllLimits_whenAnArchiveIsRestored_thenItNeedsNoTemporaryNode()
+            throws Exception {
+        TestServers source = open.add(TestServers.ofOneShard(temp));
+        TestServers target = open.add(TestServers.ofOneShard(temp, LIMIT, "2mb"));
+        Path directory = temp.resolve("archive");
+        Background archive =
+                open.add(source.start("archive", directory)).awaitOutput("made the base backup");
+        String value = "x".repeat(1_500_000);
+        source.call("MSET", "{k}a", value, "{k}b", value, "{k}c", value);
+        archive.stop();
+
+        assertThat(target.clusterctl(0, "restore", directory, "--to-time", "latest", "--yes"))
+                .doesNotContain("temporary node");
+
+        assertThat(target.contents()).isEqualTo(source.contents());
+    }
+
     @Test
     void givenValuesAboveTheLimitOfAStandby_whenFollowed_thenOnlyTheSlotsOfIndivisibleOnesWait()
             throws Exception {

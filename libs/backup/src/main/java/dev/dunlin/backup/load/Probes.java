@@ -15,6 +15,9 @@ final class Probes {
     /// The errors of a server that refuses every write.
     private static final Set<String> NO_WRITES = Set.of("READONLY", "MISCONF", "NOREPLICAS");
 
+    /// So many commands are sent before their replies are read.
+    private static final int PIPELINE = 1024;
+
     private Probes() {}
 
     static boolean appliesLogs(Link link) throws IOException {
@@ -62,6 +65,31 @@ final class Probes {
                     }
                     return link;
                 });
+    }
+
+    /// {@return why the server does not take these commands in one transaction} None of them runs. The caller closes the link.
+    static Optional<String> refusalToQueue(Link link, List<List<byte[]>> commands)
+            throws IOException {
+        link.call("MULTI");
+        try {
+            for (int first = 0; first < commands.size(); first += PIPELINE) {
+                int end = Math.min(commands.size(), first + PIPELINE);
+                for (List<byte[]> command : commands.subList(first, end)) {
+                    link.send(command);
+                }
+                link.flush();
+                for (int i = first; i < end; i++) {
+                    if (link.reply() instanceof Link.Refusal(String why)) {
+                        return Optional.of(why);
+                    }
+                }
+            }
+            link.call("DISCARD");
+            return Optional.empty();
+        } catch (IOException e) {
+            // A server closes the connection of a client that queues too much.
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
     }
 
     private static boolean isPermitted(Link link, Object... words) throws IOException {

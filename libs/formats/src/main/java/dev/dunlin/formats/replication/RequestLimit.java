@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.util.List;
 
-/// The largest request or transaction that a server takes. It closes the connection of a client that sends more. So a migration, a restore,
+/// The largest request that a server takes. It closes the connection of a client that sends more. So a migration, a restore,
 /// an import and a standby's follower ask their target first (ADR 95).
 ///
 /// @param bytes the server's answer to [#probe]; 0 if it has refused that, as Redis and Valkey do
@@ -49,6 +49,12 @@ public record RequestLimit(long bytes) {
 
     public boolean allows(long requestBytes) {
         return !isKnown() || requestBytes + MARGIN_BYTES <= bytes;
+    }
+
+    /// {@return whether a full node still has memory for a transaction of this size} Its clients may take at least twice its largest
+    /// request. `client-query-buffer-limit` applies to a transaction too, and may be lower.
+    public boolean allowsTransaction(long transactionBytes) {
+        return allows(transactionBytes / 2);
     }
 
     /// {@return what is left if a request has so many other bytes} It is at least seven eighths of this limit.
