@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stages: [lint, test, system, terraform containers console chaos examples]
+        stages: [lint, test, system, terraform console containers chaos examples]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
