@@ -13,7 +13,7 @@
 
   <properties>
     <!-- Tests that need a Docker daemon run when an image is named: see LocalTopologyTest. -->
-    <deploy.test.excludedGroups>docker</deploy.test.excludedGroups>
+    <deploy.test.excludedGroups>docker,repetition</deploy.test.excludedGroups>
     <!-- Only tests use these: a real Helm as a native library, and a parser of Terraform's language. -->
     <helm-java.version>0.0.19</helm-java.version>
     <hcl4j.version>0.9.8</hcl4j.version>
@@ -137,6 +137,17 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>long</id>
+      <activation>
+        <property>
+          <name>test.long</name>
+        </property>
+      </activation>
+      <properties>
+        <deploy.test.excludedGroups>docker</deploy.test.excludedGroups>
+      </properties>
+    </profile>
     <profile>
       <id>docker</id>
       <activation>
