@@ -3,16 +3,20 @@ package dev.dunlin.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The shortest mix with epoll, the chart's memory, preloaded data and clients that wait.
 @SystemTest
 class PreloadSmokeTest {
+    /// The gate's stage `chaos` runs a mix with the usual setup.
     @Test
+    @Tag(Repetition.TAG)
     void givenPreloadedData_whenAReplicaIsReplaced_thenEveryNodeHasItAlsoAfterARestart()
             throws IOException {
         String line =

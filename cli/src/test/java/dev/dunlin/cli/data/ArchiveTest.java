@@ -41,10 +41,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
 @SuppressWarnings("NullAway.Init")
 @SystemTest
 class ArchiveTest {
+    static final List<Boolean> RESTORED_FIRST = Repetition.variants(false, true);
+
     private static final String BASE_MADE = "made the base backup";
 
     @TempDir static Path shared;
@@ -282,10 +286,12 @@ class ArchiveTest {
         }
     }
 
-    @Test
+    /// @param restoredFirst whether the time without an archiver is restored before it is too old; the usual run does that with a directory
+    @ParameterizedTest
+    @FieldSource("RESTORED_FIRST")
     void
-            givenARealS3Server_whenTheArchiverIsKilledAndOldBasesGo_thenItContinuesAndOnlyOldTimesAreRefused()
-                    throws Exception {
+            givenARealS3Server_whenTheArchiverIsKilledAndOldBasesGo_thenItContinuesAndOnlyOldTimesAreRefused(
+                    boolean restoredFirst) throws Exception {
         Map<String, String> variables = open.add(new SeaweedFs(temp)).variables();
         String place = "s3://" + SeaweedFs.BUCKET + "/shop";
         Cli cli = target.cli();
@@ -323,19 +329,21 @@ class ArchiveTest {
         Instant whileDown = between();
         source.run("INCR number");
 
-        Background second =
-                open.add(
-                                new Background(
-                                        temp,
-                                        variables,
-                                        "archive",
-                                        place,
-                                        "--seed",
-                                        source.address()))
-                        .awaitOutput("continuing");
-        assertThat(second.stop()).doesNotContain("copying");
-        assertThat(restore.apply(whileDown)).matches(result -> result.status() == 0);
-        assertThat(target.contents()).isEqualTo(before);
+        if (restoredFirst) {
+            Background second =
+                    open.add(
+                                    new Background(
+                                            temp,
+                                            variables,
+                                            "archive",
+                                            place,
+                                            "--seed",
+                                            source.address()))
+                            .awaitOutput("continuing");
+            assertThat(second.stop()).doesNotContain("copying");
+            assertThat(restore.apply(whileDown)).matches(result -> result.status() == 0);
+            assertThat(target.contents()).isEqualTo(before);
+        }
 
         Background third =
                 open.add(
@@ -352,7 +360,7 @@ class ArchiveTest {
                                         source.address()))
                         .awaitOutput("deleting the base backup");
         source.run("INCR number");
-        third.stop();
+        assertThat(third.stop()).contains("continuing");
         assertThat(restore.apply(whileDown).err()).contains("does not have the time");
         // It keeps less than a second, so any fixed time may be gone by now.
         assertThat(restore.apply("latest")).matches(result -> result.status() == 0);

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,7 +139,9 @@ class RecoverTest {
         assertThat(ask(lost.getFirst(), "DBSIZE")).isEqualTo(ask(primary, "DBSIZE"));
     }
 
+    /// The usual run loses the majority of three shards, and `DisasterTest` that of one.
     @Test
+    @Tag(Repetition.TAG)
     void givenOneNodeOfOneShardIsLeft_whenRecovered_thenItServesAllKeys() throws IOException {
         start("--shards 1 --durability lossless");
         String primary = cluster.primaries().getFirst();
