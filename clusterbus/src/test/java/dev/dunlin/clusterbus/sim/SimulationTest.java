@@ -57,7 +57,7 @@ class SimulationTest {
 
     @Test
     void givenOneSeed_whenRunTwice_thenBothRunsAreTheSame() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= Repetition.of(2, 5); seed++) {
             assertThat(Scenarios.mixed(seed)).as("seed %d", seed).isEqualTo(Scenarios.mixed(seed));
         }
         assertThat(Scenarios.mixed(1)).isNotEqualTo(Scenarios.mixed(2));

@@ -9,6 +9,7 @@ import dev.dunlin.controlplane.workflow.FakeCluster;
 import dev.dunlin.controlplane.workflow.FakeNodeClient;
 import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import dev.dunlin.controlplane.workflow.Harness;
+import dev.dunlin.testkit.Repetition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -126,7 +127,7 @@ class ReconcilerTest {
 
     @Test
     void givenACrashAtAnyCall_whenStartedAgain_thenTheClusterIsAsWanted() throws Exception {
-        for (int call = 5; call < 4_000; call += 997) {
+        for (int call = 5; call < 4_000; call += 997 * Repetition.of(2, 1)) {
             for (Fault fault : List.of(Fault.CRASH_BEFORE, Fault.CRASH_AFTER)) {
                 keep(layout(5, 1), fault, call);
                 keep(layout(5, 1));

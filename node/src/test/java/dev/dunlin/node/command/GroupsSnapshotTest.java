@@ -65,7 +65,7 @@ class GroupsSnapshotTest {
     void givenRandomWritesBetweenSlices_whenLoadedBack_thenTheGroupsAreThoseOfTheCut(
             boolean redis88) {
         Seeds.forEach(
-                Repetition.of("snapshot.seeds", 8, 200),
+                Repetition.of("snapshot.seeds", 3, 200),
                 random -> {
                     try (var node = new Server();
                             var model = new Server();

@@ -11,6 +11,7 @@ import dev.dunlin.store.value.json.JsonException;
 import dev.dunlin.store.value.json.JsonMatches;
 import dev.dunlin.store.value.json.JsonParser;
 import dev.dunlin.store.value.json.JsonPrinter;
+import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
@@ -263,7 +264,7 @@ class JsonPathsTest {
     @Test
     void givenRandomConditions_whenUnitedWithTheirNegation_thenEachChildIsSelectedOnce() {
         Seeds.forEach(
-                1000,
+                Repetition.of(300, 1000),
                 random -> {
                     String condition = condition(random, 2);
                     select("$..*");

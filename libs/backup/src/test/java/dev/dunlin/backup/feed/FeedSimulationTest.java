@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.StandbyPosition;
+import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Runs [FeedRules] between a simulated source and a simulated standby. Both fail over and migrate slots, and the follower restarts.
 class FeedSimulationTest {
-    private static final int SEEDS = Integer.getInteger("feed.seeds", 300);
+    private static final int SEEDS = Repetition.of("feed.seeds", 100, 300);
     private static final int STEPS = 400;
 
     enum Mode {

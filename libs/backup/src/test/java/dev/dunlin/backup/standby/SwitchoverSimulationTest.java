@@ -86,7 +86,7 @@ class SwitchoverSimulationTest {
     void
             givenFaultsOnBothSides_whenStoppedInEachState_thenOneSideWritesNothingIsLostAndARerunFinishes() {
         Seeds.forEachSeed(
-                Repetition.of("switchover.seeds", 40, 600),
+                Repetition.of("switchover.seeds", 15, 600),
                 seed -> STOPS.forEach(stop -> simulate(seed, stop, Bug.NONE)));
 
         if (Long.getLong("seed") == null) {

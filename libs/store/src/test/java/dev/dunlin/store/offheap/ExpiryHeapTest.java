@@ -4,6 +4,7 @@ package dev.dunlin.store.offheap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /// Random changes to a heap, compared with a list, on the allocator that detects damage and leaks.
 class ExpiryHeapTest {
-    private static final int SEEDS = 20;
+    private static final int SEEDS = Repetition.of(6, 20);
 
     /// An item is a block: its time, then its position.
     private record Blocks(Allocator allocator) implements ExpiryHeap.Items {
