@@ -13,10 +13,12 @@ import dev.dunlin.node.tracking.Tracker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -148,9 +150,11 @@ public final class KeyWaiters {
     private ReplyWriter reply = new ReplyWriter(PooledByteBufAllocator.DEFAULT, room);
     private final Map<KeyName, Map<Need, SequencedSet<Waiter>>> byKey = new HashMap<>();
     private final Set<Waiter> all = new LinkedHashSet<>();
-    private final LinkedHashSet<KeyName> ready = new LinkedHashSet<>();
 
-    /// Keys with a client that has lacked room for its reply. They are tried again at the next tick.
+    /// The keys to try, each with whether only a timer has made it ready.
+    private final SequencedMap<KeyName, Boolean> ready = new LinkedHashMap<>();
+
+    /// Keys with a client that has lacked room for its reply, or whose write was held. They are tried again at the next tick.
     private final Set<KeyName> postponed = new LinkedHashSet<>();
 
     private final EqualAnswers answers = new EqualAnswers();
@@ -241,7 +245,8 @@ public final class KeyWaiters {
         }
         if (delayMs > 0) {
             waiter.retryTimer =
-                    ctx.services().after(delayMs, () -> ready.add(waiter.keys.getFirst()));
+                    ctx.services()
+                            .after(delayMs, () -> ready.putIfAbsent(waiter.keys.getFirst(), true));
         }
     }
 
@@ -249,13 +254,15 @@ public final class KeyWaiters {
     void changed(int database, byte[] name) {
         var key = new KeyName(database, name);
         if (byKey.containsKey(key)) {
-            ready.add(key);
+            ready.put(key, false);
         }
     }
 
     /// Called when any key of a database may have changed.
     public void databaseChanged(int database) {
-        byKey.keySet().stream().filter(key -> key.database() == database).forEach(ready::add);
+        byKey.keySet().stream()
+                .filter(key -> key.database() == database)
+                .forEach(key -> ready.put(key, false));
     }
 
     /// Tries the commands of the clients whose keys have changed. If such a command changes further
@@ -263,7 +270,8 @@ public final class KeyWaiters {
     void serve(CommandContext ctx, CommandRunner runner, long unixMs) {
         try {
             while (!ready.isEmpty()) {
-                serve(ready.removeFirst(), ctx, runner, unixMs, false);
+                var next = ready.pollFirstEntry();
+                serve(next.getKey(), ctx, runner, unixMs, next.getValue());
             }
         } finally {
             answers.clear();
@@ -410,7 +418,7 @@ public final class KeyWaiters {
         if (waiter.retryTimer != null) {
             waiter.retryTimer.cancel();
             // Only the first of a queue renews its timer, so the next one must take over.
-            ready.add(waiter.keys.getFirst());
+            ready.putIfAbsent(waiter.keys.getFirst(), true);
         }
         all.remove(waiter);
         for (int i = 0; i < waiter.keys.size(); i++) {

@@ -89,4 +89,19 @@ class BlockedConsumersTest {
 
         assertThat(consumers).allSatisfy(each -> assertThat(each.reply()).contains("1-1"));
     }
+
+    @Test
+    void givenAConsumerThatClaims_whenItsTimeComesDuringAPause_thenItClaimsAfterThePause() {
+        block(2, "a", "CLAIM 50");
+        try (var operator = new RawConnection(node.port())) {
+            operator.send("XADD s 1-1 f v\r\nCLIENT PAUSE 600000 WRITE\r\n").skipReplies(2);
+            String[] longIdle = {"XPENDING", "s", "a", "IDLE", "500", "-", "+", "1"};
+            Await.until("ticks have passed", () -> operator.call(longIdle).contains("1-1"));
+            assertThat(operator.call(longIdle)).contains("c0");
+
+            operator.call("CLIENT", "UNPAUSE");
+        }
+
+        assertThat(consumers.get(1).reply()).contains("1-1");
+    }
 }
