@@ -2,6 +2,7 @@
 package dev.dunlin.node.config;
 
 import io.netty.util.internal.PlatformDependent;
+import org.jspecify.annotations.Nullable;
 
 /// The fixed limits of buffers, whatever limits are set for single clients and replicas. They follow from one number, N.
 ///
@@ -16,12 +17,13 @@ import io.netty.util.internal.PlatformDependent;
 /// @param directBytes N
 /// @param requestBytes how long a request may be
 public record BufferShares(long directBytes, long requestBytes) {
-    private static final String DIRECT_PROPERTY = "dunlin.shareBytes";
-    private static final String REQUEST_PROPERTY = "dunlin.requestBytes";
     private static final long SNAPSHOT_BYTES_MAX = 256L << 20;
     private static final long FILE_BYTES_MAX = 64L << 20;
 
     private static final int PAGE_BYTES = 8192;
+
+    /// Null unless the process borrows from a memory limit.
+    private static volatile @Nullable BufferShares fromLimit;
 
     /// A request may take a quarter, because it is copied once while it grows.
     public BufferShares(long directBytes) {
@@ -29,14 +31,13 @@ public record BufferShares(long directBytes, long requestBytes) {
     }
 
     public static BufferShares ofProcess() {
-        long directBytes = Long.getLong(DIRECT_PROPERTY, PlatformDependent.maxDirectMemory());
-        return new BufferShares(directBytes, Long.getLong(REQUEST_PROPERTY, directBytes / 4));
+        BufferShares shares = fromLimit;
+        return shares != null ? shares : new BufferShares(PlatformDependent.maxDirectMemory());
     }
 
     /// Makes these the shares of [#ofProcess].
     public void applyToProcess() {
-        System.setProperty(DIRECT_PROPERTY, Long.toString(directBytes));
-        System.setProperty(REQUEST_PROPERTY, Long.toString(requestBytes));
+        fromLimit = this;
     }
 
     /// Makes the chunks of Netty's pool small beside N: between 256 KiB and the usual 4 MiB. One small buffer keeps its whole chunk, so a few
