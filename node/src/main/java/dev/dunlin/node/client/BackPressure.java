@@ -74,7 +74,7 @@ public final class BackPressure implements ReplyWriter.Room {
     boolean begin(ClientConnection connection) {
         running = connection;
         wantedBytes = 0;
-        return memory.mayBeShort()
+        return (memory.mayBeShort() || memory.hasQueuedMuch())
                 && ClientMemory.counts(connection.client())
                 && ((connection.outputMemoryBytes() > SHORT_BYTES_MAX
                                 && memory.pressure(0, 0).isShort(0))
@@ -103,9 +103,14 @@ public final class BackPressure implements ReplyWriter.Room {
         if (rules.admits(demand, bytes, isBehindOthers(connection))) {
             recentBytes = demand == Demand.LONG ? ownBytes : recentBytes;
         } else if (lastTry && takenBytes + moreBytes == ownBytes) {
+            // A command that asks in advance has written nothing yet.
+            long fittingBytes =
+                    Math.max(
+                            ownBytes - moreBytes,
+                            PressureRules.replyBytesMax(rules.roomBytes()) - rules.takenBytes());
             throw new CommandException(
                     rules.takenBytes() < ownBytes / 4
-                            ? RespError.replyTooLong(Math.max(0, ownBytes - moreBytes))
+                            ? RespError.replyTooLong(Math.max(0, fittingBytes))
                             : RespError.NO_ROOM_FOR_REPLY);
         } else {
             wantedBytes = ownBytes;
@@ -118,6 +123,11 @@ public final class BackPressure implements ReplyWriter.Room {
     public boolean lends(long takenBytes, long moreBytes) {
         PressureRules rules = memory.pressure(takenBytes, moreBytes);
         return rules.takenBytes() + takenBytes + moreBytes <= rules.roomBytes();
+    }
+
+    @Override
+    public long workBytesMax() {
+        return memory.workBytesMax();
     }
 
     @Override

@@ -180,14 +180,19 @@ public final class ClientMemory {
         return PressureRules.replyBytesMax(node.clientRoomBytesMax());
     }
 
+    /// See [ReplyWriter.Room#workBytesMax].
+    long workBytesMax() {
+        return node.borrows() ? replyBytesMax() : Long.MAX_VALUE;
+    }
+
     /// {@return whether long replies were waiting to be sent at the last measurement}
     boolean hasUnreadReplies() {
         return measuredOutputBytes > ReplyWriter.SHORT_BYTES_MAX;
     }
 
-    /// {@return what transactions had queued at the last measurement}
-    long queuedBytes() {
-        return measuredQueuedBytes;
+    /// {@return whether long transactions must take turns, as of the last measurement}
+    boolean hasQueuedMuch() {
+        return PressureRules.transactionsTakeTurns(roomBytes, measuredQueuedBytes);
     }
 
     /// {@return the size above which the largest client is disconnected}
@@ -198,7 +203,7 @@ public final class ClientMemory {
 
     public void tick() {
         measuredForShortage = false;
-        if (node.limitBytes() > 0) {
+        if (node.limitBytes() > 0 || hasQueuedMuch()) {
             measureIfDue();
         }
         unwatchedBytes = UNWATCHED_BYTES;

@@ -9,19 +9,23 @@ import java.util.SequencedSet;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// While queued commands make memory short, lets one long transaction at a time queue more. Otherwise parts of many could fill the
+/// While queued commands take much memory, lets one long transaction at a time queue more. Otherwise parts of many could fill the
 /// room, and none could end. The sockets of the others are not read meanwhile.
 ///
 /// Thread: owned by the node's loop.
 final class LongTransactions {
-    /// The client of the leading transaction may itself wait for another one. So after this time, the next takes the lead.
-    private static final long LEAD_MS_MAX = 5_000;
+    /// The client of the leading transaction may itself wait for another one. So after this time without progress, the next takes the lead.
+    private static final long IDLE_MS_MAX = 5_000;
 
     private final ClientMemory memory;
     private final LongSupplier steadyMs;
     private final SequencedSet<ClientConnection> waiting = new LinkedHashSet<>();
     private @Nullable ClientConnection leading;
-    private long leadingSinceMs;
+
+    /// What the leading transaction took when it last made progress.
+    private long leadingBytes;
+
+    private long progressMs;
 
     LongTransactions(ClientMemory memory, LongSupplier steadyMs) {
         this.memory = memory;
@@ -31,7 +35,12 @@ final class LongTransactions {
     /// {@return whether the client must wait before it queues more}
     @SuppressWarnings("ReferenceEquality") // A connection is equal only to itself.
     boolean mustWait(ClientConnection connection) {
-        if (!isLong(connection) || !takeTurns()) {
+        if (!isLong(connection)) {
+            return false;
+        }
+        // This measures again if the clients may have grown much.
+        var _ = memory.pressure(0, 0);
+        if (!memory.hasQueuedMuch()) {
             return false;
         }
         if (waiting.isEmpty() && !isLong(leading)) {
@@ -50,29 +59,46 @@ final class LongTransactions {
     }
 
     void tick() {
+        if (!leadsOn()) {
+            leading = null;
+        }
         if (waiting.isEmpty()) {
-            leading = isLong(leading) ? leading : null;
-        } else if (!takeTurns()) {
+            return;
+        }
+        if (!memory.hasQueuedMuch()) {
             List.copyOf(waiting).forEach(this::resume);
-        } else if (!isLong(leading) || steadyMs.getAsLong() - leadingSinceMs > LEAD_MS_MAX) {
+        } else if (leading == null) {
             ClientConnection next = waiting.getFirst();
             lead(next);
             resume(next);
         }
     }
 
-    private boolean takeTurns() {
-        return memory.pressure(0, 0).transactionsTakeTurns(memory.queuedBytes());
+    /// {@return false if the leading transaction has ended, or its client has stopped sending}
+    private boolean leadsOn() {
+        ClientConnection connection = leading;
+        if (connection == null || queuedBytes(connection) < leadingBytes) {
+            return false;
+        }
+        boolean waitsForNode = connection.client().blocked() != null || !connection.isReading();
+        if (waitsForNode || queuedBytes(connection) > leadingBytes + SHORT_BYTES_MAX) {
+            lead(connection);
+        }
+        return steadyMs.getAsLong() - progressMs <= IDLE_MS_MAX;
+    }
+
+    private static long queuedBytes(ClientConnection connection) {
+        return connection.client().transaction().memoryBytes();
     }
 
     private static boolean isLong(@Nullable ClientConnection connection) {
-        return connection != null
-                && connection.client().transaction().memoryBytes() > SHORT_BYTES_MAX;
+        return connection != null && queuedBytes(connection) > SHORT_BYTES_MAX;
     }
 
     private void lead(ClientConnection connection) {
         leading = connection;
-        leadingSinceMs = steadyMs.getAsLong();
+        leadingBytes = queuedBytes(connection);
+        progressMs = steadyMs.getAsLong();
     }
 
     private void resume(ClientConnection connection) {

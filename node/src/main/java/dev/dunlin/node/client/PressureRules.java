@@ -44,11 +44,11 @@ record PressureRules(long roomBytes, long takenBytes) {
         return takenBytes + moreBytes > roomBytes / 2;
     }
 
-    /// {@return whether only one long transaction may queue more commands}
+    /// {@return whether only one long transaction may queue more commands} That one needs three times its size when it runs.
     ///
-    /// @param queuedBytes the part of `takenBytes` that all transactions take
-    boolean transactionsTakeTurns(long queuedBytes) {
-        return isShort(0) && queuedBytes > roomBytes / 4;
+    /// @param queuedBytes what all transactions take
+    static boolean transactionsTakeTurns(long roomBytes, long queuedBytes) {
+        return queuedBytes > roomBytes / 8;
     }
 
     /// {@return whether waiting for other clients would gain a reply little room}

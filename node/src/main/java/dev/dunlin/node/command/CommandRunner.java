@@ -227,16 +227,7 @@ public final class CommandRunner {
         }
         Command ready = java.util.Objects.requireNonNull(command);
         if (willBeQueued(client, ready)) {
-            transaction.add(ready, args);
-            ctx.access().queued(transaction, ready, args);
-            if (transaction.queuedBytes()
-                    > ctx.services().settings().get(Directives.QUERY_BUFFER_BYTES_MAX)) {
-                // Queued commands are input that was not processed yet, and the same limit applies.
-                TransactionCommands.discard(ctx, client);
-                client.closeAfterReplies();
-                return true;
-            }
-            reply.queued();
+            queue(client, ready, args, reply);
             return true;
         }
         callAlone(client, ready, args, reply, false);
@@ -266,6 +257,28 @@ public final class CommandRunner {
             ctx.listeners().blockedKeys().serve(ctx, this, nowMs);
         }
         return true;
+    }
+
+    private void queue(Client client, Command command, Args args, ReplyWriter reply) {
+        Transaction transaction = client.transaction();
+        transaction.add(command, args);
+        ctx.access().queued(transaction, command, args);
+        if (transaction.queuedBytes()
+                > ctx.services().settings().get(Directives.QUERY_BUFFER_BYTES_MAX)) {
+            // Queued commands are input that was not processed yet, and the same limit applies.
+            TransactionCommands.discard(ctx, client);
+            client.closeAfterReplies();
+            return;
+        }
+        if (transaction.memoryBytes() > ReplyWriter.SHORT_BYTES_MAX && !client.fromPrimary()) {
+            long bytesMax = reply.workBytesMax() / Transaction.copies(log.isActive());
+            if (transaction.memoryBytes() > bytesMax) {
+                transaction.dropQueue();
+                refuse(client, command, RespError.transactionTooLong(bytesMax), reply);
+                return;
+            }
+        }
+        reply.queued();
     }
 
     private @Nullable Command find(Client client, @Nullable Command row, Args args) {

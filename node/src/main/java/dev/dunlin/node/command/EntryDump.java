@@ -4,10 +4,13 @@ package dev.dunlin.node.command;
 import dev.dunlin.formats.rdb.DumpPayload;
 import dev.dunlin.formats.rdb.FieldTtlTrailer;
 import dev.dunlin.formats.rdb.RdbEncoder;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.persistence.snapshot.EntryWriter;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
 import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.resp.ReplyWriter;
+import dev.dunlin.node.resp.RespError;
 import dev.dunlin.store.keyspace.TimedHash;
 import dev.dunlin.store.keyspace.ValueKind;
 import dev.dunlin.store.offheap.Entry;
@@ -63,6 +66,35 @@ public final class EntryDump {
             } else {
                 dump.close();
             }
+        }
+    }
+
+    /// Same as [#of(CommandContext, int, long)], for a reply. The payload and the reply exist together, so both need room.
+    public static ByteBuf forReply(CommandContext ctx, int ref, ReplyWriter reply) {
+        long bytesMax = reply.workBytesMax() / 2;
+        long entry = ctx.entry(ref);
+        // Slices cannot leave out the expired fields that a replica still has.
+        boolean hidesFields =
+                TimedHash.is(Entry.kind(entry)) && TimedHash.dueMs(entry) <= ctx.unixMs();
+        if (reply.workBytesMax() == Long.MAX_VALUE
+                || hidesFields
+                || !SlicedDump.exceeds(ctx.keyspace(), ref, bytesMax / 8)) {
+            return of(ctx, ref, ctx.unixMs());
+        }
+        SlicedDump dump = inSlices(ctx, ref, formatFor(ctx, ref, configuredFormat(ctx)));
+        try {
+            while (!dump.advance(ref)) {
+                long bytes = dump.payload().readableBytes();
+                if (bytes > bytesMax) {
+                    throw new CommandException(RespError.replyTooLong(bytesMax));
+                }
+                if (ctx.mayBlock()) {
+                    reply.requireWorkRoom(2 * bytes);
+                }
+            }
+            return dump.payload().retain();
+        } finally {
+            dump.close();
         }
     }
 

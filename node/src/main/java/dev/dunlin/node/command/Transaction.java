@@ -80,6 +80,11 @@ public final class Transaction {
         selected = -1;
     }
 
+    /// Frees the commands of a transaction that will not run.
+    void dropQueue() {
+        queue.clear();
+    }
+
     void markWatchedKeyChanged() {
         watchedKeyChanged = true;
     }
@@ -87,6 +92,11 @@ public final class Transaction {
     /// {@return how much native memory the queued commands take}
     public long memoryBytes() {
         return queue.memoryBytes();
+    }
+
+    /// {@return how often the queued bytes exist at the end of EXEC} They are in the queue, in the data, and maybe in the log.
+    static int copies(boolean isLogged) {
+        return isLogged ? 3 : 2;
     }
 
     /// {@return the Java heap that it takes to go through the queue}

@@ -72,10 +72,24 @@ public final class TransactionCommands {
             discard(ctx, client);
             throw new CommandException(RespError.execAborted(HeapRoom.FULL));
         }
+        if (!client.fromPrimary()) {
+            requireRoomForCopies(ctx, client, reply);
+        }
         ctx.listeners().watches().unwatch(client);
         ctx.runner().runQueued(client, reply);
         // The effects of the queued commands have been logged, so EXEC itself is not.
         ctx.effects().none();
+    }
+
+    /// A transaction cannot wait once it runs.
+    private static void requireRoomForCopies(CommandContext ctx, Client client, ReplyWriter reply) {
+        int moreCopies = Transaction.copies(ctx.effects().listening()) - 1;
+        try {
+            reply.requireWorkRoom(moreCopies * client.transaction().memoryBytes());
+        } catch (CommandException _) {
+            discard(ctx, client);
+            throw new CommandException(RespError.execAborted(RespError.NO_ROOM_FOR_TRANSACTION));
+        }
     }
 
     private static boolean watchedKeyHasExpired(CommandContext ctx, Client client) {

@@ -83,6 +83,11 @@ public final class ReplyWriter {
             return true;
         }
 
+        /// {@return the most that one client can borrow for copies that a command makes} [Long#MAX_VALUE] if nothing is borrowed.
+        default long workBytesMax() {
+            return Long.MAX_VALUE;
+        }
+
         /// {@return whether less than half of the room is free}
         default boolean isShort() {
             return false;
@@ -197,6 +202,20 @@ public final class ReplyWriter {
     /// @throws NoRoom when a reply of about so many bytes has to wait
     public void requireRoom(long bytes) {
         if (mayWaitIfUnchanged && bytes > SHORT_BYTES_MAX && unchanged.getAsBoolean()) {
+            ask(bytes, takenBytes - earlierBytes + bytes);
+        }
+    }
+
+    /// See [Room#workBytesMax].
+    public long workBytesMax() {
+        return room.workBytesMax();
+    }
+
+    /// For a command that makes copies besides its reply. It must be able to run again, and be no part of another command.
+    ///
+    /// @throws NoRoom when it has to wait for so many bytes
+    public void requireWorkRoom(long bytes) {
+        if (bytes > SHORT_BYTES_MAX && room.workBytesMax() != Long.MAX_VALUE) {
             ask(bytes, takenBytes - earlierBytes + bytes);
         }
     }

@@ -106,6 +106,9 @@ public final class RespError {
     public static final RespError NO_ROOM_FOR_REPLY =
             of(
                     "ERR other clients hold the memory that the reply needs; see tot-mem in CLIENT LIST");
+    public static final RespError NO_ROOM_FOR_TRANSACTION =
+            of(
+                    "ERR other clients hold the memory that the transaction needs; see tot-mem in CLIENT LIST");
     public static final RespError REPLY_DROPPED =
             of("ERR the command has run, but there is no memory for its reply");
     public static final RespError OOM =
@@ -378,6 +381,13 @@ public final class RespError {
     }
 
     /// @param bytesMax how many bytes the replies to one client may take
+    public static RespError transactionTooLong(long bytesMax) {
+        return of(
+                "ERR the transaction takes more than the "
+                        + bytesMax
+                        + " bytes that there are for one; split it, or raise the memory limit");
+    }
+
     public static RespError replyTooLong(long bytesMax) {
         return of(
                 "ERR the reply takes more than the "

@@ -62,7 +62,7 @@ public final class MigrationCommands {
             reply.nil();
             return;
         }
-        ByteBuf payload = EntryDump.of(ctx, ref, ctx.unixMs());
+        ByteBuf payload = EntryDump.forReply(ctx, ref, reply);
         try {
             reply.bulk(payload.memoryAddress() + payload.readerIndex(), payload.readableBytes());
         } finally {

@@ -102,7 +102,8 @@ public final class SlicedDump {
         return exceeds(keyspace, ref, VERY_LONG_BYTES);
     }
 
-    private static boolean exceeds(Keyspace keyspace, int ref, long bytesMax) {
+    /// {@return whether the value of an entry takes more than about so many bytes}
+    public static boolean exceeds(Keyspace keyspace, int ref, long bytesMax) {
         long entry = keyspace.allocator().address(ref);
         int table = EntryWriter.table(entry);
         if (table != Allocator.NULL) {

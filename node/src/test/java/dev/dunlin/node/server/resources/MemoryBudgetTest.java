@@ -240,6 +240,58 @@ class MemoryBudgetTest {
         assertThat(replies).allMatch(reply -> reply.split("OK", -1).length == 1 + writes);
     }
 
+    @Test
+    void givenATransactionWhoseCopiesNeverFit_whenItIsQueued_thenItIsRefusedAndNothingRuns() {
+        RawConnection client = connect();
+        client.call("MULTI");
+        List<String> replies = new ArrayList<>();
+        for (int i = 0; i < 1000; i++) {
+            replies.add(client.call("SET", "key:" + i, ELEMENT));
+        }
+
+        assertThat(replies)
+                .filteredOn(reply -> !reply.equals("+QUEUED"))
+                .singleElement()
+                .asString()
+                .startsWith("-ERR the transaction takes more than");
+        assertThat(client.call("EXEC")).startsWith("-EXECABORT");
+        assertThat(client.call("DBSIZE")).isEqualTo(":0");
+    }
+
+    @Test
+    void givenUnreadReplies_whenTheCopiesOfATransactionLackRoom_thenExecWaits() {
+        setLong("large", 16 * MIB);
+        RawConnection client = connect();
+        client.call("MULTI");
+        for (int i = 0; i < 300; i++) {
+            client.call("SET", "key:" + i, ELEMENT);
+        }
+        List<RawConnection> readers = sendFromEach(12, "GET large\r\n");
+        awaitWaitingClient();
+
+        client.send("EXEC\r\n");
+        Await.until(
+                "EXEC is tried", () -> node.ask("INFO", "commandstats").contains("cmdstat_exec"));
+
+        assertThat(node.ask("DBSIZE")).isEqualTo(":1");
+        readers.forEach(RawConnection::close);
+        assertThat(client.reply().split("OK", -1)).hasSize(301);
+    }
+
+    @Test
+    void givenALongList_whenItsPayloadAndTheReplyDoNotFitTogether_thenDumpIsRefused() {
+        RawConnection client = connect();
+        for (int i = 0; i < 700; i++) {
+            client.call("RPUSH", "list", ELEMENT);
+        }
+        assertThat(client.call("DUMP", "list")).startsWith("-ERR the reply takes more than");
+
+        client.call("LTRIM", "list", "0", "199");
+        String payload = client.call("DUMP", "list").substring(1);
+        assertThat(client.call("RESTORE", "copy", "0", payload)).isEqualTo("+OK");
+        assertThat(client.call("LLEN", "copy")).isEqualTo(":200");
+    }
+
     /// The pool rounds these buffers up by a quarter, so the reply lacks room before its length says so.
     @Test
     void givenAReplyThatNeverFits_whenNobodyElseTakesMemory_thenItIsRefusedAfterOneMoreTry() {
