@@ -72,6 +72,8 @@ public final class PrimaryPort {
     private final SecureRandom random = new SecureRandom();
     private final long bytesMax = BufferShares.ofProcess().clientBytes() / 4;
     private final RareWarning failures = new RareWarning("connection of the primary port failed");
+    private final RareWarning dropped =
+            new RareWarning("last replies of a relayed connection dropped");
     private final Set<PendingConnection> pending = new LinkedHashSet<>();
     private final Set<Relay> relays = new LinkedHashSet<>();
     private final RelayedClients relayed = new RelayedClients();
@@ -299,7 +301,7 @@ public final class PrimaryPort {
                 upstream.close();
                 return;
             }
-            var relay = new Relay(connection.channel, upstream, primary);
+            var relay = new Relay(connection.channel, upstream, primary, dropped);
             relays.add(relay);
             clients.reserve();
             connection

@@ -2,6 +2,7 @@
 package dev.dunlin.node.relay;
 
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.clusterbus.transport.RareWarning;
 import dev.dunlin.node.loop.BufferMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -33,18 +34,20 @@ final class Relay {
     static final MessageSizeEstimator BY_CAPACITY =
             () -> message -> message instanceof ByteBuf bytes ? bytes.capacity() : 0;
 
-    /// How long the last replies may take to reach the client.
-    private static final long ENDING_MS_MAX = 5000;
-
     private final Channel client;
     private final Channel upstream;
     private final NodeId primary;
+    private final RareWarning dropped;
+    private final Direction replies;
     private boolean ending;
 
-    Relay(Channel client, Channel upstream, NodeId primary) {
+    /// @param dropped tells of a client that has not taken its last replies
+    Relay(Channel client, Channel upstream, NodeId primary, RareWarning dropped) {
         this.client = client;
         this.upstream = upstream;
         this.primary = primary;
+        this.dropped = dropped;
+        this.replies = new Direction(client);
     }
 
     void start() {
@@ -52,7 +55,7 @@ final class Relay {
         // After a failed write, the replies that have arrived must still be read.
         upstream.config().setAutoClose(false).setWriteBufferWaterMark(WAITING_BYTES);
         client.pipeline().addLast(new Requests());
-        upstream.pipeline().addLast(new Direction(client));
+        upstream.pipeline().addLast(replies);
         client.closeFuture().addListener(_ -> upstream.close());
         upstream.closeFuture()
                 .addListener(_ -> {
@@ -76,7 +79,7 @@ final class Relay {
         return waiting == null ? 0 : waiting.totalPendingWriteBytes();
     }
 
-    /// Passes on no more requests. Replies are passed on until the primary closes the connection, for a limited time.
+    /// Passes on no more requests. Replies are passed on until the primary closes the connection, or [EndingRules] gives up.
     void stopRequests() {
         if (ending || !client.isOpen()) {
             return;
@@ -85,9 +88,28 @@ final class Relay {
         // Closing a socket with unread bytes would discard the replies that the kernel has not sent
         // yet.
         client.config().setAutoRead(true);
-        var deadline =
-                client.eventLoop().schedule(this::close, ENDING_MS_MAX, TimeUnit.MILLISECONDS);
-        client.closeFuture().addListener(_ -> deadline.cancel(false));
+        var rules = new EndingRules(replies.reads, waitingBytes(client));
+        long periodMs = EndingRules.CHECK_PERIOD_MS;
+        var checks =
+                client.eventLoop()
+                        .scheduleWithFixedDelay(
+                                () -> checkProgress(rules),
+                                periodMs,
+                                periodMs,
+                                TimeUnit.MILLISECONDS);
+        client.closeFuture().addListener(_ -> checks.cancel(false));
+    }
+
+    private void checkProgress(EndingRules rules) {
+        long waitingBytes = waitingBytes(client);
+        if (rules.givesUp(replies.reads, waitingBytes)) {
+            if (waitingBytes > 0) {
+                dropped.about(
+                        client.remoteAddress(),
+                        "the client has taken none for " + EndingRules.STUCK_MS_MAX + " ms");
+            }
+            close();
+        }
     }
 
     /// Ends the relay after the primary has answered the requests that it has got.
@@ -121,6 +143,7 @@ final class Relay {
     /// Reads one side, and writes to the other.
     private static class Direction extends ChannelInboundHandlerAdapter {
         private final Channel to;
+        private long reads;
 
         Direction(Channel to) {
             this.to = to;
@@ -128,6 +151,7 @@ final class Relay {
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
+            reads++;
             to.write(BufferMemory.fitted((ByteBuf) message));
             if (!to.isWritable()) {
                 context.channel().config().setAutoRead(false);
