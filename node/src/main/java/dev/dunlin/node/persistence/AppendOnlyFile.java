@@ -383,7 +383,9 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
             return Rewrite.SCHEDULED;
         }
         Rewrite answer = rewrites.request(mayStart);
-        if (answer == Rewrite.STARTED) {
+        if (answer == Rewrite.STARTED && state == State.OFF) {
+            rewriteIfDue();
+        } else if (answer == Rewrite.STARTED) {
             // Starts when the command, and the transaction that it may be part of, is complete.
             loop.submit(() -> {
                 loop.turn();

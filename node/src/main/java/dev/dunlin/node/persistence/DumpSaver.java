@@ -32,17 +32,14 @@ import org.slf4j.LoggerFactory;
 /// IDLE -> WANTED (another snapshot is open) -> SAVING -> IDLE
 /// ```
 ///
-/// The snapshot is taken between two commands: right after the request, or as soon as no other snapshot is open, because a
-/// node has only one at a time.
+/// BGSAVE takes the snapshot in the command, and other requests right after theirs. A node has only one snapshot at a time, so
+/// each waits while another is open.
 ///
 /// Thread: owned by the node's loop.
 public final class DumpSaver implements Persistence {
     private static final Logger LOG = LoggerFactory.getLogger(DumpSaver.class);
 
-    /// The error reply to a SAVE that failed. As in Redis it gives no reason; the log does.
-
     private final NodeLoop loop;
-
     private final Settings settings;
     private final Keyspace keyspace;
     private final Snapshots snapshots;
@@ -80,6 +77,9 @@ public final class DumpSaver implements Persistence {
 
     /// Called when the next save ends, with whether it was successful.
     private List<Consumer<Boolean>> waiting = new ArrayList<>();
+
+    /// Called when the next save begins or is cancelled.
+    private @Nullable Runnable onBegin;
 
     private @Nullable Saving saving;
 
@@ -138,7 +138,7 @@ public final class DumpSaver implements Persistence {
     // Requests from clients
 
     @Override
-    public Start saveInBackground(boolean mayWait) {
+    public Start saveInBackground(boolean mayWait, Runnable onBegin) {
         if (isSaving() || snapshots.use() == Snapshots.Use.SYNC) {
             return Start.SAVE_IN_PROGRESS;
         }
@@ -150,7 +150,12 @@ public final class DumpSaver implements Persistence {
             return Start.SCHEDULED;
         }
         want(true);
-        return Start.STARTED;
+        beginIfWanted();
+        if (!wanted) {
+            return Start.STARTED;
+        }
+        this.onBegin = onBegin;
+        return Start.STARTING;
     }
 
     @Override
@@ -262,6 +267,15 @@ public final class DumpSaver implements Persistence {
             saving.job.cancel();
         }
         hurried = false;
+        endWaitForBegin();
+    }
+
+    private void endWaitForBegin() {
+        Runnable waiter = onBegin;
+        onBegin = null;
+        if (waiter != null) {
+            waiter.run();
+        }
     }
 
     // Saving
@@ -331,6 +345,7 @@ public final class DumpSaver implements Persistence {
         waiting = new ArrayList<>();
         wantedCounts = false;
         LOG.info("Background saving started file={} keys={}", target.file(), snapshot.keysTotal());
+        endWaitForBegin();
     }
 
     private KeyspaceSnapshot openSnapshot() {
@@ -377,8 +392,10 @@ public final class DumpSaver implements Persistence {
         boolean lackedMemory =
                 outcome instanceof SnapshotJob.Outcome.Failed
                         && (ending.snapshot.lackedMemory() || ending.snapshot.keptTooMuch());
-        if (tries.again(lackedMemory)) {
-            LOG.warn("Background saving is retried reason=\"no memory\"");
+        boolean keepsMoment = ending.counts && settings.get(Directives.SAVE).isEmpty();
+        if (tries.again(lackedMemory, keepsMoment)) {
+            LOG.warn(
+                    "Background saving is retried reason=\"no memory; the file will have the data as it is now, not as it was when the save began\"");
             if (ending.snapshot.lackedMemory()) {
                 makeRoom.run();
             }

@@ -528,7 +528,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     /// Saves nothing, and says when the node started.
     private final class NoFiles implements Persistence {
         @Override
-        public Start saveInBackground(boolean mayWait) {
+        public Start saveInBackground(boolean mayWait, Runnable onBegin) {
             return Start.SAVE_IN_PROGRESS;
         }
 

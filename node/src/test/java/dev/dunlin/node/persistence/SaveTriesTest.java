@@ -11,20 +11,20 @@ class SaveTriesTest {
     @Test
     void givenNoMemory_whenSavesFail_thenTheyBeginAgainTwice() {
         for (int round = 0; round < 2; round++) {
-            assertThat(tries.again(true)).isTrue();
-            assertThat(tries.again(true)).isTrue();
-            assertThat(tries.again(true)).isFalse();
+            assertThat(tries.again(true, false)).isTrue();
+            assertThat(tries.again(true, false)).isTrue();
+            assertThat(tries.again(true, false)).isFalse();
         }
     }
 
     @Test
     void givenAnotherEnd_whenMemoryIsShortLater_thenAllTriesAreLeft() {
-        tries.again(true);
-        tries.again(true);
+        tries.again(true, false);
+        tries.again(true, false);
 
-        assertThat(tries.again(false)).isFalse();
+        assertThat(tries.again(false, false)).isFalse();
 
-        assertThat(tries.again(true)).isTrue();
-        assertThat(tries.again(true)).isTrue();
+        assertThat(tries.again(true, false)).isTrue();
+        assertThat(tries.again(true, false)).isTrue();
     }
 }

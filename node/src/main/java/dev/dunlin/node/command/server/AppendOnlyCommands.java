@@ -37,7 +37,7 @@ public final class AppendOnlyCommands {
     // spotless:on
 
     private static void rewrite(CommandContext ctx, Args args, ReplyWriter reply) {
-        switch (ctx.services().appendOnly().rewrite(!ctx.inTransaction())) {
+        switch (ctx.services().appendOnly().rewrite(ctx.mayBlock())) {
             case STARTED -> reply.simple("Background append only file rewriting started");
             case SCHEDULED -> reply.simple("Background append only file rewriting scheduled");
             case IN_PROGRESS -> throw new CommandException(IN_PROGRESS);

@@ -31,6 +31,8 @@ public final class PersistenceCommands {
                     "ERR Another child process is active (AOF?): can't BGSAVE right now. Use BGSAVE"
                             + " SCHEDULE in order to schedule a BGSAVE whenever possible.");
 
+    private static final String STARTED = "Background saving started";
+
     private static final RespError NO_SAVE =
             RespError.of("ERR Background saving is currently not in progress or scheduled");
 
@@ -66,22 +68,27 @@ public final class PersistenceCommands {
             mayWait = true;
         }
         Persistence persistence = ctx.services().persistence();
-        if (ctx.inTransaction()) {
+        if (!ctx.mayBlock()) {
             persistence.scheduleSave();
             reply.simple("Background saving scheduled");
             return;
         }
-        reply.simple(
-                check(persistence.saveInBackground(mayWait)) == Persistence.Start.SCHEDULED
-                        ? "Background saving scheduled"
-                        : "Background saving started");
+        var wait = new SaveWait(ctx.client(), false);
+        switch (check(
+                persistence.saveInBackground(
+                        mayWait, () -> wait.end(later -> later.simple(STARTED))))) {
+            // No write that follows the reply may get into the file.
+            case STARTING -> ctx.client().block(wait);
+            case SCHEDULED -> reply.simple("Background saving scheduled");
+            default -> reply.simple(STARTED);
+        }
     }
 
     private static Persistence.Start check(Persistence.Start start) {
         return switch (start) {
             case SAVE_IN_PROGRESS -> throw new CommandException(SAVE_IN_PROGRESS);
             case REWRITE_IN_PROGRESS -> throw new CommandException(REWRITE_IN_PROGRESS);
-            case STARTED, SCHEDULED -> start;
+            case STARTED, STARTING, SCHEDULED -> start;
         };
     }
 

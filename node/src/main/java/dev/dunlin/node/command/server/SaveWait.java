@@ -3,10 +3,11 @@ package dev.dunlin.node.command.server;
 
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.function.Consumer;
 
-/// A client that waits for the end of a save.
+/// A client that waits for the beginning or the end of a save.
 ///
 /// Thread: owned by the node's loop.
 final class SaveWait implements ClientWait, Consumer<Boolean> {
@@ -29,15 +30,12 @@ final class SaveWait implements ClientWait, Consumer<Boolean> {
 
     @Override
     public void accept(Boolean saved) {
+        end(saved || okAnyway ? ReplyWriter::ok : reply -> reply.error(FAILED));
+    }
+
+    void end(Consumer<ReplyWriter> writer) {
         if (!cancelled) {
-            client.link()
-                    .endWait(reply -> {
-                        if (saved || okAnyway) {
-                            reply.ok();
-                        } else {
-                            reply.error(FAILED);
-                        }
-                    });
+            client.link().endWait(writer);
         }
     }
 }

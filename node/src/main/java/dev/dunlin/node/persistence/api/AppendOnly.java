@@ -20,7 +20,8 @@ public interface AppendOnly {
     /// {@return whether the node keeps an append-only file (`appendonly`)}
     boolean isOn();
 
-    /// BGREWRITEAOF: writes the data set, as it is at the end of this turn, as the new base file, even with `appendonly no`.
+    /// BGREWRITEAOF: writes the data set as the new base file. With `appendonly no` no later write is appended, so the base has the data as
+    /// it is now. Otherwise it begins at the end of this turn.
     ///
     /// @param mayStart false within a transaction: the rewrite may begin only after it
     Rewrite rewrite(boolean mayStart);

@@ -12,6 +12,8 @@ public interface Persistence {
     /// The answer to a request to save the data set.
     enum Start {
         STARTED,
+        /// It begins when a copy has been set aside, or a cancelled snapshot has been cleaned up.
+        STARTING,
         /// It begins when the rewrite of the append-only file has ended.
         SCHEDULED,
         /// Another snapshot is being saved, or sent to replicas.
@@ -20,10 +22,11 @@ public interface Persistence {
         REWRITE_IN_PROGRESS
     }
 
-    /// BGSAVE: saves the data set as it is at the end of this turn.
+    /// BGSAVE: saves the data set as it is now. Not within a transaction.
     ///
     /// @param mayWait whether the save may begin later if the append-only file is being rewritten
-    Start saveInBackground(boolean mayWait);
+    /// @param onBegin called after the running command when the save has begun or was cancelled, but only if the answer is [Start#STARTING]
+    Start saveInBackground(boolean mayWait, Runnable onBegin);
 
     /// BGSAVE within a transaction: saves when the transaction has ended.
     void scheduleSave();

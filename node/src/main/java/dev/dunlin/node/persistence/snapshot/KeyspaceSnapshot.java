@@ -251,7 +251,13 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
     public void failForKept(String reason) {
         if (writing) {
             keptTooMuch = true;
-            warnAndFail(reason + ", or give dir a faster disk with more free space");
+            // A disk helps only with the old values that wait for it.
+            boolean waitsForDisk = heldBytes() > keyspace.keptBytes();
+            warnAndFail(
+                    reason
+                            + (waitsForDisk
+                                    ? ", or give dir a faster disk with more free space"
+                                    : ", or delete and replace less data during a snapshot"));
         }
     }
 
@@ -574,7 +580,11 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
     }
 
     private void warnAndFail(String reason) {
-        LOG.warn("snapshot failed held_bytes={} reason=\"{}\"", heldBytes(), reason);
+        LOG.warn(
+                "snapshot failed held_bytes={} deleted_bytes={} reason=\"{}\"",
+                heldBytes(),
+                keyspace.keptBytes(),
+                reason);
         fail(reason);
     }
 

@@ -123,6 +123,35 @@ class DumpFileTest {
         }
     }
 
+    /// After a cancelled rewrite, the save cannot begin until its snapshot has been cleaned up.
+    @ParameterizedTest
+    @CsvSource({
+        "BGSAVE, false, SET a new",
+        "BGSAVE, false, FLUSHDB",
+        "BGSAVE, true, SET a new",
+        "BGREWRITEAOF, false, SET a new"
+    })
+    void givenAWriteInTheSamePipeline_whenSavedBeforeIt_thenTheFileLacksIt(
+            String save, boolean afterCancelled, String write) throws Exception {
+        try (Node node = TestNodes.ready(dir, "save", "");
+                var c = new RawConnection(node.port())) {
+            fill(c, 1000, "x");
+            String before =
+                    afterCancelled
+                            ? "BGREWRITEAOF\r\nCONFIG SET appendonly yes\r\nCONFIG SET appendonly no\r\n"
+                            : "";
+            c.send(before + "SET a old\r\n" + save + "\r\n" + write + "\r\n");
+            c.skipReplies(afterCancelled ? 4 : 1);
+            assertThat(c.reply()).endsWith(" started");
+            assertThat(c.reply()).isEqualTo("+OK");
+            TestNodes.awaitInfo(node, "rdb_bgsave_in_progress", "0");
+            TestNodes.awaitRewritten(node);
+        }
+        try (Node node = TestNodes.ready(dir, "appendonly", save.equals("BGSAVE") ? "no" : "yes")) {
+            assertThat(ask(node, "GET", "a")).isEqualTo("$old");
+        }
+    }
+
     @Test
     void givenAFile_whenClientsComeBeforeItIsLoaded_thenNobodyFindsTheNodeEmpty() throws Exception {
         try (Node node = TestNodes.ready(dir);
