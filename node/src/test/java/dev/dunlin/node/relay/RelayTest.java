@@ -24,8 +24,8 @@ class RelayTest {
         @Override
         protected void doWrite(ChannelOutboundBuffer waiting) {
             while (!waiting.isEmpty()
-                    && (taken < wanted || waiting.current() == Unpooled.EMPTY_BUFFER)) {
-                taken += waiting.current() == Unpooled.EMPTY_BUFFER ? 0 : 1;
+                    && (taken < wanted || Unpooled.EMPTY_BUFFER.equals(waiting.current()))) {
+                taken += Unpooled.EMPTY_BUFFER.equals(waiting.current()) ? 0 : 1;
                 waiting.remove();
             }
         }
