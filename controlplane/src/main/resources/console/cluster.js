@@ -15,8 +15,8 @@ const REFUSALS = {
   CONNECTIONS_REFUSED: 'New connections are being refused.',
 };
 
-/** @param {Api.Node} node */
-export const address = (node) => `${node.host}:${node.port}`;
+/** A member that has lost its address goes by the start of its id. @param {Api.Node} node */
+export const address = (node) => (node.host ? `${node.host}:${node.port}` : node.id.slice(0, 8));
 /** @param {Api.Node} node */
 export const isOnline = (node) => node.health === 'NODE_HEALTH_ONLINE';
 /** @param {Api.Node} node */

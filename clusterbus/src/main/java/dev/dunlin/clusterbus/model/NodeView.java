@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @param replicates whether it is another replica of this shard, and its last heartbeat said that its replication link is up
 /// @param size null unless it has served as a primary since this node started
 /// @param lacksJson whether its last message came from a release of Dunlin without JSON
+/// @param lostAddress where it was before it became `noaddr`; null if it has an address, or lost it before this node started
 public record NodeView(
         NodeId id,
         NodeAddress address,
@@ -49,7 +50,8 @@ public record NodeView(
         long announcedMs,
         boolean replicates,
         @Nullable AnnouncedSize size,
-        boolean lacksJson) {
+        boolean lacksJson,
+        @Nullable NodeAddress lostAddress) {
     /// {@return whether `CLUSTER NODES` calls the node connected}
     public boolean connected() {
         return flags.isMyself() || outboundSinceMs != 0;
@@ -86,6 +88,7 @@ public record NodeView(
                 announcedMs,
                 replicates,
                 size,
-                lacksJson);
+                lacksJson,
+                lostAddress);
     }
 }

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 
@@ -86,6 +87,36 @@ public final class ClusterReader {
         round.ask(nodes, this::configuration)
                 .forEach((node, answer) -> answer.ifPresent(found -> answered.put(node, found)));
         return answered;
+    }
+
+    /// {@return the snapshot with its [ClusterSnapshot#emptyNodes]}
+    public ClusterSnapshot withEmptyNodes(ClusterSnapshot snapshot) {
+        var survivors = new Survivors(snapshot);
+        var found = new TreeMap<NodeId, HostPort>();
+        for (ClusterNode node : survivors.silent()) {
+            if (node.address() == null || survivors.isReplaced(node)) {
+                snapshot.lastAddressOf(node).ifPresent(address -> found.put(node.id(), address));
+            }
+        }
+        if (found.isEmpty()) {
+            return snapshot;
+        }
+        Map<HostPort, Boolean> empty = round.ask(new TreeSet<>(found.values()), this::isEmpty);
+        found.values().removeIf(address -> !empty.getOrDefault(address, false));
+        return new ClusterSnapshot(
+                snapshot.topology(), snapshot.reports(), snapshot.lastPlaces(), found);
+    }
+
+    private boolean isEmpty(HostPort address) {
+        try {
+            List<ClusterNode> view = client.clusterNodes(address);
+            return view.size() == 1
+                    && view.getFirst().slots().isEmpty()
+                    && Info.keys(client.info(address)) == 0;
+        } catch (NodeException _) {
+            // The member is reported as unreachable either way.
+            return false;
+        }
     }
 
     /// {@return what answers at these addresses, which are those of lost nodes}

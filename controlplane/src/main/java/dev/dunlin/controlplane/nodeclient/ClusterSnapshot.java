@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What all nodes said about the cluster in one round of questions.
@@ -27,17 +28,22 @@ import org.jspecify.annotations.Nullable;
 ///     about nodes that did not answer
 /// @param reports the answers by node, of the nodes that were asked
 /// @param lastPlaces where members were when they last answered
+/// @param emptyNodes for silent members, the last address if an empty node runs there now
 public record ClusterSnapshot(
-        Topology topology, Map<HostPort, Report> reports, Map<NodeId, LastPlace> lastPlaces) {
+        Topology topology,
+        Map<HostPort, Report> reports,
+        Map<NodeId, LastPlace> lastPlaces,
+        Map<NodeId, HostPort> emptyNodes) {
     /// Copies the maps and keeps them in order.
     public ClusterSnapshot {
         reports = new TreeMap<>(reports);
         lastPlaces = new TreeMap<>(lastPlaces);
+        emptyNodes = new TreeMap<>(emptyNodes);
     }
 
     /// A snapshot without knowledge of earlier ones.
     public ClusterSnapshot(Topology topology, Map<HostPort, Report> reports) {
-        this(topology, reports, Map.of());
+        this(topology, reports, Map.of(), Map.of());
     }
 
     /// One node's answer.
@@ -152,6 +158,27 @@ public record ClusterSnapshot(
         return node.address() == null ? new Place("", node.id().value()) : placeOf(node.address());
     }
 
+    /// {@return a member's address, or the one that it had before it became `noaddr`; empty if nobody remembers it}
+    public Optional<HostPort> lastAddressOf(ClusterNode node) {
+        return Optional.ofNullable(node.address())
+                .or(() -> reportedAddressOf(node))
+                .or(() -> Optional.ofNullable(lastPlaces.get(node.id())).map(LastPlace::address));
+    }
+
+    private Optional<HostPort> reportedAddressOf(ClusterNode node) {
+        String field = ClusterNode.LOST_ADDRESS_PREFIX + node.id();
+        return topology.nodes().stream()
+                .flatMap(other -> answerOf(other).stream())
+                .map(answer -> answer.clusterInfo().getOrDefault(field, ""))
+                .flatMap(text -> Stream.ofNullable(HostPort.parse(text)))
+                .findFirst();
+    }
+
+    /// {@return the last address of a member if an empty node runs there, as after its server was reinstalled}
+    public Optional<HostPort> emptyNodeAt(ClusterNode member) {
+        return Optional.ofNullable(emptyNodes.get(member.id()));
+    }
+
     /// {@return the present primary of the shard in which a member last answered; empty if it answers or has slots}
     public Optional<ClusterNode> lastShardOf(ClusterNode node) {
         return Optional.ofNullable(lastPlaces.get(node.id()))
@@ -174,7 +201,7 @@ public record ClusterSnapshot(
     /// {@return the addresses of the members that match and have answered}
     public List<HostPort> answering(Predicate<ClusterNode> wanted) {
         return topology.nodes().stream()
-                .filter(node -> wanted.test(node) && answerOf(node).isPresent())
+                .filter(node -> answerOf(node).isPresent() && wanted.test(node))
                 .map(node -> Objects.requireNonNull(node.address()))
                 .sorted()
                 .toList();

@@ -91,7 +91,8 @@ public record Survivors(ClusterSnapshot snapshot) {
 
     /// {@return whether a node that knows no other has started at a member's address}
     public boolean isReplaced(ClusterNode node) {
-        return isSilentBecause(node, ClusterReader.REPLACED);
+        return isSilentBecause(node, ClusterReader.REPLACED)
+                || snapshot.emptyNodeAt(node).isPresent();
     }
 
     private boolean isSilentBecause(ClusterNode node, String reason) {

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.topology;
 
+import dev.dunlin.base.cluster.HostPort;
+import org.jspecify.annotations.Nullable;
+
 /// Where a node was when it last answered.
 ///
 /// @param slot one slot of its shard, which identifies the shard across failovers; -1 if the shard had none
-public record LastPlace(Place place, int slot) {}
+/// @param address null if an earlier release has stored the place
+public record LastPlace(Place place, int slot, @Nullable HostPort address) {}

@@ -325,7 +325,7 @@ public final class Changes {
 
     public Plan removeNode(String name) throws Refused {
         var snapshot = settled();
-        ClusterNode node = Target.node(snapshot.topology(), name);
+        ClusterNode node = Target.leaving(snapshot, name);
 
         LosslessPlans.requireDispensable(snapshot, node);
         return checked(RemoveNode.plan(snapshot, node), snapshot);

@@ -146,7 +146,7 @@ public final class Maintenance {
     public Plan replace(String name, HostPort address, int settleMs) throws Refused {
         requireSettle(settleMs);
         ClusterSnapshot snapshot = changes.settled();
-        ClusterNode old = Target.node(snapshot.topology(), name);
+        ClusterNode old = Target.leaving(snapshot, name);
         LosslessPlans.requireNotOnlyCopy(snapshot, old);
         List<NodeProbe> fresh = changes.probe(List.of(address));
         return changes.checkedJoin(

@@ -34,7 +34,7 @@ public record Recoveries(Changes changes) {
         for (Survivors.Shard shard : new Survivors(snapshot).shards()) {
             if (missing != Recover.Missing.REFUSE && shard.need() == Survivors.Need.DATA) {
                 shard.durability().nodes().stream()
-                        .flatMap(node -> blankAt(placeOf(node), spares).stream())
+                        .flatMap(node -> blankAt(placeOf(snapshot, node), spares).stream())
                         .findFirst()
                         .ifPresent(blank::add);
             }
@@ -80,12 +80,13 @@ public record Recoveries(Changes changes) {
     }
 
     /// A member loses its address when a blank node answers there. It keeps its name.
-    private @Nullable HostPort placeOf(ClusterNode node) {
+    private @Nullable HostPort placeOf(ClusterSnapshot snapshot, ClusterNode node) {
         return node.address() != null
                 ? node.address()
                 : changes.known().addresses().stream()
                         .filter(seed -> seed.host().equals(node.hostname()))
                         .findFirst()
+                        .or(() -> snapshot.emptyNodeAt(node))
                         .orElse(null);
     }
 

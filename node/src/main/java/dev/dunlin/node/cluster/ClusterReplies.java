@@ -2,12 +2,14 @@
 package dev.dunlin.node.cluster;
 
 import dev.dunlin.base.cluster.ClusterIdentity;
+import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.clusterbus.model.ClusterHealth;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.MessageCounts;
+import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.transport.LinkStats;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -91,7 +93,7 @@ public final class ClusterReplies {
     }
 
     /// {@return CLUSTER INFO}
-    public static String info(ClusterView view, LinkStats links) {
+    public static String info(ClusterView view, LinkStats links, ClientPorts ports) {
         var text = new StringBuilder();
         var health = view.health();
         line(text, "cluster_state", health.ok() ? "ok" : "fail");
@@ -137,6 +139,15 @@ public final class ClusterReplies {
         if (identity != null) {
             line(text, ClusterIdentity.ID_FIELD, identity.id());
             line(text, ClusterIdentity.NAME_FIELD, identity.name());
+        }
+        for (NodeView node : view.nodes().values()) {
+            NodeAddress lost = node.lostAddress();
+            if (lost != null) {
+                line(
+                        text,
+                        ClusterNode.LOST_ADDRESS_PREFIX + node.id(),
+                        lost.ip() + ":" + ports.of(lost).port());
+            }
         }
         return text.toString();
     }

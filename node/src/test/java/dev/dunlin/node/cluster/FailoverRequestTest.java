@@ -64,7 +64,8 @@ class FailoverRequestTest {
                         0,
                         false,
                         null,
-                        false);
+                        false,
+                        null);
         var answer = new CompletableFuture<String>();
         FailoverRequest.send(
                 loop,

@@ -53,7 +53,8 @@ class SyncRulesTest {
                 heardMs,
                 false,
                 null,
-                false);
+                false,
+                null);
     }
 
     private static NodeView heard(int number, ConfigurationStamp stamp) {

@@ -47,7 +47,8 @@ public final class ClusterViews {
                 0,
                 false,
                 null,
-                false);
+                false,
+                null);
     }
 
     public static ClusterView of(

@@ -167,9 +167,12 @@ public final class StatusView {
     }
 
     /// {@return the first part of the name that the node announces, which is the name of its pod or
-    /// machine, or else its address}
+    /// machine, or else its address, or else the start of its id}
     public static String name(Node node) {
         String hostname = node.getHostname();
+        if (hostname.isEmpty() && node.getHost().isEmpty()) {
+            return Words.shortId(node.getId());
+        }
         int dot = hostname.indexOf('.');
         return hostname.isEmpty()
                 ? node.getHost() + ":" + node.getPort()

@@ -293,7 +293,8 @@ public final class Node implements Comparable<Node> {
                             details.announcedMs,
                             details.replicates(),
                             details.size,
-                            header.lacksJson);
+                            header.lacksJson,
+                            has(NodeFlags.NOADDR) ? lookup.lostAddress : null);
         }
         return view;
     }

@@ -196,7 +196,7 @@ public final class KnownNodes {
         identity.ifPresent(cluster::set);
         lastSeen = identity.orElse(null);
         learn(snapshot);
-        return places.learn(snapshot);
+        return reader.withEmptyNodes(places.learn(snapshot));
     }
 
     /// {@return the copies of the cluster's data} It asks the nodes that were declared lost, which takes seconds if their machines are gone.

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The zone, machine and shard in which each member last answered, kept across restarts.
+/// The address, zone, machine and shard in which each member last answered, kept across restarts.
 ///
 /// A recovery must not depend on this file, so a failure to read or write it is only logged.
 ///
@@ -64,7 +64,10 @@ final class KnownPlaces {
             if (snapshot.answerOf(node).isPresent()) {
                 next.put(
                         node.id(),
-                        new LastPlace(snapshot.placeOf(node), slot(snapshot, node, last)));
+                        new LastPlace(
+                                snapshot.placeOf(node),
+                                slot(snapshot, node, last),
+                                node.address()));
             } else if (last != null) {
                 next.put(node.id(), last);
             }
@@ -74,7 +77,8 @@ final class KnownPlaces {
             places = next;
             save();
         }
-        return new ClusterSnapshot(snapshot.topology(), snapshot.reports(), next);
+        return new ClusterSnapshot(
+                snapshot.topology(), snapshot.reports(), next, snapshot.emptyNodes());
     }
 
     /// Migrations take slots from the ends of a range. With a slot from the middle, they rarely change the file.

@@ -45,6 +45,19 @@ public record Target(String key, String name, List<ClusterNode> nodes) {
         return new Target(node.id().value(), node.name(), List.of(node));
     }
 
+    /// {@return the one node that has this name, or else the one member that has lost this address}
+    public static ClusterNode leaving(ClusterSnapshot snapshot, String name) throws Refused {
+        HostPort address = HostPort.parse(name);
+        List<ClusterNode> there =
+                snapshot.topology().nodes().stream()
+                        .filter(node ->
+                                snapshot.lastAddressOf(node)
+                                        .filter(last -> last.equals(address))
+                                        .isPresent())
+                        .toList();
+        return there.size() == 1 ? there.getFirst() : node(snapshot.topology(), name);
+    }
+
     /// {@return the one node that has this name}
     public static ClusterNode node(Topology topology, String name) throws Refused {
         return topology.find(name)

@@ -23,6 +23,9 @@ public record ClusterNode(
         boolean connected,
         SlotSet slots,
         List<OpenSlot> openSlots) {
+    /// In `CLUSTER INFO`, this and the id of a `noaddr` member name the address that it had.
+    public static final String LOST_ADDRESS_PREFIX = "cluster_lost_address_";
+
     /// Copies the list.
     public ClusterNode {
         openSlots = List.copyOf(openSlots);

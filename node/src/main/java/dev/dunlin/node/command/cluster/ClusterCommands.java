@@ -312,7 +312,7 @@ public final class ClusterCommands {
     private static void info(CommandContext ctx, Args args, ReplyWriter reply) {
         verbatim(
                 reply,
-                ClusterReplies.info(member(ctx).view(), member(ctx).bus().linkStats())
+                ClusterReplies.info(member(ctx).view(), member(ctx).bus().linkStats(), ports(ctx))
                         + LostNodeCommands.lastView(ctx));
     }
 
