@@ -12,7 +12,7 @@ import java.util.Set;
 public enum Health {
     HEALTHY,
     /// It serves everything, but a node or a replica is missing, or slots wait to be settled: the
-    /// next failure would hurt.
+    /// next failure would hurt. Or a check has failed, so that this is unknown.
     DEGRADED,
     UNHEALTHY;
 
@@ -25,7 +25,8 @@ public enum Health {
                     "OPEN_SLOT",
                     "KEEPERS_LOST",
                     "IN_SYNC_SET_INCOMPLETE",
-                    "MIXED_DURABILITY");
+                    "MIXED_DURABILITY",
+                    "CHECK_FAILED");
 
     public static Health of(ClusterStatus status) {
         return status.getHealthy() ? of(status.getFindingsList()) : UNHEALTHY;

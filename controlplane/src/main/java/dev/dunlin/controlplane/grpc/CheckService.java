@@ -4,13 +4,12 @@ package dev.dunlin.controlplane.grpc;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.controlplane.events.EventLog;
 import dev.dunlin.controlplane.health.Finding;
+import dev.dunlin.controlplane.health.Findings;
 import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.health.PlaceChecks;
-import dev.dunlin.controlplane.inventory.Inventory;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeDetails;
-import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.production.Checklist;
 import dev.dunlin.controlplane.support.SupportBundle;
 import dev.dunlin.controlplane.v1.CheckServiceGrpc;
@@ -22,11 +21,10 @@ import dev.dunlin.controlplane.v1.RunCheckRequest;
 import dev.dunlin.controlplane.v1.RunCheckResponse;
 import dev.dunlin.controlplane.v1.SupportBundlePart;
 import dev.dunlin.controlplane.workflow.Changes;
-import dev.dunlin.controlplane.workflow.ConfigurationChanges;
+import dev.dunlin.controlplane.workflow.Diagnosis;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.run.WorkflowRunner;
 import io.grpc.stub.StreamObserver;
-import java.util.ArrayList;
 import java.util.List;
 
 /// `CheckService` of the API.
@@ -46,43 +44,43 @@ public final class CheckService extends CheckServiceGrpc.CheckServiceImplBase {
 
     @Override
     public void run(RunCheckRequest request, StreamObserver<RunCheckResponse> observer) {
-        Replies.unary(
-                observer,
-                () -> {
-                    ClusterSnapshot snapshot = changes.snapshot();
-                    var response =
-                            RunCheckResponse.newBuilder()
-                                    .setChecksRun(HealthChecks.count(snapshot));
-                    DurabilityMapper.of(snapshot).ifPresent(response::setDurability);
-                    Inventory inventory = changes.known().inventory(snapshot);
-                    response.addAllInventory(InventoryMapper.of(inventory, _ -> true));
-                    findings(snapshot, inventory)
-                            .forEach(finding -> response.addFindings(ProtoMapper.finding(finding)));
-                    for (PlaceChecks.Loss loss : PlaceChecks.losses(snapshot)) {
-                        response.addPlaces(
-                                PlaceLoss.newBuilder()
-                                        .setKind(loss.kind())
-                                        .setName(loss.name())
-                                        .addAllNodes(
-                                                loss.nodes().stream()
-                                                        .map(ClusterNode::name)
-                                                        .toList())
-                                        .setStops(loss.stops())
-                                        .setStopsAfterFailover(loss.afterFailover()));
-                    }
-                    return response.build();
-                });
+        Replies.unary(observer, this::check);
     }
 
-    private List<Finding> findings(ClusterSnapshot snapshot, Inventory inventory) {
-        var findings =
-                new ArrayList<>(HealthChecks.run(snapshot, inventory, !runner.running().isEmpty()));
-        // A stopped shard holds back the replies that show its configuration.
-        if (!new Survivors(snapshot).needsRecovery()) {
-            findings.addAll(new ConfigurationChanges(changes).findings(snapshot));
-        }
-        findings.addAll(PlaceChecks.notes(snapshot));
-        return findings;
+    private RunCheckResponse check() throws Refused {
+        Diagnosis diagnosis = Diagnosis.of(changes);
+        ClusterSnapshot snapshot = diagnosis.snapshot();
+        Findings findings = diagnosis.findings();
+        var response = RunCheckResponse.newBuilder().setChecksRun(Finding.Check.values().length);
+        findings.run(
+                "in-sync sets",
+                () -> {
+                    response.setChecksRun(HealthChecks.count(snapshot));
+                    DurabilityMapper.of(snapshot).ifPresent(response::setDurability);
+                });
+        diagnosis
+                .inventory()
+                .flatMap(copies ->
+                        findings.attempt(
+                                "list of copies", () -> InventoryMapper.of(copies, _ -> true)))
+                .ifPresent(response::addAllInventory);
+        findings.run(
+                "loss of a machine",
+                () ->
+                        PlaceChecks.losses(snapshot)
+                                .forEach(loss -> response.addPlaces(place(loss))));
+        findings.list().forEach(finding -> response.addFindings(ProtoMapper.finding(finding)));
+        return response.build();
+    }
+
+    private static PlaceLoss place(PlaceChecks.Loss loss) {
+        return PlaceLoss.newBuilder()
+                .setKind(loss.kind())
+                .setName(loss.name())
+                .addAllNodes(loss.nodes().stream().map(ClusterNode::name).toList())
+                .setStops(loss.stops())
+                .setStopsAfterFailover(loss.afterFailover())
+                .build();
     }
 
     @Override
@@ -91,9 +89,9 @@ public final class CheckService extends CheckServiceGrpc.CheckServiceImplBase {
         Replies.unary(
                 observer,
                 () -> {
-                    ClusterSnapshot snapshot = changes.snapshot();
-                    List<Finding> findings =
-                            findings(snapshot, changes.known().inventory(snapshot));
+                    Diagnosis diagnosis = Diagnosis.of(changes);
+                    ClusterSnapshot snapshot = diagnosis.snapshot();
+                    List<Finding> findings = diagnosis.findings().list();
                     var details = NodeDetails.read(client, changes.known().round(), snapshot);
                     return ChecklistMapper.of(snapshot, Checklist.run(snapshot, details, findings));
                 });
@@ -119,9 +117,16 @@ public final class CheckService extends CheckServiceGrpc.CheckServiceImplBase {
     private SupportBundle bundle() {
         var bundle = new SupportBundle();
         try {
-            ClusterSnapshot snapshot = changes.snapshot();
-            bundle.addNodes(snapshot, NodeDetails.read(client, changes.known().round(), snapshot));
-            findings(snapshot, changes.known().inventory(snapshot)).forEach(bundle::add);
+            Diagnosis diagnosis = Diagnosis.of(changes);
+            ClusterSnapshot snapshot = diagnosis.snapshot();
+            Findings findings = diagnosis.findings();
+            findings.run(
+                    "details of nodes",
+                    () ->
+                            bundle.addNodes(
+                                    snapshot,
+                                    NodeDetails.read(client, changes.known().round(), snapshot)));
+            findings.list().forEach(bundle::add);
         } catch (Refused e) {
             bundle.addUnreadCluster(changes.known().addresses(), e.text());
         }

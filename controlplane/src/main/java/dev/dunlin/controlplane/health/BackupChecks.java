@@ -27,7 +27,7 @@ final class BackupChecks {
     }
 
     /// {@return the newest that any node knows} A node that was down or has joined since knows less.
-    private static BackupStatus status(ClusterSnapshot snapshot) {
+    static BackupStatus status(ClusterSnapshot snapshot) {
         return snapshot.topology().nodes().stream()
                 .map(node -> BackupStatus.of(snapshot.infoOf(node)))
                 .reduce(BackupStatus.NONE, BackupStatus::merge);
@@ -100,19 +100,25 @@ final class BackupChecks {
                             again.noting("the output of that backup names the cause")));
         }
         if (nowSeconds - status.madeSeconds() > ageMaxSeconds) {
+            long lagMs = FeedSummary.of(snapshot).archiveLagMs();
+            boolean archived = lagMs >= 0 && lagMs <= FeedChecks.ARCHIVE_LAG_MS_MAX;
             return List.of(
                     new Finding(
                             Check.BACKUP_OLD,
-                            Severity.WARN,
+                            archived ? Severity.INFO : Severity.WARN,
                             "cluster",
-                            last + ", more than " + ageMaxSeconds + " seconds ago",
+                            last
+                                    + ", more than "
+                                    + ageMaxSeconds
+                                    + " seconds ago"
+                                    + (archived ? "; the archive is up to date" : ""),
                             again.noting(
                                     "if backups are meant to be rarer, raise cluster-backup-max-age; 0 turns this check off")));
         }
         return List.of();
     }
 
-    private static Instant time(long unixSeconds) {
+    static Instant time(long unixSeconds) {
         return Instant.ofEpochSecond(Math.min(unixSeconds, Instant.MAX.getEpochSecond()));
     }
 

@@ -12,7 +12,7 @@ import java.util.List;
 /// Checks the standby and the archive (ADR 63). The limits are those of the alerts.
 final class FeedChecks {
     private static final long STANDBY_LAG_MS_MAX = 10_000;
-    private static final long ARCHIVE_LAG_MS_MAX = 60_000;
+    static final long ARCHIVE_LAG_MS_MAX = 60_000;
     private static final Remedy FOLLOW =
             Remedy.clusterctl("standby follow --from", "HOST:PORT")
                     .noting("if that is running, its warnings name the cause");

@@ -89,6 +89,10 @@ public record Finding(
         ARCHIVE_DAMAGED,
         ARCHIVE_STORE_LIMITED,
         REHEARSAL_FAILED,
+        NO_BACKUP,
+        NO_REHEARSAL,
+        REHEARSAL_OLD,
+        CHECK_FAILED,
         REHEARSAL_PASSED;
 
         private int rank() {

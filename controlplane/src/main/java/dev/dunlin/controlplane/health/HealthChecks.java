@@ -17,7 +17,6 @@ import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.topology.Place;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -35,51 +34,71 @@ public final class HealthChecks {
     private final Topology topology;
     private final boolean moving;
     private final OutageRemedies remedies;
-    private final List<Finding> findings = new ArrayList<>();
+    private final Findings findings;
 
-    private HealthChecks(ClusterSnapshot snapshot, Inventory inventory, boolean moving) {
+    private HealthChecks(
+            ClusterSnapshot snapshot,
+            Optional<Inventory> inventory,
+            boolean moving,
+            Findings findings) {
+        this.findings = findings;
         this.snapshot = snapshot;
         this.topology = snapshot.topology();
         this.moving = moving;
-        this.remedies = new OutageRemedies(new Survivors(snapshot), inventory);
+        var survivors = new Survivors(snapshot);
+        boolean needsRecovery = findings.attempt("shards", survivors::needsRecovery).orElse(false);
+        Optional<Remedy> recover =
+                inventory
+                        .map(copies -> new RecoveryAdvice(survivors, copies))
+                        .flatMap(advice -> findings.attempt("recovery", advice::remedy));
+        remedies =
+                new OutageRemedies(
+                        survivors, needsRecovery, recover.orElse(OutageRemedies.UNDECIDED));
     }
 
     /// {@return what is wrong, the worst first}
     ///
     /// Open slots are normal while a workflow migrates slots (`moving`).
     public static List<Finding> run(ClusterSnapshot snapshot, boolean moving) {
-        return run(snapshot, new Inventory(snapshot), moving).stream()
+        var findings = new Findings();
+        run(snapshot, findings.attempt("copies", () -> new Inventory(snapshot)), moving, findings);
+        return findings.list().stream()
                 .filter(finding -> finding.check() != Check.LOST_NODE_MISSING)
                 .filter(finding -> finding.check() != Check.REHEARSAL_PASSED)
                 .toList();
     }
 
-    /// Same, with an inventory for which the nodes that were declared lost were asked too.
-    public static List<Finding> run(ClusterSnapshot snapshot, Inventory inventory, boolean moving) {
-        var checks = new HealthChecks(snapshot, inventory, moving);
-        checks.slots();
-        checks.ownerConflicts();
-        checks.openSlots();
-        checks.views();
-        checks.nodes();
-        checks.replicas();
-        checks.balance();
-        checks.versions();
-        checks.findings.addAll(SyncChecks.run(snapshot));
-        checks.findings.addAll(NodeChecks.run(snapshot, moving));
-        checks.findings.addAll(VoterChecks.run(snapshot));
-        checks.findings.addAll(DisasterChecks.run(snapshot, checks.remedies.recover()));
-        checks.findings.addAll(DurabilityChecks.run(snapshot, moving, checks.remedies));
-        checks.findings.addAll(ClientChecks.run(snapshot));
-        checks.findings.addAll(BackupChecks.run(snapshot, checks.remedies.recover()));
-        checks.findings.addAll(FeedChecks.run(snapshot));
-        checks.findings.addAll(PairChecks.run(snapshot));
-        checks.findings.addAll(PlaceChecks.warnings(snapshot));
-        checks.findings.addAll(NextFailureChecks.run(snapshot));
-        checks.findings.addAll(CopyChecks.run(inventory));
-        checks.findings.addAll(ServiceChecks.run(snapshot));
-        checks.findings.sort(Finding.ORDER);
-        return List.copyOf(checks.findings);
+    /// Adds to `findings`.
+    ///
+    /// @param inventory empty if it could not be made
+    public static void run(
+            ClusterSnapshot snapshot,
+            Optional<Inventory> inventory,
+            boolean moving,
+            Findings findings) {
+        var checks = new HealthChecks(snapshot, inventory, moving, findings);
+        findings.run("slots", checks::slots);
+        findings.run("owner conflicts", checks::ownerConflicts);
+        findings.run("open slots", checks::openSlots);
+        findings.run("views", checks::views);
+        findings.run("nodes", checks::nodes);
+        findings.run("replicas", checks::replicas);
+        findings.run("balance", checks::balance);
+        findings.run("versions", checks::versions);
+        findings.collect("syncs", () -> SyncChecks.run(snapshot));
+        NodeChecks.run(snapshot, moving, findings);
+        findings.collect("voters", () -> VoterChecks.run(snapshot));
+        findings.collect("outages", () -> DisasterChecks.run(snapshot, checks.remedies.recover()));
+        findings.collect(
+                "durability", () -> DurabilityChecks.run(snapshot, moving, checks.remedies));
+        findings.collect("clients", () -> ClientChecks.run(snapshot));
+        findings.collect("backups", () -> BackupChecks.run(snapshot, checks.remedies.recover()));
+        findings.collect("standby and archive", () -> FeedChecks.run(snapshot));
+        findings.collect("pair", () -> PairChecks.run(snapshot));
+        findings.collect("machines and zones", () -> PlaceChecks.warnings(snapshot));
+        findings.collect("next failover", () -> NextFailureChecks.run(snapshot));
+        findings.collect("copies", () -> inventory.map(CopyChecks::run).orElse(List.of()));
+        findings.collect("followers", () -> ServiceChecks.run(snapshot));
     }
 
     /// {@return how many checks apply to this cluster}
@@ -272,7 +291,7 @@ public final class HealthChecks {
     private String lastPlace(ClusterNode node) {
         Place place = snapshot.placeOf(node);
         if (!snapshot.lastPlaces().containsKey(node.id())
-                || (node.address() != null && place.equals(Place.of(node.address())))
+                || snapshot.lastAddressOf(node).map(Place::of).equals(Optional.of(place))
                 || topology.nodes().stream().map(snapshot::placeOf).allMatch(place::equals)) {
             return "";
         }
@@ -283,12 +302,17 @@ public final class HealthChecks {
 
     /// {@return why clients cannot reach this member, or null if they can}
     private @Nullable String absence(ClusterNode node) {
+        Optional<HostPort> empty = snapshot.emptyNodeAt(node);
+        if (empty.isPresent()) {
+            return "an empty node with another id runs at its address " + empty.get();
+        }
         var silence = snapshot.silence(node.address());
         if (silence.isPresent()) {
             return silence.get().text();
         }
         if (node.address() == null || node.flags().hasNoAddress()) {
-            return "its address is not known (noaddr); another node may have taken it";
+            return "its address is not known (noaddr); another node may have taken "
+                    + snapshot.lastAddressOf(node).map(HostPort::toString).orElse("it");
         }
         boolean replaced =
                 snapshot.answered(node.address()).isPresent() && snapshot.answerOf(node).isEmpty();

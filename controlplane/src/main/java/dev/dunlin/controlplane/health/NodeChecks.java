@@ -5,7 +5,6 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -16,25 +15,25 @@ final class NodeChecks {
 
     private final ClusterSnapshot snapshot;
     private final Topology topology;
-    private final List<Finding> findings = new ArrayList<>();
+    private final Findings findings;
 
-    private NodeChecks(ClusterSnapshot snapshot) {
+    private NodeChecks(ClusterSnapshot snapshot, Findings findings) {
+        this.findings = findings;
         this.snapshot = snapshot;
         this.topology = snapshot.topology();
     }
 
     /// @param changing whether a workflow is running
-    static List<Finding> run(ClusterSnapshot snapshot, boolean changing) {
-        var checks = new NodeChecks(snapshot);
-        checks.places();
-        checks.heldTtls();
-        checks.damagedFiles();
-        checks.failedWrites();
+    static void run(ClusterSnapshot snapshot, boolean changing, Findings findings) {
+        var checks = new NodeChecks(snapshot, findings);
+        findings.run("placement", checks::places);
+        findings.run("TTLs", checks::heldTtls);
+        findings.run("damaged files", checks::damagedFiles);
+        findings.run("logged writes", checks::failedWrites);
         if (!changing) {
-            checks.storedVersions();
-            checks.outsideReplicas();
+            findings.run("stored configuration", checks::storedVersions);
+            findings.run("replicas outside the cluster", checks::outsideReplicas);
         }
-        return checks.findings;
     }
 
     private void places() {

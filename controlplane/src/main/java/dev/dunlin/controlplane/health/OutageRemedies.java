@@ -4,10 +4,10 @@ package dev.dunlin.controlplane.health;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.LocalNode;
-import dev.dunlin.controlplane.inventory.Inventory;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.Survivors;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The advice about nodes that are down and shards that are stopped. All findings of one outage name the same command, with the options that its plan
@@ -17,10 +17,16 @@ final class OutageRemedies {
     private final boolean needsRecovery;
     private final Remedy recover;
 
-    OutageRemedies(Survivors survivors, Inventory inventory) {
+    /// The advice if the copies could not be compared. It changes nothing.
+    static final Remedy UNDECIDED =
+            Remedy.clusterctl("recover --dry-run")
+                    .noting(
+                            "start the nodes that are down; it is not known which copy is the newest");
+
+    OutageRemedies(Survivors survivors, boolean needsRecovery, Remedy recover) {
         this.survivors = survivors;
-        needsRecovery = survivors.needsRecovery();
-        recover = new RecoveryAdvice(survivors, inventory).remedy();
+        this.needsRecovery = needsRecovery;
+        this.recover = recover;
     }
 
     Remedy recover() {
@@ -34,6 +40,22 @@ final class OutageRemedies {
 
     /// {@return how to get a node back, or to go on without it} `remove-node` refuses a node that is down and has slots.
     Remedy forNode(ClusterNode node) {
+        Optional<HostPort> empty = survivors.snapshot().emptyNodeAt(node);
+        if (empty.isPresent()) {
+            return recoverOr(
+                    node.slots().isEmpty()
+                            ? Remedy.clusterctl("replace-node", node.id(), empty.get())
+                                    .noting("if its files are left, start it with them instead")
+                            : recover.noting(
+                                    "wait until a replica takes over; recover only if none does"));
+        }
+        if (node.address() == null && node.slots().isEmpty()) {
+            return recoverOr(
+                    Remedy.clusterctl("replace-node", node.id(), "HOST:PORT")
+                            .noting(
+                                    "start it again if its files are left; HOST:PORT is an empty node,"
+                                            + " such as its reinstalled server"));
+        }
         if (isLocal(survivors.snapshot(), node) && !survivors.isDeclaredLost(node)) {
             return Remedy.clusterctl("up").noting("this starts the local nodes that are down");
         }

@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.observe;
 
 import dev.dunlin.controlplane.events.EventRecorder;
 import dev.dunlin.controlplane.health.Finding;
+import dev.dunlin.controlplane.health.Findings;
 import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.workflow.Changes;
@@ -79,12 +80,7 @@ public final class ClusterPoller implements AutoCloseable {
             boolean moving = !runner.running().isEmpty();
             ClusterSnapshot snapshot = changes.snapshot();
             moving |= !runner.running().isEmpty();
-            events.polled(snapshot, moving);
-            last =
-                    new Poll(
-                            snapshot,
-                            HealthChecks.run(snapshot, moving),
-                            System.currentTimeMillis());
+            last = new Poll(snapshot, examine(snapshot, moving), System.currentTimeMillis());
         } catch (Refused | RuntimeException e) {
             boolean news = last.snapshot() != null || last.unixMs() == 0;
             if (news && !timer.isShutdown()) {
@@ -103,6 +99,13 @@ public final class ClusterPoller implements AutoCloseable {
                 LOG.error("cannot pass a poll on to the console", e);
             }
         }
+    }
+
+    private List<Finding> examine(ClusterSnapshot snapshot, boolean moving) {
+        var findings = new Findings();
+        findings.run("events", () -> events.polled(snapshot, moving));
+        HealthChecks.run(snapshot, moving).forEach(findings::add);
+        return findings.list();
     }
 
     @Override

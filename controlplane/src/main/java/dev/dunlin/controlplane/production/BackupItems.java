@@ -2,48 +2,41 @@
 package dev.dunlin.controlplane.production;
 
 import dev.dunlin.base.cluster.BackupStatus;
-import dev.dunlin.base.cluster.CopyAge;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.service.ReceivedReport;
 import dev.dunlin.base.service.ServiceReport;
 import dev.dunlin.base.service.ServiceStatus;
-import dev.dunlin.controlplane.health.FeedSummary;
+import dev.dunlin.controlplane.health.Finding;
+import dev.dunlin.controlplane.health.ProtectionChecks;
 import dev.dunlin.controlplane.health.Remedy;
 import dev.dunlin.controlplane.production.Inspection.Member;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /// The items about backups. Plain `check` judges those that exist; these rules also require that they exist.
 final class BackupItems {
-    /// A monthly rehearsal is enough.
-    static final int REHEARSAL_DAYS_MAX = 35;
 
     private BackupItems() {}
 
     static void backups(Inspection check) {
         List<Member> members = check.members();
         // A node that is down may be the one that knows of a backup. The item is unknown then.
-        if (hasArchive(check) || members.size() < check.snapshot().topology().nodes().size()) {
+        if (ProtectionChecks.hasArchive(check.snapshot())
+                || members.size() < check.snapshot().topology().nodes().size()) {
             return;
         }
+        Optional<Finding> missing = ProtectionChecks.missingBackup(check.snapshot());
         if (members.stream().noneMatch(node -> node.info().containsKey(BackupStatus.MADE_FIELD))) {
             check.unknown(
                     "cluster",
                     "these servers keep no record of backups",
                     Remedy.NONE.noting("check your backups yourself, and add --skip backups"));
-        } else if (members.stream()
-                .allMatch(node -> BackupStatus.of(node.info()).madeSeconds() == 0)) {
-            check.fail(
-                    "NO_BACKUP",
-                    "cluster",
-                    "no node knows of a backup or an archive; replicas do not protect against a deletion",
-                    check.orInChart(
-                            Remedy.clusterctl("backup PLACE")
-                                    .noting(
-                                            "PLACE is a directory or s3://BUCKET/PREFIX; run it every day"),
-                            "backup.schedule=0 2 * * *,backup.s3.url=s3://BUCKET/PREFIX",
-                            "the item passes after the first backup"));
+        } else if (missing.isPresent()) {
+            fail(
+                    check,
+                    missing.get(),
+                    "backup.schedule=0 2 * * *,backup.s3.url=s3://BUCKET/PREFIX",
+                    "the item passes after the first backup");
         } else if (members.stream()
                 .anyMatch(node -> Info.number(node.info(), BackupStatus.AGE_MAX_FIELD, -1) == 0)) {
             check.unknown(
@@ -58,31 +51,19 @@ final class BackupItems {
         ServiceStatus status = ServiceStatus.of(members.stream().map(Member::info).toList());
         Optional<ReceivedReport> last = status.newest(ServiceReport.Service.REHEARSAL);
         String schedule = "archive.rehearsal.schedule=0 4 * * *";
-        Remedy rehearse =
-                check.orInChart(
-                        Remedy.clusterctl("rehearse PLACE")
-                                .noting("PLACE is the archive; run it on a schedule"),
-                        schedule,
-                        "the item passes after the first rehearsal");
+        Optional<Finding> missing = ProtectionChecks.missingRehearsal(check.snapshot());
         String byHand = "restore a backup into another cluster yourself, and add --skip rehearsal";
-        if (last.isPresent()) {
-            long ageMs = status.nowMs() - last.get().receivedMs();
-            if (ageMs > TimeUnit.DAYS.toMillis(REHEARSAL_DAYS_MAX)) {
-                check.fail(
-                        "REHEARSAL_OLD",
-                        "archive",
-                        "the last rehearsal was "
-                                + TimeUnit.MILLISECONDS.toDays(ageMs)
-                                + " days ago",
-                        rehearse);
-            }
-        } else if (members.stream().noneMatch(BackupItems::recordsRehearsals)) {
+        missing.ifPresent(finding ->
+                fail(check, finding, schedule, "the item passes after the first rehearsal"));
+        if (last.isPresent() || missing.isPresent()) {
+            return;
+        }
+        if (!ProtectionChecks.recordsRehearsals(check.snapshot())) {
             check.unknown(
                     "cluster",
                     "only Dunlin 1.1.0 and later keep a record of rehearsals",
                     Remedy.NONE.noting("upgrade the nodes; or " + byHand));
-        } else if (hasArchive(check)) {
-            check.fail("NO_REHEARSAL", "archive", "no restore of it was rehearsed", rehearse);
+
         } else {
             check.unknown(
                     "cluster",
@@ -95,12 +76,12 @@ final class BackupItems {
         }
     }
 
-    /// The field came in the same release. The version does not tell, because 3d15536b is a 1.1.0-SNAPSHOT.
-    private static boolean recordsRehearsals(Member node) {
-        return node.info().containsKey(CopyAge.TIME_FIELD);
-    }
-
-    private static boolean hasArchive(Inspection check) {
-        return FeedSummary.of(check.snapshot()).archiveLagMs() >= 0;
+    private static void fail(
+            Inspection check, Finding finding, String chartValues, String chartNote) {
+        check.fail(
+                finding.check().name(),
+                finding.object(),
+                finding.evidence(),
+                check.orInChart(finding.remedy(), chartValues, chartNote));
     }
 }

@@ -5,6 +5,8 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.Finding.Check;
 import dev.dunlin.controlplane.health.Finding.Severity;
+import dev.dunlin.controlplane.health.Findings;
+import dev.dunlin.controlplane.health.ProtectionChecks;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeDetails;
 import java.util.ArrayList;
@@ -72,7 +74,7 @@ public final class Checklist {
                     row(
                             "rehearsal",
                             "a restore was rehearsed in the last "
-                                    + BackupItems.REHEARSAL_DAYS_MAX
+                                    + ProtectionChecks.REHEARSAL_DAYS_MAX
                                     + " days",
                             BackupItems::rehearsal,
                             Check.REHEARSAL_FAILED));
@@ -103,7 +105,12 @@ public final class Checklist {
         for (Row row : ROWS) {
             var inspection = new Inspection(snapshot, details);
             findings.stream().filter(row::takes).map(Remark::of).forEach(inspection::add);
-            row.rule().accept(inspection);
+            try {
+                row.rule().accept(inspection);
+            } catch (RuntimeException e) {
+                Finding failure = Findings.failure(row.name(), e);
+                inspection.unknown(failure.object(), failure.evidence(), failure.remedy());
+            }
             items.add(new Item(row.name(), row.requirement(), inspection.remarks()));
         }
         return items;

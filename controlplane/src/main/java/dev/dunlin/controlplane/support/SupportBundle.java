@@ -154,6 +154,10 @@ public final class SupportBundle {
             entry.put("setting", object[1]);
         }
         entry.put("causes", SafeFields.causes(finding.evidence()));
+        if (finding.check() == Finding.Check.CHECK_FAILED) {
+            // These are names from the source code.
+            entry.put("error", finding.object() + ": " + finding.evidence());
+        }
         put("findings", entry);
     }
 

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,6 +104,7 @@ class ClientHealthTest {
         "7001, connected_clients=8 connected_slaves=1 maxclients=10",
         "7004, used_memory=1001 maxmemory=1000 write_refusal=READONLY",
         "7001, " + BACKUP + "backup_last_success_time=900",
+        "7001, " + BACKUP + "backup_last_success_time=1 archive_lag_ms=60000",
         "7001, " + BACKUP + "backup_last_success_time=0 backup_last_failure_time=960",
         "7001, "
                 + BACKUP
@@ -230,5 +232,36 @@ class ClientHealthTest {
         assertThat(problems())
                 .map(Finding::check)
                 .containsExactly(Finding.Check.MASTERAUTH_MISSING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "backup_last_success_time=0, INFO NO_BACKUP .*a deletion",
+        "backup_last_success_time=0 backup_last_failure_time=960, INFO NO_BACKUP .*00:16:00Z",
+        "backup_last_success_time=0 backup_max_age=0, ''",
+        "backup_last_success_time=950, ''",
+        "redis_version=8, ''",
+        "backup_last_success_time=0 archive_lag_ms=5 data_time_ms=1, INFO NO_REHEARSAL .*",
+        "backup_last_success_time=1 archive_lag_ms=5, INFO BACKUP_OLD .*up to date",
+        "backup_last_success_time=1 archive_lag_ms=61000, WARN BACKUP_OLD .*ago",
+    })
+    void givenMissingProtection_whenChecked_thenThatIsOnlyANote(String fields, String expected)
+            throws Exception {
+        info(7001, BACKUP + fields);
+
+        try (var harness = new Harness(temp, cluster)) {
+            assertThat(
+                            Diagnosis.of(harness.changes).findings().list().stream()
+                                    .filter(each ->
+                                            each.check().name().matches(".*(BACKUP|REHEARSAL).*"))
+                                    .map(each ->
+                                            each.severity()
+                                                    + " "
+                                                    + each.check()
+                                                    + " "
+                                                    + each.evidence())
+                                    .collect(Collectors.joining("\n")))
+                    .matches(expected);
+        }
     }
 }

@@ -5,9 +5,7 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.health.Finding;
-import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.inventory.Inventory;
-import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.plan.Plan;
@@ -55,9 +53,8 @@ final class DrillOperator {
 
     Verdict check() throws Exception {
         try (var harness = new Harness(directory, cluster.fake)) {
-            ClusterSnapshot snapshot = harness.changes.snapshot();
-            Inventory inventory = harness.known.inventory(snapshot);
-            return new Verdict(HealthChecks.run(snapshot, inventory, false), inventory);
+            Diagnosis diagnosis = Diagnosis.of(harness.changes);
+            return new Verdict(diagnosis.findings().list(), diagnosis.inventory().orElseThrow());
         }
     }
 

@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Three shards with a replica each, on the ports 7001 to 7006.
 class LastPlaceTest {
@@ -56,5 +58,32 @@ class LastPlaceTest {
         Files.writeString(temp.resolve("places"), "[{\"id\":");
 
         assertThat(snapshot().lastPlaces()).hasSize(6);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void givenAReinstalledServer_whenChecked_thenTheAdviceReplacesItsMember(boolean addressIsKnown)
+            throws Exception {
+        FakeCluster.Node old = cluster.at(7004);
+        if (addressIsKnown) {
+            var _ = snapshot();
+        }
+        cluster.loseVolume(old);
+        old.noAddress = true;
+
+        try (var harness = new Harness(temp, cluster)) {
+            assertThat(Diagnosis.of(harness.changes).findings().list())
+                    .filteredOn(finding -> finding.severity() != Finding.Severity.INFO)
+                    .map(finding -> finding.remedy().line())
+                    .containsOnly(
+                            "clusterctl replace-node "
+                                    + old.id
+                                    + " "
+                                    + (addressIsKnown ? old.address : "HOST:PORT"));
+            String name = addressIsKnown ? old.address.toString() : old.id.value();
+            harness.complete(new Maintenance(harness.changes).replace(name, old.address, 0));
+        }
+
+        assertThat(HealthChecks.run(snapshot(), false)).isEmpty();
     }
 }
