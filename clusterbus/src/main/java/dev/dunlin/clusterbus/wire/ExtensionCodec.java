@@ -10,6 +10,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.ShardId;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.ConfigurationStamp;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClientEndpoints.PortPair;
@@ -19,6 +20,7 @@ import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.ReplicaOffer;
+import dev.dunlin.clusterbus.wire.ext.ClusterSummaryExt;
 import dev.dunlin.clusterbus.wire.ext.ConfigurationExt;
 import dev.dunlin.clusterbus.wire.ext.EndpointsExt;
 import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
@@ -32,6 +34,7 @@ import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
 import dev.dunlin.clusterbus.wire.ext.SizeExt;
 import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +58,7 @@ final class ExtensionCodec {
     private static final int CONFIGURATION = 0xd004;
     private static final int IDENTITY = 0xd005;
     private static final int SIZE = 0xd006;
+    private static final int CLUSTER_SUMMARY = 0xd007;
 
     /// Five ports and the relay key. The external host follows as text.
     private static final int ENDPOINTS_FIXED_BYTES = 5 * Short.BYTES + 2 * Long.BYTES;
@@ -106,6 +110,7 @@ final class ExtensionCodec {
             }
             case IdentityExt(IdentityRecord record) ->
                     writeText(out, IDENTITY, record == null ? "" : record.text());
+            case ClusterSummaryExt summary -> writeSummary(out, summary);
             case SizeExt(long keys) -> {
                 writeType(out, SIZE);
                 out.writeLong(keys);
@@ -149,7 +154,7 @@ final class ExtensionCodec {
                 throw new Malformed(DecodeFailure.BAD_EXTENSION);
             }
             int type = frame.getUnsignedShort(at + EXTENSION_TYPE_AT);
-            if (type <= SHARD_ID || (type >= HISTORY && type <= SIZE)) {
+            if (type <= SHARD_ID || (type >= HISTORY && type <= CLUSTER_SUMMARY)) {
                 PingExtension extension = readKnown(frame, at, (int) length, type);
                 if (extension == null) {
                     ignored++;
@@ -201,6 +206,7 @@ final class ExtensionCodec {
                                             frame.getInt(payload + Long.BYTES)))
                             : null;
             case IDENTITY -> identity(Fields.paddedText(frame, payload, payloadBytes));
+            case CLUSTER_SUMMARY -> summary(frame.slice(payload, payloadBytes));
             default -> length == SHARD_ID_BYTES ? shardId(frame, payload) : null;
         };
     }
@@ -216,6 +222,36 @@ final class ExtensionCodec {
     private static @Nullable PingExtension identity(String text) {
         IdentityRecord record = IdentityRecord.parse(text);
         return record != null || text.isEmpty() ? new IdentityExt(record) : null;
+    }
+
+    /// `| slots 2048 | count 1 | count node ids | identity as text |`
+    private static void writeSummary(ByteBuf out, ClusterSummaryExt summary) {
+        writeType(out, CLUSTER_SUMMARY);
+        out.writeBytes(summary.slots().toBytes()).writeByte(summary.members().size());
+        summary.members().forEach(member -> Fields.writeId(out, member));
+        out.writeBytes(summary.record().text().getBytes(ISO_8859_1)).writeByte(0);
+    }
+
+    private static @Nullable PingExtension summary(ByteBuf in) {
+        int membersAt = SlotSet.BYTES + 1;
+        if (in.readableBytes() < membersAt) {
+            return null;
+        }
+        int textAt = membersAt + in.getUnsignedByte(SlotSet.BYTES) * ID_BYTES;
+        if (in.readableBytes() <= textAt) {
+            return null;
+        }
+        List<NodeId> members = new ArrayList<>();
+        for (int at = membersAt; at < textAt; at += ID_BYTES) {
+            NodeId member = NodeId.parse(Fields.text(in, at, ID_BYTES));
+            if (member == null) {
+                return null;
+            }
+            members.add(member);
+        }
+        var record =
+                IdentityRecord.parse(Fields.paddedText(in, textAt, in.readableBytes() - textAt));
+        return record == null ? null : new ClusterSummaryExt(record, Fields.slots(in, 0), members);
     }
 
     private static @Nullable PingExtension forgottenNode(ByteBuf frame, int payload) {

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.wire;
 
+import dev.dunlin.clusterbus.wire.ext.ClusterSummaryExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The body that PING, PONG and MEET share. Extensions of unknown types are dropped while decoding.
 public record Gossip(List<GossipEntry> entries, List<PingExtension> extensions) {
@@ -12,5 +14,12 @@ public record Gossip(List<GossipEntry> entries, List<PingExtension> extensions) 
     public Gossip {
         entries = List.copyOf(entries);
         extensions = List.copyOf(extensions);
+    }
+
+    /// {@return the sender's cluster, if this is a Dunlin node's answer to a node that it does not know}
+    public @Nullable ClusterSummaryExt summary() {
+        return !extensions.isEmpty() && extensions.getFirst() instanceof ClusterSummaryExt summary
+                ? summary
+                : null;
     }
 }

@@ -61,6 +61,9 @@ public final class SimCluster {
     /// Whether the invariants are checked at each step. With hundreds of nodes that would take hours.
     private boolean checksSteps = true;
 
+    /// Whether simulated clients write to the primaries.
+    boolean hasClients = true;
+
     private final long seed;
     private final SplittableRandom random;
     private final EngineConfig template;
@@ -158,6 +161,15 @@ public final class SimCluster {
         for (int i = 0; i < count; i++) {
             cluster.addUnknownNode();
         }
+        return cluster;
+    }
+
+    /// {@return a network without nodes} The invariants are not checked, because they hold within one cluster only.
+    static SimCluster forSeveralClusters(long seed) {
+        var cluster =
+                new SimCluster(seed, seed % 4 < 2 ? config() : configWithNames(seed % 4 == 3));
+        cluster.checksSteps = false;
+        cluster.hasClients = false;
         return cluster;
     }
 

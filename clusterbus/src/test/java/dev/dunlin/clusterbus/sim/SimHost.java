@@ -137,7 +137,7 @@ final class SimHost {
 
     private void write() {
         int slot = anySlot();
-        if (node.serves() && node.slots().contains(slot)) {
+        if (cluster.hasClients && node.serves() && node.slots().contains(slot)) {
             cluster.data.serves(node, slot);
             if (inSync.acceptsWrites()) {
                 data =

@@ -39,6 +39,7 @@ import dev.dunlin.clusterbus.wire.PublishBody;
 import dev.dunlin.clusterbus.wire.PublishShard;
 import dev.dunlin.clusterbus.wire.Unknown;
 import dev.dunlin.clusterbus.wire.Update;
+import dev.dunlin.clusterbus.wire.ext.ClusterSummaryExt;
 import dev.dunlin.clusterbus.wire.ext.ConfigurationExt;
 import dev.dunlin.clusterbus.wire.ext.EndpointsExt;
 import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
@@ -151,7 +152,7 @@ public final class RandomMessages {
     }
 
     private static PingExtension extension(RandomGenerator random) {
-        return switch (random.nextInt(9)) {
+        return switch (random.nextInt(10)) {
             case 0 -> new HostnameExt("a".repeat(1 + random.nextInt(255)));
             case 1 -> new HumanNodenameExt("rack/" + random.nextInt(1_000_000));
             case 2 -> new ForgottenNodeExt(NodeId.random(random), random.nextLong(1_000_000));
@@ -175,6 +176,13 @@ public final class RandomMessages {
                             new ConfigurationStamp(random.nextLong(), random.nextInt()));
             case 6 -> new IdentityExt(random.nextBoolean() ? null : identity(random));
             case 7 -> new SizeExt(random.nextLong());
+            case 8 ->
+                    new ClusterSummaryExt(
+                            identity(random),
+                            slots(random),
+                            Stream.generate(() -> NodeId.random(random))
+                                    .limit(random.nextInt(ClusterSummaryExt.MEMBERS_MAX + 1))
+                                    .toList());
             default -> new ShardIdExt(ShardId.random(random));
         };
     }

@@ -2,11 +2,13 @@
 package dev.dunlin.clusterbus.engine.links;
 
 import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Link;
 import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
+import dev.dunlin.clusterbus.model.IdentityRecord;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.wire.BusHeader;
@@ -16,6 +18,7 @@ import dev.dunlin.clusterbus.wire.Meet;
 import dev.dunlin.clusterbus.wire.MessageFlags;
 import dev.dunlin.clusterbus.wire.Ping;
 import dev.dunlin.clusterbus.wire.Pong;
+import dev.dunlin.clusterbus.wire.ext.ClusterSummaryExt;
 import dev.dunlin.clusterbus.wire.ext.ConfigurationExt;
 import dev.dunlin.clusterbus.wire.ext.EndpointsExt;
 import dev.dunlin.clusterbus.wire.ext.HistoryExt;
@@ -99,8 +102,7 @@ public final class Heartbeats {
 
     /// The same for an asker that is not a member.
     public void answerUnknown(Link link, BusHeader asker, boolean confirms) {
-        Gossip gossip = gossip(null, false);
-        var entries = new ArrayList<>(gossip.entries());
+        var entries = new ArrayList<>(gossip(null, false).entries());
         if (!confirms) {
             NodeFlags flags = NodeFlags.of(NodeFlags.PRIMARY | NodeFlags.FAIL);
             entries.add(
@@ -118,7 +120,22 @@ public final class Heartbeats {
                 headers.header()
                         .withMessageFlags(
                                 core.lost.contains(asker.sender()) ? MessageFlags.LOST : 0);
-        core.outbox.send(link, new Pong(header, new Gossip(entries, gossip.extensions())));
+        core.outbox.send(link, new Pong(header, new Gossip(entries, summaryFor(asker))));
+    }
+
+    /// Lets the asker see that this is another cluster, before it admits us or uses our gossip.
+    private List<PingExtension> summaryFor(BusHeader asker) {
+        IdentityRecord identity = core.identity;
+        if (identity == null || !asker.messageFlags().has(MessageFlags.KEEPER)) {
+            return List.of();
+        }
+        List<NodeId> members =
+                core.table.nodes().stream()
+                        .filter(node -> !node.isMyself() && node.head().slotCount() > 0)
+                        .limit(ClusterSummaryExt.MEMBERS_MAX)
+                        .map(Node::id)
+                        .toList();
+        return List.of(new ClusterSummaryExt(identity, core.table.ownedSlots(), members));
     }
 
     /// Sends a PONG without having been asked, to tell a node our current view. It does not answer.

@@ -133,6 +133,11 @@ final class Inbox {
 
     private void headed(Link link, BusMessage.Headed message) {
         BusHeader header = message.header();
+        if (message instanceof Pong answer
+                && !isImpostor(link, header)
+                && membership.refusesOtherCluster(link, answer.gossip().summary())) {
+            return;
+        }
         Node sought = link.trial ? link.node : null;
         if (sought != null
                 && !lookups.isFound(

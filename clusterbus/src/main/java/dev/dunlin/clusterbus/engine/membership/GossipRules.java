@@ -15,6 +15,7 @@ import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.wire.Gossip;
 import dev.dunlin.clusterbus.wire.GossipEntry;
+import dev.dunlin.clusterbus.wire.ext.ClusterSummaryExt;
 import dev.dunlin.clusterbus.wire.ext.ConfigurationExt;
 import dev.dunlin.clusterbus.wire.ext.EndpointsExt;
 import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
@@ -122,11 +123,12 @@ public final class GossipRules {
     public void extensions(Node sender, Gossip gossip, boolean couldAnnounce) {
         boolean replicated = sender.details.replicates();
         sender.details.history = null;
-        // A Dunlin node sends no extensions until it has heard from us.
-        if (!sender.header.isKeeperCapable || !gossip.extensions().isEmpty()) {
+        // A Dunlin node announces nothing about itself until it has heard from us.
+        boolean announces = !gossip.extensions().isEmpty() && gossip.summary() == null;
+        if (!sender.header.isKeeperCapable || announces) {
             sender.details.announcedMs = core.nowMs;
         }
-        if (couldAnnounce && gossip.extensions().isEmpty()) {
+        if (couldAnnounce && !announces) {
             return;
         }
         ConfigurationStamp configuration =
@@ -151,6 +153,7 @@ public final class GossipRules {
                 case ConfigurationExt(ConfigurationStamp stamp) -> configuration = stamp;
                 case IdentityExt(IdentityRecord record) -> identity.heard(sender, record);
                 case ForgottenNodeExt forgotten -> forgotten(sender, forgotten);
+                case ClusterSummaryExt _ -> {}
             }
         }
         names(sender, hostname, nodename);

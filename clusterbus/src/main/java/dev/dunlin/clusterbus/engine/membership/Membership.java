@@ -12,9 +12,11 @@ import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Link;
 import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.engine.state.NumericAddress;
+import dev.dunlin.clusterbus.model.IdentityRecord;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.wire.BusHeader;
 import dev.dunlin.clusterbus.wire.GossipEntry;
+import dev.dunlin.clusterbus.wire.ext.ClusterSummaryExt;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// A node joins by a handshake, which only CLUSTER MEET starts, on either side, or through the
 /// gossip of a node that is a member already. So two clusters do not merge because an address was
 /// reused. Legal transitions: `unknown -> handshake -> member`, `unknown -> member` by gossip,
-/// `handshake -> unknown` after a node timeout, `member -> unknown` by CLUSTER FORGET, by a
+/// `handshake -> unknown` after a node timeout or a refusal, `member -> unknown` by CLUSTER FORGET, by a
 /// forgotten-node extension, or by RESET.
 public final class Membership {
     private static final long NEW_MEMBER_MS = 3000;
@@ -136,6 +138,48 @@ public final class Membership {
                             + claimed);
         }
         return isDouble;
+    }
+
+    /// Keeps a node of another cluster out, because one of the two clusters would lose its slots and keys (ADR 70).
+    ///
+    /// A handshake ends. The other side refuses us by the same rule. A member that was reset and has joined another cluster loses
+    /// its address, or its gossip would bring that cluster in.
+    ///
+    /// @param theirs from the PONG that has arrived on `link`
+    /// @return whether the node was refused
+    public boolean refusesOtherCluster(Link link, @Nullable ClusterSummaryExt theirs) {
+        Node node = link.id.inbound() ? null : link.node;
+        IdentityRecord ours = core.identity;
+        if (node == null
+                || theirs == null
+                || ours == null
+                || ours.identity().isSameCluster(theirs.record().identity())
+                || !core.table.ownedSlots().intersects(theirs.slots())
+                || theirs.members().stream().anyMatch(this::holdsSlotsHere)) {
+            return false;
+        }
+        if (link.trial) {
+            links.disconnect(link);
+            return true;
+        }
+        core.warn(
+                "node of another cluster refused, because both clusters own the same slots; to move a node, remove it from its cluster and send it CLUSTER RESET HARD address="
+                        + node.address
+                        + " ourCluster="
+                        + ours.identity().label()
+                        + " itsCluster="
+                        + theirs.record().identity().label());
+        if (node.inHandshake()) {
+            forget(node);
+        } else {
+            lostAddress(node);
+        }
+        return true;
+    }
+
+    private boolean holdsSlotsHere(NodeId id) {
+        Node node = core.table.find(id);
+        return node != null && node.head().slotCount() > 0 && !node.has(NodeFlags.NOADDR);
     }
 
     /// Another node answers at the address of this one. The name and the ports are kept, for

@@ -313,6 +313,13 @@ public final class ClusterTable {
         return builder.build();
     }
 
+    /// {@return the slots that have an owner}
+    public SlotSet ownedSlots() {
+        SlotSet.Builder owned = SlotSet.builder();
+        nodes().forEach(node -> owned.addAll(node.slots()));
+        return owned.build();
+    }
+
     public boolean hasUnclaimed() {
         return !notClaimed.isEmpty();
     }

@@ -13,4 +13,5 @@ public sealed interface PingExtension
                 EndpointsExt,
                 SizeExt,
                 ConfigurationExt,
-                IdentityExt {}
+                IdentityExt,
+                ClusterSummaryExt {}
