@@ -193,6 +193,7 @@ public final class Membership {
         }
         core.info("node lost its address node=" + node.id());
         node.set(NodeFlags.NOADDR);
+        node.lookup.lostAddress = node.address;
         node.address = node.address.withIp("");
         core.outbox.save();
         core.topologyChanged();
