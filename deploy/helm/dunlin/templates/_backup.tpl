@@ -276,7 +276,7 @@ spec:
         {{- include "dunlin.dataPod" . | nindent 8 }}
 {{- end -}}
 
-{{/* A Job with that pod. Its name depends on its arguments alone, so that no other change of the release runs it again. */}}
+{{/* A Job with that pod, and its disruption budget. Its name depends on its arguments alone, so that no other change of the release runs it again. */}}
 {{- define "dunlin.dataJob" -}}
 apiVersion: batch/v1
 kind: Job
@@ -291,6 +291,12 @@ spec:
   backoffLimit: 0
   template:
     {{- include "dunlin.dataPod" . | nindent 4 }}
+{{- if .root.Values.pdb.enabled }}
+{{- $component := .component | default .command }}
+---
+# An eviction would leave a part of the keys.
+{{ include "dunlin.budget" (dict "root" .root "name" (printf "%s-%s" (include "dunlin.fullname" .root) $component) "component" $component "job" true) }}
+{{- end }}
 {{- end -}}
 
 {{/* A Deployment with that pod, for the commands that run until they are stopped. Further pods wait until the working one ends. */}}

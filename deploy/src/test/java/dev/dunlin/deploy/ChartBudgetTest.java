@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -70,6 +71,37 @@ class ChartBudgetTest {
                                 .filteredOn(
                                         budget -> selects(budget, pod.getMetadata().getLabels()))
                                 .map(ChartBudgetTest::released)
+                                .containsExactly(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "restore.backup, newest",
+        "restore.toTime, latest",
+        "import.args[0], old:6379",
+        "standby.rejoin, true"
+    })
+    void givenAJobThatIsNotRetried_whenRendered_thenOneBudgetKeepsItsPod(
+            String name, String value) {
+        var helm = helm(3, 1).set("backup.existingClaim", "backups");
+        Chart chart =
+                (name.startsWith("standby")
+                                ? helm.set("standby.from", "east:6379").set(name, true)
+                                : helm.set(name, value))
+                        .render();
+
+        assertThat(chart.all(Job.class))
+                .singleElement()
+                .satisfies(job ->
+                        assertThat(chart.all(PodDisruptionBudget.class))
+                                .filteredOn(budget ->
+                                        selects(
+                                                budget,
+                                                job.getSpec()
+                                                        .getTemplate()
+                                                        .getMetadata()
+                                                        .getLabels()))
+                                .map(budget -> budget.getSpec().getMinAvailable().getIntVal())
                                 .containsExactly(1));
     }
 
