@@ -39,10 +39,9 @@ class DrillsSmokeTest {
                                     .findFirst()
                                     .orElseThrow())
                     .content()
-                    .contains(
-                            "MAJORITY_LOST",
-                            "clusterctl recover --dry-run",
-                            "clusterctl recover --yes");
+                    .contains("MAJORITY_LOST")
+                    .containsPattern("clusterctl recover .*--dry-run")
+                    .containsPattern("clusterctl recover .*--yes");
         }
     }
 }

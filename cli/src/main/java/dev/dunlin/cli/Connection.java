@@ -3,6 +3,8 @@ package dev.dunlin.cli;
 
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.base.secrets.TlsMaterial;
+import dev.dunlin.cli.remedy.Remedies;
+import dev.dunlin.cli.remedy.ReplyRemedies;
 import dev.dunlin.controlplane.InProcessControlPlane;
 import dev.dunlin.controlplane.v1.CheckServiceGrpc;
 import dev.dunlin.controlplane.v1.ClusterServiceGrpc;
@@ -11,13 +13,17 @@ import dev.dunlin.controlplane.v1.DurabilityServiceGrpc;
 import dev.dunlin.controlplane.v1.ErrorDetail;
 import dev.dunlin.controlplane.v1.EventServiceGrpc;
 import dev.dunlin.controlplane.v1.FailoverServiceGrpc;
+import dev.dunlin.controlplane.v1.ListNodesRequest;
 import dev.dunlin.controlplane.v1.LoadServiceGrpc;
 import dev.dunlin.controlplane.v1.MaintenanceServiceGrpc;
+import dev.dunlin.controlplane.v1.NodeHealth;
 import dev.dunlin.controlplane.v1.NodeServiceGrpc;
 import dev.dunlin.controlplane.v1.Plan;
 import dev.dunlin.controlplane.v1.PlanServiceGrpc;
 import dev.dunlin.controlplane.v1.WorkflowServiceGrpc;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -53,6 +59,8 @@ public final class Connection implements AutoCloseable {
     /// one.
     private static final long KEEP_ALIVE_SECONDS = 20;
 
+    private static final int SEEDS_MAX = 3;
+
     private static final Metadata.Key<ErrorDetail> DETAIL =
             Metadata.Key.of(
                     "dunlin-error-bin",
@@ -77,6 +85,8 @@ public final class Connection implements AutoCloseable {
     private final AutoCloseable owner;
     private final boolean inProcess;
     private final boolean tls;
+    private Remedies remedies = Remedies.NONE;
+    private List<String> seeds = List.of();
 
     private Connection(
             String name, Channel channel, AutoCloseable owner, boolean inProcess, boolean tls) {
@@ -158,6 +168,36 @@ public final class Connection implements AutoCloseable {
                     "nothing was changed",
                     "wait for the other clusterctl, or use --server");
         }
+    }
+
+    /// {@return the same connection, with the advice in its replies and refusals completed}
+    public Connection advising(Remedies chosen) {
+        Connection advising = through(new ReplyRemedies(chosen));
+        advising.remedies = chosen;
+        return advising;
+    }
+
+    /// {@return the same connection, whose calls pass the interceptor} Closing either closes both.
+    public Connection through(ClientInterceptor interceptor) {
+        return new Connection(
+                name, ClientInterceptors.intercept(channel, interceptor), owner, inProcess, tls);
+    }
+
+    /// {@return the addresses of a few nodes that answer; none if the control plane cannot tell}
+    public List<String> seeds() {
+        if (seeds.isEmpty()) {
+            try {
+                seeds =
+                        nodes().list(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
+                                .filter(node -> node.getHealth() == NodeHealth.NODE_HEALTH_ONLINE)
+                                .limit(SEEDS_MAX)
+                                .map(node -> node.getHost() + ":" + node.getPort())
+                                .toList();
+            } catch (StatusRuntimeException _) {
+                // The advice then has a placeholder.
+            }
+        }
+        return seeds;
     }
 
     /// {@return the address of the control plane, or the first seed}
@@ -268,7 +308,10 @@ public final class Connection implements AutoCloseable {
                     default -> ExitCode.FAILED;
                 };
         return new CliException(
-                exitCode, detail.getText(), detail.getStateNow(), detail.getNextCommand());
+                exitCode,
+                detail.getText(),
+                detail.getStateNow(),
+                remedies.inText(detail.getNextCommand()));
     }
 
     private CliException withoutDetail(StatusRuntimeException e, Status.Code code) {

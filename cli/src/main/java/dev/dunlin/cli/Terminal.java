@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli;
 
+import dev.dunlin.cli.remedy.Remedies;
 import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.Optional;
 /// @param color whether to use colours: stdout is a terminal and `NO_COLOR` is not set
 /// @param columns how many characters fit on a line of stdout, 0 when it is no terminal or does not
 ///     tell
+/// @param remedies completes the commands that notes advise
 public record Terminal(
         BufferedReader in,
         PrintStream out,
@@ -24,8 +26,42 @@ public record Terminal(
         boolean outIsTerminal,
         boolean errIsTerminal,
         boolean color,
-        int columns) {
+        int columns,
+        Remedies remedies) {
     private static final String RESET = "\u001b[0m";
+
+    /// A terminal before the cluster is known.
+    public Terminal(
+            BufferedReader in,
+            PrintStream out,
+            PrintStream err,
+            boolean interactive,
+            boolean outIsTerminal,
+            boolean errIsTerminal,
+            boolean color,
+            int columns) {
+        this(
+                in,
+                out,
+                err,
+                interactive,
+                outIsTerminal,
+                errIsTerminal,
+                color,
+                columns,
+                Remedies.NONE);
+    }
+
+    public Terminal with(Remedies chosen) {
+        return new Terminal(
+                in, out, err, interactive, outIsTerminal, errIsTerminal, color, columns, chosen);
+    }
+
+    /// {@return a terminal that prints results on stderr too}
+    public Terminal onlyStderr() {
+        return new Terminal(
+                in, err, err, interactive, errIsTerminal, errIsTerminal, false, 0, remedies);
+    }
 
     /// The colours in use, each with one meaning.
     public enum Style {
@@ -47,7 +83,7 @@ public record Terminal(
 
     /// Prints a line that is only for people.
     public void note(String line) {
-        err.println(line);
+        err.println(remedies.inText(line));
         err.flush();
     }
 

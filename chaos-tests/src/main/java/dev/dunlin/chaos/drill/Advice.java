@@ -49,7 +49,7 @@ public record Advice(String health, String cause, List<String> command) {
         return words.size() > 1
                 && words.getFirst().equals("clusterctl")
                 && !NO_REPAIRS.contains(words.get(1))
-                && !words.equals(List.of("clusterctl", "durability"))
+                && !String.join(" ", words).matches("clusterctl durability( --.*)?")
                 // The operator has spare nodes, and nothing else to choose from.
                 && words.stream().noneMatch(word -> word.matches("(.*=)?[A-Z]+"));
     }

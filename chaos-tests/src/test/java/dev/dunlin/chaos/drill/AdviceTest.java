@@ -38,6 +38,7 @@ class AdviceTest {
             strings = {
                 "clusterctl status --watch",
                 "clusterctl durability",
+                "clusterctl durability --server a:1",
                 "clusterctl up",
                 "clusterctl recover --from PLACE",
                 "clusterctl config set maxmemory=SIZE",

@@ -138,10 +138,7 @@ final class CheckCommand implements Callable<Integer> {
                         "--skip takes only these items: " + String.join(", ", names),
                         "clusterctl check --help");
             }
-            var remedies = new RemedyOptions(session, common, typed, result.getSeedsList());
-            var view =
-                    new ChecklistView(
-                            result.getItemsList().stream().map(remedies::complete).toList(), skip);
+            var view = new ChecklistView(result.getItemsList(), skip);
             session.print(common.output, view.text(session.terminal()), view.document());
             return (view.isReady() ? ExitCode.OK : ExitCode.FINDINGS).status();
         }

@@ -4,12 +4,19 @@ package dev.dunlin.cli.command;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.remedy.Route;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
 
 /// Builds the tree of commands.
 public final class Commands {
@@ -53,51 +60,7 @@ public final class Commands {
     /// left out, which saves time.
     public static CommandLine commandLine(Session session, String... args) {
         var root = new CommandLine(new Root());
-        List<Object> commands =
-                List.of(
-                        new UpCommand(session),
-                        new DownCommand(session),
-                        new CreateCommand(session),
-                        new NameCommand(session),
-                        new StatusCommand(session),
-                        new CheckCommand(session),
-                        new SupportBundleCommand(session),
-                        new TopCommand(session),
-                        new BigKeysCommand(session),
-                        new LocateCommand(session),
-                        new EventsCommand(session),
-                        new ConfigCommand(session),
-                        new UserCommand(session),
-                        new FunctionCommand(session),
-                        new CallCommand(session),
-                        new ScaleCommand(session),
-                        new AddNodeCommand(session),
-                        new RemoveNodeCommand(session),
-                        new ReplaceNodeCommand(session),
-                        new ReshardCommand(session),
-                        new RebalanceCommand(session),
-                        new UndoCommand(session),
-                        new FailoverCommand(session),
-                        new DrainCommand(session),
-                        new UncordonCommand(session),
-                        new RestartCommand(session),
-                        new DurabilityCommand(session),
-                        new RecoverCommand(session),
-                        new AcceptLossCommand(session),
-                        new SetAsideCommand(session),
-                        new WorkflowCommand(session),
-                        new BackupCommand(session),
-                        new ArchiveCommand(session),
-                        new HistoryCommand(session),
-                        new RehearseCommand(session),
-                        new RestoreCommand(session),
-                        new ImportCommand(session),
-                        new StandbyCommand(session),
-                        new CompletionCommand(session),
-                        new CompleteNodesCommand(session),
-                        new VersionCommand(session),
-                        new WarmUpCommand());
-        needed(commands, args).forEach(root::addSubcommand);
+        needed(all(session), args).forEach(root::addSubcommand);
         var terminal = session.terminal();
         var ansi = terminal.color() ? Ansi.ON : Ansi.OFF;
         configure(root);
@@ -106,12 +69,13 @@ public final class Commands {
         // A key or an argument of a node's command may begin with @.
         root.setExpandAtFiles(args.length == 0 || !List.of("call", "locate").contains(args[0]));
         root.setUsageHelpWidth(WIDTH);
+        root.setOverwrittenOptionsAllowed(true);
         root.setCaseInsensitiveEnumValuesAllowed(true);
         root.setOut(new PrintWriter(terminal.out(), true, StandardCharsets.UTF_8));
         root.setErr(new PrintWriter(terminal.err(), true, StandardCharsets.UTF_8));
         root.setExecutionExceptionHandler((exception, _, _) -> {
             if (exception instanceof CliException refused) {
-                terminal.err().println(refused.text());
+                session.note(refused.text());
                 return refused.exitCode().status();
             }
             if (System.getenv("DUNLIN_DEBUG") != null) {
@@ -132,9 +96,96 @@ public final class Commands {
                 root.usage(terminal.out());
                 return ExitCode.USAGE.status();
             }
+            Integer helped = CommandLine.executeHelpRequest(result);
+            if (helped != null) {
+                return helped;
+            }
+            begin(session, result.subcommand());
             return new CommandLine.RunLast().execute(result);
         });
         return root;
+    }
+
+    private static List<Object> all(Session session) {
+        return List.of(
+                new UpCommand(session),
+                new DownCommand(session),
+                new CreateCommand(session),
+                new NameCommand(session),
+                new StatusCommand(session),
+                new CheckCommand(session),
+                new SupportBundleCommand(session),
+                new TopCommand(session),
+                new BigKeysCommand(session),
+                new LocateCommand(session),
+                new EventsCommand(session),
+                new ConfigCommand(session),
+                new UserCommand(session),
+                new FunctionCommand(session),
+                new CallCommand(session),
+                new ScaleCommand(session),
+                new AddNodeCommand(session),
+                new RemoveNodeCommand(session),
+                new ReplaceNodeCommand(session),
+                new ReshardCommand(session),
+                new RebalanceCommand(session),
+                new UndoCommand(session),
+                new FailoverCommand(session),
+                new DrainCommand(session),
+                new UncordonCommand(session),
+                new RestartCommand(session),
+                new DurabilityCommand(session),
+                new RecoverCommand(session),
+                new AcceptLossCommand(session),
+                new SetAsideCommand(session),
+                new WorkflowCommand(session),
+                new BackupCommand(session),
+                new ArchiveCommand(session),
+                new HistoryCommand(session),
+                new RehearseCommand(session),
+                new RestoreCommand(session),
+                new ImportCommand(session),
+                new StandbyCommand(session),
+                new CompletionCommand(session),
+                new CompleteNodesCommand(session),
+                new VersionCommand(session),
+                new WarmUpCommand());
+    }
+
+    private static void begin(Session session, ParseResult typed) {
+        requireNoRepeats(typed);
+        var found = new ConcurrentHashMap<String, Optional<CommandSpec>>();
+        try {
+            session.begin(typed, name -> found.computeIfAbsent(name, _ -> find(session, name)));
+        } catch (CliException e) {
+            throw new CommandLine.ExecutionException(
+                    typed.commandSpec().commandLine(), e.text(), e);
+        }
+    }
+
+    private static Optional<CommandSpec> find(Session session, String name) {
+        return all(session).stream()
+                .filter(command ->
+                        command.getClass().getAnnotation(Command.class).name().equals(name))
+                .findFirst()
+                .map(command -> {
+                    var line = new CommandLine(command);
+                    configure(line);
+                    return line.getCommandSpec();
+                });
+    }
+
+    /// Only connection options may be repeated, and the last counts: scripts add their own to a remedy that has them.
+    private static void requireNoRepeats(ParseResult typed) {
+        var seen = new HashSet<String>();
+        for (OptionSpec option : typed.matchedOptions()) {
+            String name = option.longestName();
+            if (!seen.add(name) && !option.isMultiValue() && !Route.OPTIONS.contains(name)) {
+                throw new CommandLine.ParameterException(
+                        typed.commandSpec().commandLine(),
+                        "option '" + name + "' should be specified only once");
+            }
+        }
     }
 
     private static List<Object> needed(List<Object> commands, String... args) {

@@ -107,8 +107,10 @@ public final class DataRun {
             terminal.out()
                     .print(
                             format == OutputFormat.TABLE
-                                    ? result.text()
-                                    : Document.render(format, result.document()));
+                                    ? terminal.remedies().inText(result.text())
+                                    : Document.render(
+                                            format,
+                                            terminal.remedies().inDocument(result.document())));
             terminal.out().flush();
             code = ExitCode.OK;
         } catch (IOException e) {

@@ -33,13 +33,13 @@ final class ProgressLine {
             draw(text.substring(0, Math.min(text.length(), room)));
         } else if (nowNs - loggedNs >= LOG_INTERVAL_NS) {
             loggedNs = nowNs;
-            terminal.err().println(text);
+            terminal.note(text);
         }
     }
 
     synchronized void note(String line) {
         draw("");
-        terminal.err().println(line);
+        terminal.note(line);
     }
 
     synchronized void hide(boolean hide) {

@@ -70,11 +70,14 @@ public final class ChangeFlow {
         if (options.detach && !connection.isInProcess()) {
             session.print(
                     format,
-                    "started "
-                            + started.getId()
-                            + "; follow it with: clusterctl workflow watch "
-                            + started.getId()
-                            + "\n",
+                    session.terminal()
+                            .remedies()
+                            .inText(
+                                    "started "
+                                            + started.getId()
+                                            + "; follow it with: clusterctl workflow watch "
+                                            + started.getId()
+                                            + "\n"),
                     Document.of(started));
             return Outcome.DETACHED;
         }

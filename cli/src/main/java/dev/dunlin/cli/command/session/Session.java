@@ -16,19 +16,47 @@ import dev.dunlin.cli.local.ClusterSecrets;
 import dev.dunlin.cli.local.ClusterState;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.OutputFormat;
+import dev.dunlin.cli.remedy.Remedies;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
 
 /// What all commands of one run share.
 ///
-/// @param terminal where to read and write
-/// @param environment directories and variables of this run
-public record Session(Terminal terminal, Environment environment) {
+/// Thread: the command's.
+public final class Session {
     private static final String HOME_AND_CLEAR = "\u001b[H\u001b[J";
     private static final int PORT_MAX = 65_535;
     private static final String SERVER_DEFAULT = "127.0.0.1:7000";
+
+    private Terminal terminal;
+    private final Environment environment;
+
+    public Session(Terminal terminal, Environment environment) {
+        this.terminal = terminal;
+        this.environment = environment;
+    }
+
+    public Terminal terminal() {
+        return terminal;
+    }
+
+    public Environment environment() {
+        return environment;
+    }
+
+    /// Chooses the cluster of the command that is about to run.
+    ///
+    /// @param commands finds the commands that it may advise
+    public void begin(ParseResult typed, Function<String, Optional<CommandSpec>> commands) {
+        var choice = new ClusterChoice(typed, environment);
+        terminal = terminal.with(new Remedies(choice.own(), choice.partner(), commands, List::of));
+    }
 
     public Connection connect(CommonOptions options) {
         if (options.seed != null) {
@@ -44,20 +72,26 @@ public record Session(Terminal terminal, Environment environment) {
                     "the --node-tls options are for --seed; a control plane has its own",
                     "for TLS to the control plane: --tls-ca FILE");
         }
-        return toServer(options);
+        return prepared(toServer(options));
     }
 
     /// The same, for a command that also talks to the nodes itself. It may have their login beside a control plane.
     public Connection connect(CommonOptions options, NodeLogin login) {
         if (options.seed == null) {
-            return toServer(options);
+            return prepared(toServer(options));
         }
         return inProcess(seeds(options, options.seed), login);
     }
 
     /// {@return a control plane in this process} Its journal belongs to the first seed.
     public Connection inProcess(List<String> seeds, NodeLogin login) {
-        return Connection.inProcess(seeds, environment.seedDirectory(seeds.getFirst()), login);
+        return prepared(
+                Connection.inProcess(seeds, environment.seedDirectory(seeds.getFirst()), login));
+    }
+
+    private Connection prepared(Connection plain) {
+        terminal = terminal.with(terminal.remedies().withSeeds(plain::seeds));
+        return plain.advising(terminal.remedies());
     }
 
     /// {@return how to log in to the nodes} It may ask for the password.

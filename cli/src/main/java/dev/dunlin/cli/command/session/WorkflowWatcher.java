@@ -122,7 +122,7 @@ public final class WorkflowWatcher {
                                 + id
                                 + ")"
                         : connection.isInProcess()
-                                ? "interrupted; the workflow has stopped. To continue it, use the same --seed with: clusterctl workflow resume "
+                                ? "interrupted; the workflow has stopped. To continue it: clusterctl workflow resume "
                                         + id
                                         + " (or cancel)"
                                 : "interrupted; the workflow continues: clusterctl workflow watch "
@@ -130,7 +130,7 @@ public final class WorkflowWatcher {
                                         + " (to stop it: clusterctl workflow cancel "
                                         + id
                                         + ")";
-        return new Thread(() -> terminal.err().println("\n" + note), "detached-note");
+        return new Thread(() -> terminal.note("\n" + note), "detached-note");
     }
 
     private static void removeHook(Thread hook) {

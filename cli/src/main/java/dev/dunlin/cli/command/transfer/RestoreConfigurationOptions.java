@@ -5,7 +5,6 @@ import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
-import dev.dunlin.cli.Terminal;
 import dev.dunlin.cli.command.options.ChangeOptions;
 import dev.dunlin.cli.command.session.ChangeFlow;
 import dev.dunlin.cli.command.session.Session;
@@ -67,17 +66,7 @@ public final class RestoreConfigurationOptions {
             TargetOptions target,
             String reason) {
         Plan plan = connection.call(c -> c.planRestore(content, except));
-        Terminal own = session.terminal();
-        var terminal =
-                new Terminal(
-                        own.in(),
-                        own.err(),
-                        own.err(),
-                        own.interactive(),
-                        own.errIsTerminal(),
-                        own.errIsTerminal(),
-                        false,
-                        0);
+
         var options = new ChangeOptions();
         options.dryRun = target.dryRun;
         options.yes = target.yes;
@@ -87,7 +76,7 @@ public final class RestoreConfigurationOptions {
         }
         var _ =
                 new ChangeFlow(
-                                new Session(terminal, session.environment()),
+                                new Session(session.terminal().onlyStderr(), session.environment()),
                                 connection,
                                 OutputFormat.TABLE,
                                 options)

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.remedy;
+
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// Quotes arguments for a POSIX shell.
+public final class ShellWords {
+    private ShellWords() {}
+
+    /// {@return the words on one line} Control characters are escaped, in a form that Bash and Zsh read.
+    public static String line(List<String> words) {
+        return words.stream().map(ShellWords::quoted).collect(Collectors.joining(" "));
+    }
+
+    private static String quoted(String word) {
+        if (word.matches("[\\w./=:,+@-]+")) {
+            return word;
+        }
+        var text = new StringBuilder("'");
+        for (int i = 0; i < word.length(); i++) {
+            char c = word.charAt(i);
+            if (Character.isISOControl(c)) {
+                text.append((c < 0x80 ? "'$'\\x%02x''" : "'$'\\xc2\\x%02x''").formatted((int) c));
+            } else {
+                text.append(c == '\'' ? "'\\''" : String.valueOf(c));
+            }
+        }
+        return text.append('\'').toString();
+    }
+}

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.cli.Cli;
+import dev.dunlin.cli.Environment;
+import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.remedy.Remedies;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+class RemediesTest {
+    private static final String PAIR =
+            "standby status --seed w:1 --password-file w --from e:1 --from-password-file e";
+
+    private static Remedies after(String typed) {
+        var session =
+                new Session(
+                        Cli.unattended(OutputStream.nullOutputStream()),
+                        new Environment(Path.of("."), Path.of("."), Map.of()));
+        CommandLine root = Commands.commandLine(session);
+        session.begin(
+                root.parseArgs(typed.split(" ", -1)).subcommand(),
+                name ->
+                        Optional.ofNullable(root.getSubcommands().get(name))
+                                .map(CommandLine::getCommandSpec));
+        return session.terminal().remedies();
+    }
+
+    /// `^` marks where the options belong.
+    @Test
+    void givenAdviceInSentences_whenCompleted_thenEachCommandGetsTheOptionsOnce() {
+        Remedies remedies = after("check --seed a:1,b:1 --password-file it's -o json");
+        for (String text :
+                """
+                clusterctl check^, then clusterctl restart^ again
+                clusterctl workflow retry wf-000001^ (after clusterctl check^)
+                Next: clusterctl durability lossless --min-copies 2^. Or wait.
+                run clusterctl config sync^ when this node is up
+                clusterctl recover --accept-data-loss^ serves the keys
+                clusterctl recover --from backups^ loads them
+                clusterctl config set 'save=3600 1, clusterctl check'^ (quote it)
+                clusterctl name other^
+                clusterctl locate^ -- -key
+                clusterctl call --stdin FUNCTION LOAD^ <FILE
+                clusterctl backup PLACE --seed other:1
+                clusterctl user set app on off --seed other:1
+                clusterctl rebalance --help
+                another clusterctl archive has taken over, and this clusterctl reads format 2
+                the keys "a \\" clusterctl check" and "b"; see clusterctl top^
+                """
+                        .lines()
+                        .toList()) {
+            String completed = remedies.inText(text.replace("^", ""));
+
+            assertThat(completed)
+                    .isEqualTo(text.replace("^", " --seed a:1,b:1 --password-file 'it'\\''s'"));
+            assertThat(remedies.inText(completed)).isEqualTo(completed);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "check | recover | recover",
+                "check --dir d | up | up --dir d",
+                "check --seed a:1 | down --wipe | down --wipe --dir DIR",
+                "up --dir d --password-file p | check | check --dir d",
+                "create a:1 b:1 --user u | workflow retry wf-1 | workflow retry wf-1 --seed a:1 --user u",
+                "check --server c:1 --tls | recover | recover --server c:1 --tls",
+                "check --server c:1 --tls | backup PLACE | backup PLACE --seed HOST:PORT",
+                "check --seed a:1 | rehearse PLACE --seed HOST:PORT | rehearse PLACE --seed a:1",
+                "check --seed a:1 --user u | standby promote --seed OTHER | standby promote --seed HOST:PORT",
+                PAIR
+                        + "| standby promote on the standby | standby promote --seed HOST:PORT on the standby",
+                PAIR
+                        + "| standby follow --from HOST:PORT | standby follow --seed w:1 --password-file w --from e:1 --from-password-file e",
+                PAIR
+                        + "| standby rejoin --seed OTHER | standby rejoin --seed e:1 --password-file e --from w:1 --from-password-file w"
+            })
+    void givenACommandLine_whenItAdvisesAnother_thenThatReachesTheClusterItIsAbout(
+            String typed, String advised, String expected) {
+        assertThat(after(typed).inText("clusterctl " + advised))
+                .isEqualTo("clusterctl " + expected);
+    }
+
+    @Test
+    void givenADocumentWithDataThatLooksLikeAdvice_whenCompleted_thenOnlyTheAdviceChanges() {
+        List<String> words = List.of("clusterctl", "check");
+
+        assertThat(
+                        after("check --seed a:1")
+                                .inDocument(
+                                        Map.of(
+                                                "key",
+                                                "clusterctl check",
+                                                "arguments",
+                                                words,
+                                                "undoArguments",
+                                                words)))
+                .isEqualTo(
+                        Map.of(
+                                "key",
+                                "clusterctl check",
+                                "arguments",
+                                words,
+                                "undoArguments",
+                                List.of("clusterctl", "check", "--seed", "a:1")));
+    }
+
+    @Test
+    void givenRepeatedOptions_whenRun_thenOnlyThoseOfTheConnectionAreAccepted(@TempDir Path temp) {
+        assertThat(new Cli(temp).run("down", "--dir", "first", "--dir", "second").err())
+                .contains("no cluster in " + temp.resolve("second"));
+        assertThat(new Cli(temp).run("down", "-o", "json", "-o", "yaml").err())
+                .contains("only once");
+    }
+}
