@@ -24,6 +24,8 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// One client's connection: it reads requests, passes them in batches to the [CommandProcessor],
 /// and sends the replies.
@@ -39,6 +41,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     /// A read of more bytes than this is run at once: it is a pipeline, and large enough for a batch of its own.
     private static final int GATHERED_BYTES_MAX = 2048;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
     /// How many bytes a client may send while its commands may not run, unless they wait for memory. After that, nothing more is read.
     private static final int BLOCKED_BYTES_MAX = 64 * 1024;
@@ -670,9 +674,16 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     private void closeIfStuck(long takenBytes) {
         Runnable check =
                 () -> {
-                    if (channel.isOpen() && replies.takenBytes() > takenBytes) {
+                    if (!channel.isOpen()) {
+                        return;
+                    }
+                    if (replies.takenBytes() > takenBytes) {
                         closeIfStuck(replies.takenBytes());
                     } else {
+                        LOG.info(
+                                "connection closed before its last replies were read, because the client reads nothing id={} address={}",
+                                client.id(),
+                                channel.remoteAddress());
                         channel.close();
                     }
                 };
