@@ -72,12 +72,7 @@ public final class EntryDump {
     /// Same as [#of(CommandContext, int, long)], for a reply. The payload and the reply exist together, so both need room.
     public static ByteBuf forReply(CommandContext ctx, int ref, ReplyWriter reply) {
         long bytesMax = reply.workBytesMax() / 2;
-        long entry = ctx.entry(ref);
-        // Slices cannot leave out the expired fields that a replica still has.
-        boolean hidesFields =
-                TimedHash.is(Entry.kind(entry)) && TimedHash.dueMs(entry) <= ctx.unixMs();
         if (reply.workBytesMax() == Long.MAX_VALUE
-                || hidesFields
                 || !SlicedDump.exceeds(ctx.keyspace(), ref, bytesMax / 8)) {
             return of(ctx, ref, ctx.unixMs());
         }
@@ -92,10 +87,19 @@ public final class EntryDump {
                     reply.requireWorkRoom(2 * bytes);
                 }
             }
-            return dump.payload().retain();
+            if (!hasExpiredFields(ctx.entry(ref), ctx.unixMs())) {
+                return dump.payload().retain();
+            }
         } finally {
             dump.close();
         }
+        // Slices cannot leave out the expired fields that a replica still has. They have only shown
+        // that the payload fits.
+        return of(ctx, ref, ctx.unixMs());
+    }
+
+    private static boolean hasExpiredFields(long entry, long unixMs) {
+        return TimedHash.is(Entry.kind(entry)) && TimedHash.dueMs(entry) <= unixMs;
     }
 
     /// {@return a writer for the payload of a long value}

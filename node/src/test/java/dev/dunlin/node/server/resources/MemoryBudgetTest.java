@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.ServerProcess;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.RespClient;
 import dev.dunlin.testkit.SystemTest;
@@ -290,6 +291,24 @@ class MemoryBudgetTest {
         String payload = client.call("DUMP", "list").substring(1);
         assertThat(client.call("RESTORE", "copy", "0", payload)).isEqualTo("+OK");
         assertThat(client.call("LLEN", "copy")).isEqualTo(":200");
+    }
+
+    @Test
+    void givenALongHashWithAnExpiredField_whenAReplicaDumpsIt_thenTheSameLimitHolds()
+            throws IOException {
+        RawConnection client = connect();
+        client.call("DEBUG", "SET-ACTIVE-EXPIRE", "0");
+        for (int i = 0; i < 700; i++) {
+            client.call("HSET", "hash", "field:" + i, ELEMENT);
+        }
+        client.call("HPEXPIRE", "hash", "50", "FIELDS", "1", "field:0");
+        client.call("REPLICAOF", "127.0.0.1", Integer.toString(Ports.free()));
+        Await.until(
+                "the field has expired",
+                () -> client.call("HEXISTS", "hash", "field:0").equals(":0"));
+
+        assertThat(client.call("DUMP", "hash").substring(0, 30))
+                .isEqualTo("-ERR the reply takes more than");
     }
 
     /// The pool rounds these buffers up by a quarter, so the reply lacks room before its length says so.
