@@ -47,7 +47,7 @@ public final class CheckService extends CheckServiceGrpc.CheckServiceImplBase {
         Replies.unary(observer, this::check);
     }
 
-    private RunCheckResponse check() throws Refused {
+    RunCheckResponse check() throws Refused {
         Diagnosis diagnosis = Diagnosis.of(changes);
         ClusterSnapshot snapshot = diagnosis.snapshot();
         Findings findings = diagnosis.findings();
@@ -86,15 +86,15 @@ public final class CheckService extends CheckServiceGrpc.CheckServiceImplBase {
     @Override
     public void getChecklist(
             GetChecklistRequest request, StreamObserver<GetChecklistResponse> observer) {
-        Replies.unary(
-                observer,
-                () -> {
-                    Diagnosis diagnosis = Diagnosis.of(changes);
-                    ClusterSnapshot snapshot = diagnosis.snapshot();
-                    List<Finding> findings = diagnosis.findings().list();
-                    var details = NodeDetails.read(client, changes.known().round(), snapshot);
-                    return ChecklistMapper.of(snapshot, Checklist.run(snapshot, details, findings));
-                });
+        Replies.unary(observer, this::checklist);
+    }
+
+    GetChecklistResponse checklist() throws Refused {
+        Diagnosis diagnosis = Diagnosis.of(changes);
+        ClusterSnapshot snapshot = diagnosis.snapshot();
+        List<Finding> findings = diagnosis.findings().list();
+        var details = NodeDetails.read(client, changes.known().round(), snapshot);
+        return ChecklistMapper.of(snapshot, Checklist.run(snapshot, details, findings));
     }
 
     @Override
@@ -114,7 +114,7 @@ public final class CheckService extends CheckServiceGrpc.CheckServiceImplBase {
         });
     }
 
-    private SupportBundle bundle() {
+    SupportBundle bundle() {
         var bundle = new SupportBundle();
         try {
             Diagnosis diagnosis = Diagnosis.of(changes);

@@ -27,6 +27,7 @@ final class NodeChecks {
     static void run(ClusterSnapshot snapshot, boolean changing, Findings findings) {
         var checks = new NodeChecks(snapshot, findings);
         findings.run("placement", checks::places);
+        findings.run("INFO", checks::unreadableFields);
         findings.run("TTLs", checks::heldTtls);
         findings.run("damaged files", checks::damagedFiles);
         findings.run("logged writes", checks::failedWrites);
@@ -96,6 +97,26 @@ final class NodeChecks {
                             addresses + " is not in the cluster and " + consequence,
                             Remedy.NONE.noting(
                                     "stop that server if it was removed; if it is a member, set its replica-announce-ip and replica-announce-port")));
+        }
+    }
+
+    private void unreadableFields() {
+        for (ClusterNode node : topology.nodes()) {
+            List<String> names =
+                    snapshot.answerOf(node)
+                            .map(ClusterSnapshot.Report.Answered::unreadable)
+                            .orElse(List.of());
+            if (!names.isEmpty()) {
+                findings.add(
+                        new Finding(
+                                Finding.Check.CHECK_FAILED,
+                                Finding.Severity.WARN,
+                                "node " + node.name(),
+                                "these fields of its INFO cannot be read: "
+                                        + String.join(", ", names),
+                                Remedy.NONE.noting(
+                                        "use clusterctl and a control plane of that node's release")));
+            }
         }
     }
 

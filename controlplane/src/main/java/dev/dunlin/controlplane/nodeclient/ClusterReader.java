@@ -134,9 +134,14 @@ public final class ClusterReader {
             boolean undecided =
                     !isDeclaredLost(clusterInfo)
                             && Info.number(clusterInfo, "cluster_known_nodes", 1) > 1;
-            return undecided
-                    ? Optional.empty()
-                    : Optional.of(new FormerMember(isDeclaredLost(clusterInfo), client.info(node)));
+            if (undecided) {
+                return Optional.empty();
+            }
+            Map<String, String> info = client.info(node);
+            return Optional.of(
+                    new FormerMember(
+                            isDeclaredLost(clusterInfo),
+                            UnreadableFields.without(info, UnreadableFields.of(info))));
         } catch (NodeException _) {
             // The inventory lists it as unreachable.
             return Optional.empty();
@@ -207,13 +212,15 @@ public final class ClusterReader {
                 return new Report.Silent(
                         new NodeException(address, Reason.UNREACHABLE, DECLARED_LOST));
             }
+            List<String> unreadable = UnreadableFields.of(info);
             return new Report.Answered(
                     view,
-                    info,
+                    UnreadableFields.without(info, unreadable),
                     clusterInfo,
                     Voting.hasFewShards(view)
                             ? new ConfigurationCommands(client).votersAndPorts(address, info)
-                            : Map.of());
+                            : Map.of(),
+                    unreadable);
         } catch (NodeException e) {
             return new Report.Silent(e);
         }

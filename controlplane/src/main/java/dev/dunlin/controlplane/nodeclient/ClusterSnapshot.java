@@ -54,18 +54,20 @@ public record ClusterSnapshot(
         /// @param info its `INFO`
         /// @param clusterInfo its `CLUSTER INFO`
         /// @param settings see [ConfigurationCommands#votersAndPorts]; empty in a cluster with three or more shards
+        /// @param unreadable the fields that are left out of `info`, because their values cannot be parsed
         record Answered(
                 List<ClusterNode> view,
                 Map<String, String> info,
                 Map<String, String> clusterInfo,
-                Map<String, String> settings)
+                Map<String, String> settings,
+                List<String> unreadable)
                 implements Report {
             /// An answer without settings.
             public Answered(
                     List<ClusterNode> view,
                     Map<String, String> info,
                     Map<String, String> clusterInfo) {
-                this(view, info, clusterInfo, Map.of());
+                this(view, info, clusterInfo, Map.of(), List.of());
             }
 
             /// {@return its line about itself}

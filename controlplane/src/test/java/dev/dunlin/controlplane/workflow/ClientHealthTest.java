@@ -73,6 +73,8 @@ class ClientHealthTest {
         "standby_role=standby standby_lag_ms=12000, WARN STANDBY_LAGGING, 12 seconds",
         "standby_role=standby standby_incomplete_slots=7, WARN STANDBY_INCOMPLETE, 7 slots",
         "archive_lag_ms=61000, WARN ARCHIVE_LAGGING, 61 seconds",
+        "held_slots=9-3, WARN CHECK_FAILED, held_slots",
+        "set_aside_0=odd, WARN CHECK_FAILED, set_aside_0",
         BACKUP + "backup_last_success_time=899, WARN BACKUP_OLD, 1970-01-01T00:14:59Z",
         BACKUP
                 + "backup_last_success_time=950 backup_last_failure_time=960, WARN BACKUP_FAILED, 00:16:00Z",

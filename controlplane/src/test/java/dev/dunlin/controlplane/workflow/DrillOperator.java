@@ -34,6 +34,8 @@ final class DrillOperator {
     /// The slots for which a recovery had to choose the data.
     SlotSet recovered = SlotSet.EMPTY;
 
+    Runnable beforeCheck = () -> {};
+
     /// Happens when a recovery is planned, and has not started.
     Runnable afterPlan = () -> {};
 
@@ -52,6 +54,7 @@ final class DrillOperator {
     }
 
     Verdict check() throws Exception {
+        beforeCheck.run();
         try (var harness = new Harness(directory, cluster.fake)) {
             Diagnosis diagnosis = Diagnosis.of(harness.changes);
             return new Verdict(diagnosis.findings().list(), diagnosis.inventory().orElseThrow());

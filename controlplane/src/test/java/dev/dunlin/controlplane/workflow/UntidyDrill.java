@@ -18,11 +18,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// One disaster in a [DrillCluster], drawn from a seed, and the checker of its outcome.
-final class UntidyDrill {
+public final class UntidyDrill {
     enum Fate {
         WELL,
         /// Its machine is off. If it never returns, its files are gone too.
@@ -72,6 +73,15 @@ final class UntidyDrill {
         }
         // Without any node, there is no cluster to recover.
         returns.put(cluster.members.get(random.nextInt(cluster.members.size())), Return.BEFORE);
+    }
+
+    /// Plays a drill, and shows its nodes before the disaster and before each `check`.
+    public static void show(Path directory, long seed, Consumer<FakeCluster> viewer)
+            throws Exception {
+        var drill = new UntidyDrill(directory, seed, DrillCluster.Bug.NONE);
+        drill.operator.beforeCheck = () -> viewer.accept(drill.cluster.fake);
+        viewer.accept(drill.cluster.fake);
+        var _ = drill.run();
     }
 
     /// {@return what is wrong; empty if nothing is}
