@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import dev.dunlin.controlplane.inventory.Coverage;
 import dev.dunlin.controlplane.health.Finding.Check;
 import dev.dunlin.controlplane.health.Finding.Severity;
 import dev.dunlin.controlplane.inventory.Copy;
@@ -8,7 +9,7 @@ import dev.dunlin.controlplane.inventory.Inventory;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Names the copies outside the cluster's data that may have writes which it lacks.
+/// Names the copies outside the cluster's data, and says what is known of their writes.
 final class CopyChecks {
     private CopyChecks() {}
 
@@ -24,11 +25,27 @@ final class CopyChecks {
                 Check.DATA_SET_ASIDE,
                 Severity.WARN,
                 "node " + copy.place(),
-                copy.text() + " was set aside, and may have writes that the cluster lacks",
-                Remedy.clusterctl("set-aside merge", copy.place(), copy.name(), "--dry-run")
-                        .noting(
-                                "if you do not need it, delete it with clusterctl set-aside delete"));
-    }
+                copy.text() + " was set aside. " + verdict(copy),
+copy.coverage() instanceof Coverage.Whole
+ ? Remedy.clusterctl("set-aside delete", copy.place(), copy.name())
+ : merge(copy, copy.place(), copy.name()).noting("if you do not need it, delete it with clusterctl set-aside delete"));
+}
+
+private static String verdict(Copy copy) {
+String deleted = "A merge also brings back keys that were deleted since";
+return switch (copy.coverage()) {
+case Coverage.Whole() -> "The cluster has applied all its writes, so a merge would only bring back keys that were deleted since";
+case Coverage.Partial part -> "The cluster may lack the writes in the last " + part.tailBytes() + " bytes of its replication stream, and has applied all others. "
+ + deleted + (part.deletedKeysMin() == 0 ? "" : ": at least " + part.deletedKeysMin() + " were deleted or have expired");
+case Coverage.Unknown() -> "It is not known whether the cluster has all its writes. " + deleted;
+};
+}
+
+private static Remedy merge(Copy copy, Object... source) {
+Remedy merge = Remedy.clusterctl("set-aside merge", source);
+return copy.coverage() instanceof Coverage.Partial part && part.isMostlyDeleted()
+ ? merge.with("--match", "PATTERN", "--dry-run") : merge.with("--dry-run");
+}
 
     private static Finding lostNode(Copy copy) {
         String slots = copy.slots().isEmpty() ? "" : " of the slots " + copy.slots();
@@ -38,7 +55,7 @@ final class CopyChecks {
                     Severity.INFO,
                     "node " + copy.place(),
                     copy.text()
-                            + " was declared lost, and its files may have writes"
+                            + " was declared lost. It is not known whether its files have writes"
                             + slots
                             + " that the cluster lacks",
                     Remedy.NONE.noting(
@@ -54,10 +71,8 @@ final class CopyChecks {
                         + " was declared lost and is back. It serves nothing"
                         + (copy.keys() == 0
                                 ? ""
-                                : ", and may have writes" + slots + " that the cluster lacks"),
-                (copy.keys() == 0
-                                ? Remedy.NONE
-                                : Remedy.clusterctl("set-aside merge", copy.place(), "--dry-run"))
+                                : ". " + verdict(copy)),
+                (copy.keys() == 0 || copy.coverage() instanceof Coverage.Whole ? Remedy.NONE : merge(copy, copy.place()))
                         .noting(reuse));
     }
 }

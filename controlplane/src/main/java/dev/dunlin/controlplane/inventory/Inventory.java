@@ -57,13 +57,18 @@ public final class Inventory {
         known = List.copyOf(latest.values());
     }
 
-    /// A node that was down or has joined since knows less, so the latest time counts. But a node that has never heard from a lost one reports
-    /// the time of the recovery for it.
-    private static KnownCopy better(KnownCopy one, KnownCopy other) {
-        return (other.timeMs() > one.timeMs()) == (one.kind() == KnownCopy.Kind.LOST_NODE)
-                ? one
-                : other;
-    }
+    /// A node that was down or has joined since knows less, so the latest time counts.
+private static KnownCopy better(KnownCopy one, KnownCopy other) {
+if (one.kind() == KnownCopy.Kind.LOST_NODE && wasHeardServing(one) != wasHeardServing(other)) {
+return wasHeardServing(one) ? one : other;
+}
+return other.timeMs() > one.timeMs() ? other : one;
+}
+
+/// Only a primary that serves announces its size. Without that, the time is that of any heartbeat or of the recovery, and says nothing about writes.
+private static boolean wasHeardServing(KnownCopy lost) {
+return lost.keysIn(SlotSet.ALL) >= 0;
+}
 
     /// {@return the Unix time by the nodes' clocks}
     public long nowMs() {
@@ -99,7 +104,7 @@ public final class Inventory {
             HostPort address = HostPort.parse(lost.place());
             FormerMember answer = address == null ? null : formerMembers.get(address);
             if (answer == null && addresses.contains(address)) {
-                copies.add(copy(lost, Copy.Kind.LOST_NODE, Copy.State.UNREACHABLE, lost.slots()));
+                copies.add(new Copy(lost.slots(), Copy.Kind.LOST_NODE, Copy.State.UNREACHABLE, lost.place(), "", wasHeardServing(lost) ? lost.timeMs() : -1, lost.keysIn(lost.slots())));
             } else if (answer != null && answer.declaredLost()) {
                 copies.add(
                         new Copy(
@@ -109,7 +114,7 @@ public final class Inventory {
                                 lost.place(),
                                 "",
                                 CopyAge.of(answer.info()).timeMs(),
-                                Info.keys(answer.info())));
+                                Info.keys(answer.info()), new CoverageRules(snapshot).ofLostNode(answer.info(), lost.slots())));
             }
         }
         return copies;
@@ -133,7 +138,7 @@ public final class Inventory {
                                 address.toString(),
                                 kept.name(),
                                 kept.dataMs(),
-                                kept.keys()));
+                                kept.keys(), new CoverageRules(snapshot).of(kept)));
             }
         });
         return copies;

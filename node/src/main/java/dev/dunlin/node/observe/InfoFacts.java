@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.observe;
 
+import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.BackupStatus;
 import dev.dunlin.base.cluster.CopyAge;
 import dev.dunlin.base.cluster.DataPosition;
@@ -100,7 +101,7 @@ public interface InfoFacts {
             BackupStatus last,
             int ageMaxSeconds,
             HoldState held,
-            CopyAge age,
+            CopyAge age, DataLineage lineage,
             Map<String, String> copies,
             ServiceReports.Facts services) {
         public SlotHold hold() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
+import static dev.dunlin.base.cluster.SetAsideCopy.REPLACED;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.persistence.aof.FileKeeper;
 import dev.dunlin.node.persistence.api.AppendOnly.Done;
@@ -20,7 +21,7 @@ public record FullSyncGuard(
         SetAside setAside,
         SetAsideFiles files,
         SetAside.Host host) {
-    private static final String REPLACED = "replaced";
+    
 
     /// @param received the primary's data set
     /// @param onDone gets null when it may be loaded; may be called at once

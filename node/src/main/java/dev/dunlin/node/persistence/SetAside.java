@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
+import dev.dunlin.base.cluster.SetAsideCopy;
+import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.node.config.Directives;
@@ -56,6 +58,9 @@ public final class SetAside implements SetAsideCopies {
         SlotSet shardSlots();
 
         ReplicationId history();
+
+/// {@return the position of the last write; null if the data belongs to no history}
+@Nullable LogPosition lastWrite();
 
         /// {@return the number of writes since the start}
         long changes();
@@ -172,12 +177,12 @@ public final class SetAside implements SetAsideCopies {
 
     @Override
     public boolean mustSaveLostData() {
-        return host.isLost() && (attempt != null || (lacksCopy() && !isOff("lost")));
+        return host.isLost() && (attempt != null || (lacksCopy() && !isOff(SetAsideCopy.LOST)));
     }
 
     @Override
     public void saveLostData(Done onDone) {
-        save("lost", onDone);
+        save(SetAsideCopy.LOST, onDone);
     }
 
     /// Lets a copy that is being written end.
@@ -234,7 +239,7 @@ public final class SetAside implements SetAsideCopies {
                                 true,
                                 DataFormat.of(settings.get(Directives.RDB_FORMAT)),
                                 keyspace.libraries().sources()));
-        var cut = new Cut(version(), host.dataMs(), snapshot.keysTotal(), slotsWithKeys());
+        var cut = new Cut(version(), host.dataMs(), snapshot.keysTotal(), slotsWithKeys(), host.lastWrite());
         SetAsideStore store = files.store();
         var target =
                 new SnapshotTarget(
@@ -249,7 +254,7 @@ public final class SetAside implements SetAsideCopies {
     }
 
     /// What was true when the snapshot began.
-    private record Cut(Version version, long dataMs, long keys, SlotSet slots) {}
+    private record Cut(Version version, long dataMs, long keys, SlotSet slots, @Nullable LogPosition position) {}
 
     private SlotSet slotsWithKeys() {
         if (!settings.get(Directives.CLUSTER_ENABLED)) {
@@ -273,7 +278,7 @@ public final class SetAside implements SetAsideCopies {
                     files.run(
                             store -> {
                                 String name =
-                                        store.adopt(reason, cut.dataMs(), cut.keys(), cut.slots());
+                                        store.adopt(reason, cut.dataMs(), cut.keys(), cut.slots(), cut.position());
                                 return () -> {
                                     kept = cut.version();
                                     keptName = name;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.base.feed.LogPosition;
+import java.util.List;
 import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.model.ClusterView;
@@ -105,7 +107,17 @@ public final class Replication implements AutoCloseable {
         return known ? history().id() : ReplicationId.NONE;
     }
 
-    /// {@return the primary that this node follows, or empty when it is a primary itself}
+    /// {@return the position of the data, and then where each earlier history has ended; empty if it matches no offset}
+public List<LogPosition> histories() {
+return historyId().stamp().equals(HistoryStamp.NONE) ? List.of() : state.histories();
+}
+
+/// The node has left its shard and drops its keys, so it no longer has the writes of the earlier histories.
+public void forgetAncestors() {
+state.forgetAncestors();
+}
+
+/// {@return the primary that this node follows, or empty when it is a primary itself}
     public Optional<Primary> primary() {
         return Optional.ofNullable(asReplica.primary());
     }

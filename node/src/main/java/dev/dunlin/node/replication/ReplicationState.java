@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.base.feed.LogPosition;
+import java.util.stream.Stream;
+import java.util.List;
+import java.util.ArrayDeque;
 import dev.dunlin.base.cluster.HistoryStamp;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
@@ -10,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: the node's loop.
 final class ReplicationState {
+private static final int ANCESTORS_MAX = 8;
+
     private final ReplicationLog log;
     private final RandomGenerator random;
     private final ReplicationStats stats = new ReplicationStats();
@@ -19,6 +25,9 @@ final class ReplicationState {
 
     /// Where the history ended when the backlog was last dropped. The data still contains its writes.
     private @Nullable SnapshotCut dropped;
+
+/// Where the histories have ended that the present one continues, the newest first. A restart forgets them.
+private final ArrayDeque<LogPosition> ancestors = new ArrayDeque<>();
 
     ReplicationState(ReplicationLog log, RandomGenerator random) {
         this.log = log;
@@ -42,7 +51,27 @@ final class ReplicationState {
         return history;
     }
 
-    /// The histories that this node begins from now on have this stamp.
+    private void enter(ReplicationHistory next) {
+if (next.forkOffset() < 0) {
+ancestors.clear();
+} else if (!next.equals(history) && !next.previous().equals(ReplicationId.DIVERGED)) {
+if (ancestors.size() == ANCESTORS_MAX) {
+ancestors.removeLast();
+}
+ancestors.addFirst(new LogPosition(next.previous().hex(), next.forkOffset() - 1));
+}
+history = next;
+}
+
+List<LogPosition> histories() {
+return Stream.concat(Stream.of(new LogPosition(history.id().hex(), log.offset())), ancestors.stream()).toList();
+}
+
+void forgetAncestors() {
+ancestors.clear();
+}
+
+/// The histories that this node begins from now on have this stamp.
     void stamp(HistoryStamp next) {
         stamp = next;
     }
@@ -53,7 +82,7 @@ final class ReplicationState {
 
     /// Restores the history and the offset that were saved with a data set.
     void restore(ReplicationHistory restored, long offset, int streamDb) {
-        history = restored;
+        enter(restored);
         log.startAt(offset, streamDb);
         log.enableBacklog();
         log.prepend(loadedLogEnd);
@@ -67,32 +96,32 @@ final class ReplicationState {
     /// The first replica attaches: from here on bytes are counted, under a new replication id.
     void ensureBacklog() {
         if (!log.backlogActive()) {
-            history = history.backlogCreated(newId());
+            enter(history.backlogCreated(newId()));
             log.enableBacklog();
         }
     }
 
     void dropBacklog() {
         dropped = new SnapshotCut(history.id(), log.offset(), 0);
-        history = history.backlogDropped(newId());
+        enter(history.backlogDropped(newId()));
         log.dropBacklog();
     }
 
     void promoted() {
-        history = history.promoted(newId(), log.offset());
+        enter(history.promoted(newId(), log.offset()));
         log.lead();
     }
 
     /// The node becomes a primary with a new history, because its data matches no offset of a known one.
     void startAnew() {
-        history = ReplicationHistory.startingWith(newId());
+        enter(ReplicationHistory.startingWith(newId()));
         log.lead();
     }
 
     /// A write of the primary could not be applied. What was applied before it is still published under the old id.
     void diverged() {
         log.publish();
-        history = ReplicationHistory.startingWith(ReplicationId.DIVERGED);
+        enter(ReplicationHistory.startingWith(ReplicationId.DIVERGED));
     }
 
     /// {@return up to which offset the data contains the history `id`; empty if it is not known to contain any of it}
@@ -112,7 +141,7 @@ final class ReplicationState {
     /// The primary's data set was loaded: our data is that of the history `id` at `offset`.
     void fullSynced(ReplicationId id, long offset, int streamDb) {
         dropped = null;
-        history = history.fullSynced(id);
+        enter(history.fullSynced(id));
         log.resetTo(offset, streamDb);
         log.enableBacklog();
     }
@@ -120,7 +149,7 @@ final class ReplicationState {
     /// {@return whether the replication id has changed, so that our own replicas must reconnect}
     boolean continued(ReplicationId id) {
         ReplicationHistory before = history;
-        history = history.continued(id, log.offset());
+        enter(history.continued(id, log.offset()));
         log.enableBacklog();
         return !before.equals(history);
     }

@@ -343,7 +343,8 @@ final class ClusterOrders implements ClusterMember.Orders {
 
     @Override
     public void emptyDatabase() {
-        flush.run();
+        replication.forgetAncestors();
+flush.run();
     }
 
     @Override

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import java.util.List;
+import dev.dunlin.base.cluster.DataLineage;
+import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.node.backup.DataTime;
@@ -54,6 +57,11 @@ record SetAsideHost(
     }
 
     @Override
+public @Nullable LogPosition lastWrite() {
+return new DataLineage(replication.get().histories(), List.of()).positionAt(replication.get().log().effectsOffset());
+}
+
+@Override
     public long changes() {
         return context.dirty();
     }

@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /// The part of a recovery that chooses each shard's data, says what that loses, and keeps the data that it replaces (ADR 72).
 final class DataChoice {
-    private static final String REASON = "recovery";
+    
 
     private final Survivors survivors;
     private final Recover.Request request;
@@ -197,7 +197,7 @@ final class DataChoice {
                 continue;
             }
             if (SetAsideCopy.isSupported(info)) {
-                steps.add(new Step.SetAside(SlotChanges.member(node), REASON));
+                steps.add(new Step.SetAside(SlotChanges.member(node), SetAsideCopy.RECOVERY));
             } else {
                 warnings.add(
                         node.name()

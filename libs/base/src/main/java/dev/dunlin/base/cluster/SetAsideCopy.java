@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.cluster;
 
+import dev.dunlin.base.feed.LogPosition;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import dev.dunlin.base.feed.Fields;
 import java.util.Comparator;
 import java.util.List;
@@ -14,6 +17,7 @@ import java.util.regex.Pattern;
 /// @param dataMs when the newest write in it was made, as far as the node knows
 /// @param keys -1 if it is not known
 /// @param slots those that it may have keys of
+/// @param position that of its last write; null for files, and in copies of earlier releases
 public record SetAsideCopy(
         String name,
         String reason,
@@ -21,7 +25,16 @@ public record SetAsideCopy(
         long dataMs,
         long keys,
         long bytes,
-        SlotSet slots) {
+        SlotSet slots, @Nullable LogPosition position) {
+/// The reason for the data of a node that was declared lost.
+public static final String LOST = "lost";
+
+/// The reason for data that a full sync replaces.
+public static final String REPLACED = "replaced";
+
+/// The reason for data that a recovery replaces.
+public static final String RECOVERY = "recovery";
+
     /// INFO has one field for each copy: this text and a number.
     public static final String FIELD_PREFIX = "set_aside_";
 
@@ -36,7 +49,12 @@ public record SetAsideCopy(
 
     private static final Pattern FIELD = Pattern.compile(FIELD_PREFIX + "\\d{1,9}");
 
-    /// {@return whether the node with this INFO can set data aside}
+    /// A copy whose position is not known.
+public SetAsideCopy(String name, String reason, long setAsideMs, long dataMs, long keys, long bytes, SlotSet slots) {
+this(name, reason, setAsideMs, dataMs, keys, bytes, slots, null);
+}
+
+/// {@return whether the node with this INFO can set data aside}
     public static boolean isSupported(Map<String, String> info) {
         return info.containsKey(IN_PROGRESS);
     }
@@ -62,7 +80,7 @@ public record SetAsideCopy(
                 fields.number("data-time"),
                 fields.number("keys"),
                 fields.number("bytes"),
-                fields.slots("slots"));
+                fields.slots("slots"), fields.optional("position").map(LogPosition::parse).orElse(null));
     }
 
     @Override
@@ -74,7 +92,7 @@ public record SetAsideCopy(
                 .add("data-time", dataMs)
                 .add("keys", keys)
                 .add("bytes", bytes)
-                .add("slots", slots)
+                .add("slots", slots).addAll("position", Stream.ofNullable(position).toList())
                 .toString();
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.server;
 
+import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.LocalNode;
 import dev.dunlin.base.feed.FeedStatus;
@@ -430,7 +431,7 @@ public final class NodeFacts implements InfoFacts {
                                 services.lastBackup().status(),
                                 settings.get(Directives.CLUSTER_BACKUP_MAX_AGE),
                                 services.heldSlots().state(),
-                                services.dataTime().age(),
+                                services.dataTime().age(), new DataLineage(services.replication().histories(), ctx.keyspace().feed().state().notes().recovered()),
                                 member == null
                                         ? Map.of()
                                         : services.knownCopies().fields(member.view()),

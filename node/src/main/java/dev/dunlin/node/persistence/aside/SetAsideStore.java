@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.aside;
 
+import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.node.disk.DiskClaim;
@@ -134,10 +135,10 @@ public record SetAsideStore(Disk disk, Path root, AofDirectory appendOnly, Path 
     }
 
     /// Makes a copy of the complete snapshot. {@return its name}
-    public String adopt(String reason, long dataMs, long keys, SlotSet slots) throws IOException {
+    public String adopt(String reason, long dataMs, long keys, SlotSet slots, @Nullable LogPosition position) throws IOException {
         Path directory = create(reason);
         disk.rename(home().resolve(completeName()), directory.resolve("dump.rdb"));
-        return finish(directory, stored(directory).with(owner.nowMs(), dataMs, keys, slots));
+        return finish(directory, stored(directory).with(owner.nowMs(), dataMs, keys, slots, position));
     }
 
     @Override
@@ -182,7 +183,7 @@ public record SetAsideStore(Disk disk, Path root, AofDirectory appendOnly, Path 
             }
             Path directory = filled(reason, filling);
             StoredCopy copy = stored(directory);
-            finish(directory, copy.with(owner.nowMs(), copy.facts().dataMs(), -1, owner.slots()));
+            finish(directory, copy.with(owner.nowMs(), copy.facts().dataMs(), -1, owner.slots(), null));
         } catch (IOException e) {
             String problem = "the " + reason + " files cannot be set aside: " + e.getMessage();
             owner.filesKept(problem);
@@ -240,7 +241,7 @@ public record SetAsideStore(Disk disk, Path root, AofDirectory appendOnly, Path 
             SetAsideCopy facts = copy.facts();
             Path directory = root.resolve(facts.name());
             if (facts.keys() < 0 && facts.setAsideMs() >= sinceMs && disk.exists(directory)) {
-                copy.with(facts.setAsideMs(), facts.dataMs(), -1, slots).describeIn(directory);
+                copy.with(facts.setAsideMs(), facts.dataMs(), -1, slots, null).describeIn(directory);
             }
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.aside;
 
+import dev.dunlin.base.feed.LogPosition;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.base.cluster.SetAsideCopy;
@@ -50,7 +51,7 @@ public record StoredCopy(SetAsideCopy facts, List<Path> files) {
             SetAsideCopy said =
                     SetAsideCopy.parse(
                             Files.readString(directory.resolve(DESCRIPTION), ISO_8859_1).strip());
-            return found.with(said.setAsideMs(), said.dataMs(), said.keys(), said.slots());
+            return found.with(said.setAsideMs(), said.dataMs(), said.keys(), said.slots(), said.position());
         } catch (NoSuchFileException | IllegalArgumentException e) {
             LOG.debug("a copy has no valid description directory={}", directory, e);
             return found;
@@ -71,7 +72,7 @@ public record StoredCopy(SetAsideCopy facts, List<Path> files) {
                 files);
     }
 
-    StoredCopy with(long setAsideMs, long dataMs, long keys, SlotSet slots) {
+    StoredCopy with(long setAsideMs, long dataMs, long keys, SlotSet slots, @Nullable LogPosition position) {
         return new StoredCopy(
                 new SetAsideCopy(
                         facts.name(),
@@ -80,7 +81,7 @@ public record StoredCopy(SetAsideCopy facts, List<Path> files) {
                         dataMs,
                         keys,
                         facts.bytes(),
-                        slots),
+                        slots, position),
                 files);
     }
 

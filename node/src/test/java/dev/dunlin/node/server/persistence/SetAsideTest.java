@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server.persistence;
 
+import static java.util.Objects.requireNonNull;
+import java.util.Map;
+import dev.dunlin.base.feed.LogPosition;
+import dev.dunlin.base.cluster.DataLineage;
 import static dev.dunlin.node.server.TestNodes.ask;
 import static dev.dunlin.node.server.TestNodes.info;
 import static dev.dunlin.node.server.TestNodes.line;
@@ -56,7 +60,11 @@ class SetAsideTest {
         return info(node, "set_aside_last_status");
     }
 
-    /// Edits as most editors do: a new file takes the name.
+    private static DataLineage lineage(Node node) {
+return DataLineage.of(Map.of(DataLineage.FIELD, info(node, DataLineage.FIELD)));
+}
+
+/// Edits as most editors do: a new file takes the name.
     private static void replace(Path file, String text, String other) throws Exception {
         String content = Files.readString(file, ISO_8859_1);
         assertThat(content).contains(text);
@@ -292,8 +300,18 @@ class SetAsideTest {
         Await.until("it follows", () -> TestNodes.isSynced(formerPrimary));
         Node formerReplica = start(dir.resolve("1"), (Object[]) options.get(1));
 
-        assertThat(KeptCopies.await(formerReplica, "replaced").keys()).isEqualTo(2);
+        SetAsideCopy copy = KeptCopies.await(formerReplica, "replaced");
+assertThat(copy.keys()).isEqualTo(2);
+LogPosition last = requireNonNull(copy.position());
+assertThat(lineage(promoted).endOf(last.history())).isBetween(1L, last.offset() - 1);
         assertThat(copies(formerPrimary)).isEmpty();
+
+TestNodes.awaitLink(formerReplica);
+String history = info(promoted, "master_replid");
+assertThat(lineage(formerReplica).endOf(last.history())).isNegative();
+assertThat(line(formerReplica, "CLUSTER RESET HARD")).isEqualTo("+OK");
+Await.until("it is blank", () -> ask(formerReplica, "DBSIZE").equals(":0"));
+assertThat(lineage(formerReplica).endOf(history)).isNegative();
     }
 
     @Test
