@@ -31,7 +31,8 @@ public record Event(
         WORKFLOW,
         ORDER,
         FLUSH,
-        SET_ASIDE
+        SET_ASIDE,
+        LOSS_ACCEPTED
     }
 
     /// Users' text, such as a reason, is cut to this length, so that the log stays bounded.

@@ -2,12 +2,14 @@
 package dev.dunlin.controlplane.events;
 
 import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.CopyAge;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
+import dev.dunlin.controlplane.nodeclient.Survivors;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -32,6 +34,9 @@ final class SnapshotEvents {
     /// The `run_id` with which each member has last answered.
     private final Map<NodeId, String> runs = new HashMap<>();
 
+    /// How many accepted losses each member has last reported for its lossless shard.
+    private final Map<NodeId, Long> losses = new HashMap<>();
+
     /// {@return the events since the last call, oldest first}
     ///
     /// @param changing whether a workflow has run since then; it has an event of its own for the slots that it moves
@@ -42,7 +47,16 @@ final class SnapshotEvents {
             if (earlier != null) {
                 membership(earlier, now, node, unixMs).ifPresent(events::add);
             }
-            failover(earlier, now, node, unixMs).ifPresent(events::add);
+            failover(earlier, now, node, unixMs)
+                    .or(() ->
+                            earlier == null
+                                    ? Optional.empty()
+                                    : lossWithoutFailover(earlier, now, node, unixMs))
+                    .ifPresent(events::add);
+            DurabilityStatus durability = DurabilityStatus.of(now, node);
+            if (durability.hasRecord()) {
+                losses.put(node.id(), durability.lossesAccepted());
+            }
             Optional.ofNullable(now.infoOf(node).get("run_id"))
                     .ifPresent(run -> runs.put(node.id(), run));
         }
@@ -50,6 +64,7 @@ final class SnapshotEvents {
             for (ClusterNode node : earlier.topology().nodes()) {
                 if (now.topology().node(node.id()).isEmpty()) {
                     runs.remove(node.id());
+                    losses.remove(node.id());
                     events.add(
                             event(
                                     unixMs,
@@ -60,13 +75,15 @@ final class SnapshotEvents {
                 }
             }
             if (!changing) {
-                List<String> promoted =
+                List<String> explained =
                         events.stream()
-                                .filter(event -> event.kind() == Event.Kind.FAILOVER)
+                                .filter(event ->
+                                        event.kind() == Event.Kind.FAILOVER
+                                                || event.kind() == Event.Kind.LOSS_ACCEPTED)
                                 .map(Event::object)
                                 .toList();
                 movedSlots(earlier.topology(), now.topology(), unixMs).stream()
-                        .filter(event -> !promoted.contains(event.object()))
+                        .filter(event -> !explained.contains(event.object()))
                         .forEach(events::add);
             }
         }
@@ -142,7 +159,14 @@ final class SnapshotEvents {
         }
         String cause = reported ? info.getOrDefault("promotion_cause", "unknown") : "unknown";
         long durationMs = reported ? Info.number(info, "promotion_duration_ms", -1) : -1;
-        boolean safe = cause.equals("planned") || DurabilityStatus.of(info).isLossless();
+        WriteLoss loss =
+                reported
+                        ? WriteLoss.ofPromotion(
+                                info,
+                                earlier == null
+                                        ? Map.of()
+                                        : was.map(earlier::infoOf).orElse(Map.of()))
+                        : WriteLoss.UNKNOWN;
         String formerName =
                 now.topology()
                         .node(former)
@@ -152,15 +176,9 @@ final class SnapshotEvents {
                                         : earlier.topology().node(former))
                         .map(ClusterNode::name)
                         .orElse(former.value());
-        var details =
-                new HashMap<>(
-                        Map.of(
-                                "replaced",
-                                formerName,
-                                "cause",
-                                cause,
-                                "possibleLoss",
-                                Boolean.toString(!safe)));
+        var details = new HashMap<>(loss.details());
+        details.put("replaced", formerName);
+        details.put("cause", cause);
         if (reported) {
             details.put(PROMOTION, promotion(info));
         }
@@ -168,14 +186,7 @@ final class SnapshotEvents {
             details.put("durationMs", Long.toString(durationMs));
         }
         String text =
-                "took over from "
-                        + formerName
-                        + describe(cause, durationMs)
-                        + (safe
-                                ? "; no acknowledged write was lost"
-                                : reported
-                                        ? "; any writes that it had not received are lost"
-                                        : "; writes may have been lost");
+                "took over from " + formerName + describe(cause, durationMs) + "; " + loss.text();
         return Optional.of(
                 event(
                         reported ? unixMs - Info.number(info, "promotion_ms_ago", 0) : unixMs,
@@ -183,6 +194,58 @@ final class SnapshotEvents {
                         node,
                         text,
                         details));
+    }
+
+    /// A recovery also lets a restarted primary go on with its files, and gives the slots of a lost shard to another.
+    private Optional<Event> lossWithoutFailover(
+            ClusterSnapshot earlier, ClusterSnapshot now, ClusterNode node, long unixMs) {
+        Optional<ClusterNode> was = earlier.topology().node(node.id());
+        SlotSet kept = was.map(ClusterNode::slots).orElse(SlotSet.EMPTY).intersect(node.slots());
+        SlotSet slots;
+        long dataMs;
+        if (!kept.isEmpty()
+                && DurabilityStatus.of(now, node).lossesAccepted()
+                        > losses.getOrDefault(node.id(), Long.MAX_VALUE)) {
+            CopyAge age = CopyAge.of(earlier.infoOf(was.orElseThrow()));
+            slots = kept;
+            dataMs = age.fromFiles() ? age.timeMs() : -1;
+        } else {
+            slots =
+                    was.map(ClusterNode::isPrimary).orElse(true)
+                            ? ofLostShards(earlier, now, node.slots().minus(kept))
+                            : SlotSet.EMPTY;
+            dataMs = 0;
+        }
+        if (slots.isEmpty()) {
+            return Optional.empty();
+        }
+        var loss = new WriteLoss(WriteLoss.Kind.ACCEPTED, dataMs);
+        var details = new HashMap<>(loss.details());
+        details.put("slots", slots.toString());
+        return Optional.of(
+                event(
+                        unixMs,
+                        Event.Kind.LOSS_ACCEPTED,
+                        node,
+                        "has recovered " + slots.count() + " slots; " + loss.text(),
+                        details));
+    }
+
+    /// {@return those of the slots whose nodes were all down, and have not returned}
+    private static SlotSet ofLostShards(
+            ClusterSnapshot earlier, ClusterSnapshot now, SlotSet slots) {
+        if (slots.isEmpty()) {
+            return slots;
+        }
+        return new Survivors(earlier)
+                .shards().stream()
+                        .filter(shard -> shard.need() == Survivors.Need.DATA)
+                        .filter(shard ->
+                                shard.durability().nodes().stream()
+                                        .flatMap(node -> now.topology().node(node.id()).stream())
+                                        .allMatch(node -> now.answerOf(node).isEmpty()))
+                        .map(shard -> shard.primary().slots().intersect(slots))
+                        .reduce(SlotSet.EMPTY, SlotSet::union);
     }
 
     private static String describe(String cause, long durationMs) {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
-import dev.dunlin.controlplane.inventory.Coverage;
 import dev.dunlin.controlplane.health.Finding.Check;
 import dev.dunlin.controlplane.health.Finding.Severity;
 import dev.dunlin.controlplane.inventory.Copy;
+import dev.dunlin.controlplane.inventory.Coverage;
 import dev.dunlin.controlplane.inventory.Inventory;
 import java.util.List;
 import java.util.stream.Stream;
@@ -26,26 +26,39 @@ final class CopyChecks {
                 Severity.WARN,
                 "node " + copy.place(),
                 copy.text() + " was set aside. " + verdict(copy),
-copy.coverage() instanceof Coverage.Whole
- ? Remedy.clusterctl("set-aside delete", copy.place(), copy.name())
- : merge(copy, copy.place(), copy.name()).noting("if you do not need it, delete it with clusterctl set-aside delete"));
-}
+                copy.coverage() instanceof Coverage.Whole
+                        ? Remedy.clusterctl("set-aside delete", copy.place(), copy.name())
+                        : merge(copy, copy.place(), copy.name())
+                                .noting(
+                                        "if you do not need it, delete it with clusterctl set-aside delete"));
+    }
 
-private static String verdict(Copy copy) {
-String deleted = "A merge also brings back keys that were deleted since";
-return switch (copy.coverage()) {
-case Coverage.Whole() -> "The cluster has applied all its writes, so a merge would only bring back keys that were deleted since";
-case Coverage.Partial part -> "The cluster may lack the writes in the last " + part.tailBytes() + " bytes of its replication stream, and has applied all others. "
- + deleted + (part.deletedKeysMin() == 0 ? "" : ": at least " + part.deletedKeysMin() + " were deleted or have expired");
-case Coverage.Unknown() -> "It is not known whether the cluster has all its writes. " + deleted;
-};
-}
+    private static String verdict(Copy copy) {
+        String deleted = "A merge also brings back keys that were deleted since";
+        return switch (copy.coverage()) {
+            case Coverage.Whole() ->
+                    "The cluster has applied all its writes, so a merge would only bring back keys that were deleted since";
+            case Coverage.Partial part ->
+                    "The cluster may lack the writes in the last "
+                            + part.tailBytes()
+                            + " bytes of its replication stream, and has applied all others. "
+                            + deleted
+                            + (part.deletedKeysMin() == 0
+                                    ? ""
+                                    : ": at least "
+                                            + part.deletedKeysMin()
+                                            + " were deleted or have expired");
+            case Coverage.Unknown() ->
+                    "It is not known whether the cluster has all its writes. " + deleted;
+        };
+    }
 
-private static Remedy merge(Copy copy, Object... source) {
-Remedy merge = Remedy.clusterctl("set-aside merge", source);
-return copy.coverage() instanceof Coverage.Partial part && part.isMostlyDeleted()
- ? merge.with("--match", "PATTERN", "--dry-run") : merge.with("--dry-run");
-}
+    private static Remedy merge(Copy copy, Object... source) {
+        Remedy merge = Remedy.clusterctl("set-aside merge", source);
+        return copy.coverage() instanceof Coverage.Partial part && part.isMostlyDeleted()
+                ? merge.with("--match", "PATTERN", "--dry-run")
+                : merge.with("--dry-run");
+    }
 
     private static Finding lostNode(Copy copy) {
         String slots = copy.slots().isEmpty() ? "" : " of the slots " + copy.slots();
@@ -69,10 +82,10 @@ return copy.coverage() instanceof Coverage.Partial part && part.isMostlyDeleted(
                 "node " + copy.place(),
                 copy.text()
                         + " was declared lost and is back. It serves nothing"
-                        + (copy.keys() == 0
-                                ? ""
-                                : ". " + verdict(copy)),
-                (copy.keys() == 0 || copy.coverage() instanceof Coverage.Whole ? Remedy.NONE : merge(copy, copy.place()))
+                        + (copy.keys() == 0 ? "" : ". " + verdict(copy)),
+                (copy.keys() == 0 || copy.coverage() instanceof Coverage.Whole
+                                ? Remedy.NONE
+                                : merge(copy, copy.place()))
                         .noting(reuse));
     }
 }

@@ -14,10 +14,18 @@ import java.util.stream.Stream;
 /// @param timeMs the Unix time up to which it has the writes; 0 or less if that is not known
 /// @param keys -1 if it is not known
 /// @param coverage known only for a lost node that answers, and for a copy that was set aside
-public record Copy(SlotSet slots, Kind kind, State state, String place, String name, long timeMs, long keys, Coverage coverage) {
-Copy(SlotSet slots, Kind kind, State state, String place, String name, long timeMs, long keys) {
-this(slots, kind, state, place, name, timeMs, keys, new Coverage.Unknown());
-}
+public record Copy(
+        SlotSet slots,
+        Kind kind,
+        State state,
+        String place,
+        String name,
+        long timeMs,
+        long keys,
+        Coverage coverage) {
+    Copy(SlotSet slots, Kind kind, State state, String place, String name, long timeMs, long keys) {
+        this(slots, kind, state, place, name, timeMs, keys, new Coverage.Unknown());
+    }
 
     public enum Kind {
         /// No copy, but what the primary had when it last served.

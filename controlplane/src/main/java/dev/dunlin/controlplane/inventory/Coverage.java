@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.inventory;
 
-
 /// What replication offsets prove about the writes of a copy that is outside the cluster's data.
 public sealed interface Coverage {
     /// No offsets connect the copy with the cluster's data.

@@ -2,14 +2,14 @@
 package dev.dunlin.controlplane.inventory;
 
 import dev.dunlin.base.cluster.ClusterNode;
-import dev.dunlin.controlplane.nodeclient.Holds;
-import dev.dunlin.base.feed.SlotOrigin;
-import dev.dunlin.base.feed.LogPosition;
-import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.DataLineage;
-import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.SetAsideCopy;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.LogPosition;
+import dev.dunlin.base.feed.SlotOrigin;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Holds;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +18,10 @@ record CoverageRules(ClusterSnapshot snapshot) {
     /// A copy with another reason was made to undo later writes, so it is needed although the cluster has applied all of its own.
     Coverage of(SetAsideCopy copy) {
         return switch (copy.reason()) {
-            case SetAsideCopy.LOST, SetAsideCopy.REPLACED -> of(copy.position(), copy.slots(), copy.keys(), true);
-            // The new primary continues the history of this copy, but a backup has replaced its keys.
+            case SetAsideCopy.LOST, SetAsideCopy.REPLACED ->
+                    of(copy.position(), copy.slots(), copy.keys(), true);
+            // The new primary continues the history of this copy, but a backup has replaced its
+            // keys.
             case SetAsideCopy.RECOVERY -> of(copy.position(), copy.slots(), copy.keys(), false);
             default -> new Coverage.Unknown();
         };
@@ -30,8 +32,11 @@ record CoverageRules(ClusterSnapshot snapshot) {
     }
 
     /// @param byHistory whether the histories of the primaries count for slots that no recovery is known to have loaded
-    private Coverage of(@Nullable LogPosition position, SlotSet slots, long keys, boolean byHistory) {
-        if (position == null || slots.isEmpty() || !snapshot.topology().assigned().containsAll(slots)
+    private Coverage of(
+            @Nullable LogPosition position, SlotSet slots, long keys, boolean byHistory) {
+        if (position == null
+                || slots.isEmpty()
+                || !snapshot.topology().assigned().containsAll(slots)
                 || new Holds(snapshot).newest().slots().intersects(slots)) {
             return new Coverage.Unknown();
         }
@@ -40,18 +45,28 @@ record CoverageRules(ClusterSnapshot snapshot) {
         for (ClusterNode owner : snapshot.topology().primaries()) {
             if (owner.slots().intersects(slots)) {
                 Map<String, String> info = snapshot.infoOf(owner);
-                shared = Math.min(shared, sharedOffset(DataLineage.of(info), position.history(), owner.slots().intersect(slots), byHistory));
+                shared =
+                        Math.min(
+                                shared,
+                                sharedOffset(
+                                        DataLineage.of(info),
+                                        position.history(),
+                                        owner.slots().intersect(slots),
+                                        byHistory));
                 surplusKeys -= Info.keys(info);
             }
         }
         if (shared < 0) {
             return new Coverage.Unknown();
         }
-        return shared >= position.offset() ? new Coverage.Whole() : Coverage.Partial.of(position.offset() - shared, surplusKeys);
+        return shared >= position.offset()
+                ? new Coverage.Whole()
+                : Coverage.Partial.of(position.offset() - shared, surplusKeys);
     }
 
     /// {@return up to which offset all these slots have the writes of a history; -1 if that is not known}
-    private static long sharedOffset(DataLineage lineage, String history, SlotSet slots, boolean byHistory) {
+    private static long sharedOffset(
+            DataLineage lineage, String history, SlotSet slots, boolean byHistory) {
         long shared = Long.MAX_VALUE;
         SlotSet rest = slots;
         for (SlotOrigin loaded : lineage.recovered()) {

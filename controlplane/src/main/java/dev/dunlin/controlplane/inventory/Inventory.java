@@ -58,17 +58,18 @@ public final class Inventory {
     }
 
     /// A node that was down or has joined since knows less, so the latest time counts.
-private static KnownCopy better(KnownCopy one, KnownCopy other) {
-if (one.kind() == KnownCopy.Kind.LOST_NODE && wasHeardServing(one) != wasHeardServing(other)) {
-return wasHeardServing(one) ? one : other;
-}
-return other.timeMs() > one.timeMs() ? other : one;
-}
+    private static KnownCopy better(KnownCopy one, KnownCopy other) {
+        if (one.kind() == KnownCopy.Kind.LOST_NODE
+                && wasHeardServing(one) != wasHeardServing(other)) {
+            return wasHeardServing(one) ? one : other;
+        }
+        return other.timeMs() > one.timeMs() ? other : one;
+    }
 
-/// Only a primary that serves announces its size. Without that, the time is that of any heartbeat or of the recovery, and says nothing about writes.
-private static boolean wasHeardServing(KnownCopy lost) {
-return lost.keysIn(SlotSet.ALL) >= 0;
-}
+    /// Only a primary that serves announces its size. Without that, the time is that of any heartbeat or of the recovery, and says nothing about writes.
+    private static boolean wasHeardServing(KnownCopy lost) {
+        return lost.keysIn(SlotSet.ALL) >= 0;
+    }
 
     /// {@return the Unix time by the nodes' clocks}
     public long nowMs() {
@@ -104,7 +105,15 @@ return lost.keysIn(SlotSet.ALL) >= 0;
             HostPort address = HostPort.parse(lost.place());
             FormerMember answer = address == null ? null : formerMembers.get(address);
             if (answer == null && addresses.contains(address)) {
-                copies.add(new Copy(lost.slots(), Copy.Kind.LOST_NODE, Copy.State.UNREACHABLE, lost.place(), "", wasHeardServing(lost) ? lost.timeMs() : -1, lost.keysIn(lost.slots())));
+                copies.add(
+                        new Copy(
+                                lost.slots(),
+                                Copy.Kind.LOST_NODE,
+                                Copy.State.UNREACHABLE,
+                                lost.place(),
+                                "",
+                                wasHeardServing(lost) ? lost.timeMs() : -1,
+                                lost.keysIn(lost.slots())));
             } else if (answer != null && answer.declaredLost()) {
                 copies.add(
                         new Copy(
@@ -114,7 +123,9 @@ return lost.keysIn(SlotSet.ALL) >= 0;
                                 lost.place(),
                                 "",
                                 CopyAge.of(answer.info()).timeMs(),
-                                Info.keys(answer.info()), new CoverageRules(snapshot).ofLostNode(answer.info(), lost.slots())));
+                                Info.keys(answer.info()),
+                                new CoverageRules(snapshot)
+                                        .ofLostNode(answer.info(), lost.slots())));
             }
         }
         return copies;
@@ -138,7 +149,8 @@ return lost.keysIn(SlotSet.ALL) >= 0;
                                 address.toString(),
                                 kept.name(),
                                 kept.dataMs(),
-                                kept.keys(), new CoverageRules(snapshot).of(kept)));
+                                kept.keys(),
+                                new CoverageRules(snapshot).of(kept)));
             }
         });
         return copies;

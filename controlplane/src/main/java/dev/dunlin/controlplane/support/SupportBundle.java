@@ -173,6 +173,7 @@ public final class SupportBundle {
                             SLOTS_MOVED,
                             FLUSH,
                             SET_ASIDE,
+                            LOSS_ACCEPTED,
                             CLUSTER_DOWN,
                             CLUSTER_UP,
                             WORKFLOW ->

@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.events;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.ClusterNodesParser;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
@@ -21,9 +22,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class EventsTest {
     private static final NodeId A = new NodeId("a".repeat(40));
@@ -193,23 +197,108 @@ class EventsTest {
                         "a:1 SWAPDB 0 1 by user a,b=c from [::1]:44");
     }
 
-    @Test
-    void givenALosslessShardOrARedisServer_whenItFailsOver_thenTheEventSaysWhatIsKnown()
-            throws Exception {
-        var lossless = new HashMap<>(PROMOTED);
-        lossless.put("durability_mode", "lossless");
-        var log = new EventLog(temp);
-        for (Map<String, String> info : List.of(lossless, Map.of("run_id", "1"))) {
-            var recorder = new EventRecorder(log, () -> 10_000);
-            recorder.polled(healthy(), false);
-            recorder.polled(failedOver(info), false);
+    /// @param losses the count in the record of a lossless shard; null for an async one
+    private static Map<String, String> withLosses(
+            Map<String, String> info, @Nullable String losses) {
+        var all = new HashMap<>(info);
+        if (losses != null) {
+            all.putAll(Map.of("durability_mode", "lossless", "durability_losses_accepted", losses));
+        }
+        return all;
+    }
+
+    private static Event only(Event.Kind kind, ClusterSnapshot... polls) {
+        var events = new SnapshotEvents();
+        return assertThat(
+                        Stream.of(polls).flatMap(poll -> events.next(poll, 10_000, true).stream()))
+                .filteredOn(event -> event.kind() == kind)
+                .singleElement()
+                .actual();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "none,     1, 1, false, no acknowledged write was lost",
+        "accepted, 0, 1, true,  a loss was accepted. It had the writes up to about 1970-01-01T00:00:07Z",
+        "possible,  , 0, true,  any writes that it had not received are lost",
+        ",         1, 1, false, no acknowledged write was lost",
+        ",         0, 1, true,  a loss was accepted. The age of its data is not known",
+        ",          , 0, true,  it is not known whether writes were lost"
+    })
+    void givenAShardThatIsLosslessNow_whenItHasFailedOver_thenTheEventSaysWhatIsKnown(
+            @Nullable String reported,
+            @Nullable String lossesBefore,
+            String losses,
+            String possibleLoss,
+            String text) {
+        Map<String, String> before = withLosses(Map.of("run_id", "1"), lossesBefore);
+        Map<String, String> after = withLosses(PROMOTED, losses);
+        if (reported != null) {
+            after.putAll(Map.of("promotion_loss", reported, "promotion_data_time_ms", "7500"));
         }
 
-        assertThat(log.latest(event -> event.kind() == Event.Kind.FAILOVER, 9))
-                .extracting(event -> event.text().replaceFirst(".*(unknown reason|contact)", "$1"))
-                .containsExactly(
-                        "contact; no acknowledged write was lost",
-                        "unknown reason; writes may have been lost");
+        Event event =
+                only(
+                        Event.Kind.FAILOVER,
+                        snapshot(
+                                Map.of(
+                                        node(A, null, SlotSet.ALL),
+                                        before,
+                                        node(B, A, SlotSet.EMPTY),
+                                        before)),
+                        failedOver(after));
+
+        assertThat(event.text()).contains(text);
+        assertThat(event.details()).containsEntry("possibleLoss", possibleLoss);
+    }
+
+    @Test
+    void givenAPromotionThatTheNodeDoesNotReport_whenPolled_thenItsLossIsUnknown() {
+        Event event =
+                only(
+                        Event.Kind.FAILOVER,
+                        healthy(),
+                        failedOver(withLosses(Map.of("run_id", "2"), "1")));
+
+        assertThat(event.text())
+                .endsWith("unknown reason; it is not known whether writes were lost");
+    }
+
+    @Test
+    void givenARestartedPrimary_whenItsLossIsAccepted_thenThatIsAnEvent() {
+        var info = Map.of("data_from_files", "1", "data_time_ms", "7000");
+        ClusterSnapshot[] polls =
+                Stream.of("1", "1", "2", "2")
+                        .map(losses ->
+                                snapshot(
+                                        Map.of(
+                                                node(A, null, SlotSet.ALL),
+                                                withLosses(info, losses))))
+                        .toArray(ClusterSnapshot[]::new);
+
+        assertThat(only(Event.Kind.LOSS_ACCEPTED, polls).details())
+                .containsEntry("dataTimeMs", "7000");
+    }
+
+    @Test
+    void givenALostShard_whenAnotherTakesItsSlots_thenThatIsAnEvent() {
+        ClusterNode lost =
+                ClusterNodesParser.parse(A.value() + " a:1@2 master,fail - 0 0 1 disconnected 0-99")
+                        .getFirst();
+        var info = Map.of("run_id", "1");
+
+        Event event =
+                only(
+                        Event.Kind.LOSS_ACCEPTED,
+                        snapshot(
+                                Map.of(
+                                        lost,
+                                        Map.of(),
+                                        node(B, null, lost.slots().complement()),
+                                        info)),
+                        snapshot(Map.of(node(B, null, SlotSet.ALL), info)));
+
+        assertThat(event.text()).contains("100 slots", "It had no data of these slots");
     }
 
     @Test

@@ -1,25 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
-import dev.dunlin.base.cluster.SlotHold;
-import dev.dunlin.base.cluster.DataLineage;
-import dev.dunlin.base.cluster.KnownCopy;
-import dev.dunlin.base.cluster.SlotSet;
-import dev.dunlin.base.cluster.SetAsideCopy;
-import dev.dunlin.controlplane.inventory.Inventory;
-import dev.dunlin.base.cluster.Topology;
-import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.dunlin.base.cluster.ClusterNodesParser;
-import dev.dunlin.controlplane.nodeclient.FormerMember;
-import dev.dunlin.base.feed.LogPosition;
+import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.HostPort;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
+import dev.dunlin.base.cluster.KnownCopy;
+import dev.dunlin.base.cluster.SetAsideCopy;
+import dev.dunlin.base.cluster.SlotHold;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.cluster.Topology;
+import dev.dunlin.base.feed.LogPosition;
+import dev.dunlin.controlplane.inventory.Inventory;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.FormerMember;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What `check` says of a copy with 1,000 keys, whose last write is at offset 50,000 of the history `old`.
 class CopyAdviceTest {
@@ -30,34 +31,53 @@ class CopyAdviceTest {
     private final Map<String, String> info = new HashMap<>();
 
     private Finding finding(Map<HostPort, FormerMember> formerMembers) {
-        var view = ClusterNodesParser.parse("1".repeat(40) + " 192.0.2.1:6379@16379 myself,master - 0 0 1 connected 0-16383");
-        var snapshot = new ClusterSnapshot(new Topology(view), Map.of(PRIMARY, new ClusterSnapshot.Report.Answered(view, info, Map.of())));
+        var view =
+                ClusterNodesParser.parse(
+                        "1".repeat(40)
+                                + " 192.0.2.1:6379@16379 myself,master - 0 0 1 connected 0-16383");
+        var snapshot =
+                new ClusterSnapshot(
+                        new Topology(view),
+                        Map.of(PRIMARY, new ClusterSnapshot.Report.Answered(view, info, Map.of())));
         return CopyChecks.run(new Inventory(snapshot, formerMembers)).getFirst();
     }
 
     private void setAside(String reason) {
-        info.put("set_aside_0", new SetAsideCopy("c", reason, 2, 1, 1000, 1, SlotSet.ALL, LAST_WRITE).toString());
+        info.put(
+                "set_aside_0",
+                new SetAsideCopy("c", reason, 2, 1, 1000, 1, SlotSet.ALL, LAST_WRITE).toString());
     }
 
     private void declareLost(long timeMs, long keys) {
-        info.put(KnownCopy.FIELD_PREFIX + info.size(), new KnownCopy(KnownCopy.Kind.LOST_NODE, LOST.toString(), timeMs, List.of(new KnownCopy.Part(SlotSet.ALL, keys))).toString());
+        info.put(
+                KnownCopy.FIELD_PREFIX + info.size(),
+                new KnownCopy(
+                                KnownCopy.Kind.LOST_NODE,
+                                LOST.toString(),
+                                timeMs,
+                                List.of(new KnownCopy.Part(SlotSet.ALL, keys)))
+                        .toString());
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-        recovery | recovered=0-16383,f,old@50000                   | 0    | applied all its writes | delete
-        recovery | recovered=0-16000,f,old@50000                   | 0    | not known              | merge --dry-run
-        recovery | recovered=0-16383,f,other@90000                 | 0    | not known              | merge --dry-run
-        recovery | history=new@90000;history=old@50000             | 0    | not known              | merge --dry-run
-        lost     | history=old@50000;recovered=0-16383,f,old@10000 | 0    | last 40000 bytes       | merge --dry-run
-        replaced | history=new@90000;history=old@50000             | 0    | applied all its writes | delete
-        replaced | history=new@90000;history=old@49940             | 1000 | last 60 bytes          | merge --dry-run
-        replaced | history=new@90000;history=old@49940             | 10   | at least 985 were      | merge --match PATTERN --dry-run
-        replaced | history=new@90000                               | 0    | not known              | merge --dry-run
-        replaced | history=odd                                     | 0    | not known              | merge --dry-run
-        by-hand  | history=old@90000                               | 0    | not known              | merge --dry-run
-        """)
-    void givenACopy_whenChecked_thenOnlyOffsetsDecideTheAdvice(String reason, String lineage, int keys, String verdict, String command) {
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    recovery | recovered=0-16383,f,old@50000                   | 0    | applied all its writes | delete
+                    recovery | recovered=0-16000,f,old@50000                   | 0    | not known              | merge --dry-run
+                    recovery | recovered=0-16383,f,other@90000                 | 0    | not known              | merge --dry-run
+                    recovery | history=new@90000;history=old@50000             | 0    | not known              | merge --dry-run
+                    lost     | history=old@50000;recovered=0-16383,f,old@10000 | 0    | last 40000 bytes       | merge --dry-run
+                    replaced | history=new@90000;history=old@50000             | 0    | applied all its writes | delete
+                    replaced | history=new@90000;history=old@49940             | 1000 | last 60 bytes          | merge --dry-run
+                    replaced | history=new@90000;history=old@49940             | 10   | at least 985 were      | merge --match PATTERN --dry-run
+                    replaced | history=new@90000                               | 0    | not known              | merge --dry-run
+                    replaced | history=odd                                     | 0    | not known              | merge --dry-run
+                    by-hand  | history=old@90000                               | 0    | not known              | merge --dry-run
+                    """)
+    void givenACopy_whenChecked_thenOnlyOffsetsDecideTheAdvice(
+            String reason, String lineage, int keys, String verdict, String command) {
         setAside(reason);
         info.put(DataLineage.FIELD, lineage);
         info.put("db0", "keys=" + keys);
@@ -65,13 +85,21 @@ class CopyAdviceTest {
         Finding finding = finding(Map.of());
 
         assertThat(finding.evidence()).contains(verdict, "keys that were deleted since");
-        assertThat(finding.remedy().line().replace(" " + PRIMARY + " c", "")).isEqualTo("clusterctl set-aside " + command);
+        assertThat(finding.remedy().line().replace(" " + PRIMARY + " c", ""))
+                .isEqualTo("clusterctl set-aside " + command);
     }
 
     @Test
     void givenALoadThatIsNotFinished_whenChecked_thenTheCopyIsNotGivenUp() {
         setAside(SetAsideCopy.LOST);
-        info.putAll(Map.of(DataLineage.FIELD, "history=old@50000", SlotHold.SERIAL_FIELD, "1", SlotHold.SLOTS_FIELD, "0-10"));
+        info.putAll(
+                Map.of(
+                        DataLineage.FIELD,
+                        "history=old@50000",
+                        SlotHold.SERIAL_FIELD,
+                        "1",
+                        SlotHold.SLOTS_FIELD,
+                        "0-10"));
 
         assertThat(finding(Map.of()).evidence()).contains("not known");
     }
@@ -80,7 +108,12 @@ class CopyAdviceTest {
     void givenALostNodeWithoutWritesOfItsOwn_whenItReturns_thenNoMergeIsAdvised() {
         declareLost(1000, -1);
         info.put(DataLineage.FIELD, "history=new@90000;history=old@50000");
-        var own = Map.of("db0", "keys=1000", DataLineage.FIELD, "history=alone@50000;history=old@50000");
+        var own =
+                Map.of(
+                        "db0",
+                        "keys=1000",
+                        DataLineage.FIELD,
+                        "history=alone@50000;history=old@50000");
 
         Finding finding = finding(Map.of(LOST, new FormerMember(true, own)));
 
@@ -95,6 +128,7 @@ class CopyAdviceTest {
 
         declareLost(1000, 5);
         declareLost(2000, 7);
-        assertThat(finding(Map.of()).evidence()).contains("7 keys, writes up to 1970-01-01T00:00:02Z");
+        assertThat(finding(Map.of()).evidence())
+                .contains("7 keys, writes up to 1970-01-01T00:00:02Z");
     }
 }

@@ -86,7 +86,7 @@ public final class DataTime {
         boolean current =
                 view.health().ok()
                         && (view.isPrimary()
-                                ? view.lease().validAt(steadyMs)
+                                ? status.primary() == null && view.lease().validAt(steadyMs)
                                 : status.link() == HostStatus.Link.UP);
         if (current) {
             timeMs = view.isPrimary() ? unixMs : unixMs - (steadyMs - status.sinceMs());

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.observe;
 
-import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.BackupStatus;
 import dev.dunlin.base.cluster.CopyAge;
+import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotHold;
@@ -101,7 +101,8 @@ public interface InfoFacts {
             BackupStatus last,
             int ageMaxSeconds,
             HoldState held,
-            CopyAge age, DataLineage lineage,
+            CopyAge age,
+            DataLineage lineage,
             Map<String, String> copies,
             ServiceReports.Facts services) {
         public SlotHold hold() {

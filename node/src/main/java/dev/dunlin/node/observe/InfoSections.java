@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.observe;
 
-import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.build.Build;
 import dev.dunlin.base.cluster.BackupStatus;
 import dev.dunlin.base.cluster.CopyAge;
+import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.LocalNode;
 import dev.dunlin.base.cluster.SlotHold;
 import java.util.List;
@@ -123,7 +123,8 @@ public final class InfoSections {
                 .field(SlotHold.COMMAND_FIELD, backups.held().command())
                 .field(SlotHold.KEPT_FIELD, backups.held().kept().toString())
                 .field(CopyAge.TIME_FIELD, backups.age().timeMs())
-                .field(CopyAge.FROM_FILES_FIELD, backups.age().fromFiles()).field(DataLineage.FIELD, backups.lineage().encode());
+                .field(CopyAge.FROM_FILES_FIELD, backups.age().fromFiles())
+                .field(DataLineage.FIELD, backups.lineage().encode());
         backups.copies().forEach(text::field);
         backups.services().fields().forEach(text::field);
     }

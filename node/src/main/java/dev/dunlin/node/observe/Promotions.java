@@ -24,6 +24,15 @@ public final class Promotions {
         FORCED
     }
 
+    /// What is known of the acknowledged writes of the former primary.
+    public enum Loss {
+        /// The node had all: it was a member of the in-sync set, or the failover was planned.
+        NONE,
+        POSSIBLE,
+        /// An operator has told the node to lead its lossless shard, whatever it lacks.
+        ACCEPTED
+    }
+
     private @Nullable Cause requested;
     private long requestedMs;
 
@@ -32,6 +41,14 @@ public final class Promotions {
     private String replaced = "";
     private long promotedMs;
     private long durationMs;
+    private Loss loss = Loss.POSSIBLE;
+    private long dataMs;
+    private long presentDataMs = -1;
+
+    /// Notes up to which Unix time the node has its shard's writes. Called at each tick.
+    public void observeData(long timeMs) {
+        presentDataMs = timeMs;
+    }
 
     /// Notes a CLUSTER FAILOVER.
     public void requested(Cause kind, long steadyMs) {
@@ -43,8 +60,10 @@ public final class Promotions {
     ///
     /// @param primaryFailed whether the cluster counts the former primary as failed
     /// @param contactMs when the former primary was last heard; negative if never
+    /// @param byRecord what follows from the record of the shard
     /// @return why it has
-    public Cause promoted(NodeId former, boolean primaryFailed, long contactMs, long steadyMs) {
+    public Cause promoted(
+            NodeId former, boolean primaryFailed, long contactMs, Loss byRecord, long steadyMs) {
         Cause wanted =
                 requested != null && steadyMs - requestedMs <= REQUEST_LASTS_MS
                         ? requested
@@ -53,6 +72,8 @@ public final class Promotions {
         cause = wanted == Cause.PLANNED && primaryFailed ? Cause.FAILURE : wanted;
         long sinceMs = cause == Cause.FAILURE || primaryFailed ? contactMs : requestedMs;
         durationMs = sinceMs < 0 ? -1 : steadyMs - sinceMs;
+        loss = cause == Cause.PLANNED && byRecord == Loss.POSSIBLE ? Loss.NONE : byRecord;
+        dataMs = presentDataMs;
         replaced = former.value();
         promotedMs = steadyMs;
         requested = null;
@@ -69,6 +90,8 @@ public final class Promotions {
             fields.put("promotion_replaced", replaced);
             fields.put("promotion_ms_ago", Long.toString(steadyMs - promotedMs));
             fields.put("promotion_duration_ms", Long.toString(durationMs));
+            fields.put("promotion_loss", loss.name().toLowerCase(Locale.ROOT));
+            fields.put("promotion_data_time_ms", Long.toString(dataMs));
         }
         return fields;
     }

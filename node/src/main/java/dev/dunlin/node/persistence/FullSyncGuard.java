@@ -2,6 +2,7 @@
 package dev.dunlin.node.persistence;
 
 import static dev.dunlin.base.cluster.SetAsideCopy.REPLACED;
+
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.persistence.aof.FileKeeper;
 import dev.dunlin.node.persistence.api.AppendOnly.Done;
@@ -21,7 +22,6 @@ public record FullSyncGuard(
         SetAside setAside,
         SetAsideFiles files,
         SetAside.Host host) {
-    
 
     /// @param received the primary's data set
     /// @param onDone gets null when it may be loaded; may be called at once

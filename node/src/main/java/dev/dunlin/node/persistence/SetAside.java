@@ -2,9 +2,9 @@
 package dev.dunlin.node.persistence;
 
 import dev.dunlin.base.cluster.SetAsideCopy;
-import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.disk.DiskBudget;
@@ -59,8 +59,8 @@ public final class SetAside implements SetAsideCopies {
 
         ReplicationId history();
 
-/// {@return the position of the last write; null if the data belongs to no history}
-@Nullable LogPosition lastWrite();
+        /// {@return the position of the last write; null if the data belongs to no history}
+        @Nullable LogPosition lastWrite();
 
         /// {@return the number of writes since the start}
         long changes();
@@ -239,7 +239,13 @@ public final class SetAside implements SetAsideCopies {
                                 true,
                                 DataFormat.of(settings.get(Directives.RDB_FORMAT)),
                                 keyspace.libraries().sources()));
-        var cut = new Cut(version(), host.dataMs(), snapshot.keysTotal(), slotsWithKeys(), host.lastWrite());
+        var cut =
+                new Cut(
+                        version(),
+                        host.dataMs(),
+                        snapshot.keysTotal(),
+                        slotsWithKeys(),
+                        host.lastWrite());
         SetAsideStore store = files.store();
         var target =
                 new SnapshotTarget(
@@ -254,7 +260,12 @@ public final class SetAside implements SetAsideCopies {
     }
 
     /// What was true when the snapshot began.
-    private record Cut(Version version, long dataMs, long keys, SlotSet slots, @Nullable LogPosition position) {}
+    private record Cut(
+            Version version,
+            long dataMs,
+            long keys,
+            SlotSet slots,
+            @Nullable LogPosition position) {}
 
     private SlotSet slotsWithKeys() {
         if (!settings.get(Directives.CLUSTER_ENABLED)) {
@@ -278,7 +289,12 @@ public final class SetAside implements SetAsideCopies {
                     files.run(
                             store -> {
                                 String name =
-                                        store.adopt(reason, cut.dataMs(), cut.keys(), cut.slots(), cut.position());
+                                        store.adopt(
+                                                reason,
+                                                cut.dataMs(),
+                                                cut.keys(),
+                                                cut.slots(),
+                                                cut.position());
                                 return () -> {
                                     kept = cut.version();
                                     keptName = name;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
-import dev.dunlin.base.feed.LogPosition;
-import java.util.List;
 import dev.dunlin.base.cluster.HistoryStamp;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.clusterbus.model.ClusterView;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;
+import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -108,16 +108,16 @@ public final class Replication implements AutoCloseable {
     }
 
     /// {@return the position of the data, and then where each earlier history has ended; empty if it matches no offset}
-public List<LogPosition> histories() {
-return historyId().stamp().equals(HistoryStamp.NONE) ? List.of() : state.histories();
-}
+    public List<LogPosition> histories() {
+        return historyId().stamp().equals(HistoryStamp.NONE) ? List.of() : state.histories();
+    }
 
-/// The node has left its shard and drops its keys, so it no longer has the writes of the earlier histories.
-public void forgetAncestors() {
-state.forgetAncestors();
-}
+    /// The node has left its shard and drops its keys, so it no longer has the writes of the earlier histories.
+    public void forgetAncestors() {
+        state.forgetAncestors();
+    }
 
-/// {@return the primary that this node follows, or empty when it is a primary itself}
+    /// {@return the primary that this node follows, or empty when it is a primary itself}
     public Optional<Primary> primary() {
         return Optional.ofNullable(asReplica.primary());
     }

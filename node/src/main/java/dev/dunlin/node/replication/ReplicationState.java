@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
-import dev.dunlin.base.feed.LogPosition;
-import java.util.stream.Stream;
-import java.util.List;
-import java.util.ArrayDeque;
 import dev.dunlin.base.cluster.HistoryStamp;
+import dev.dunlin.base.feed.LogPosition;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The log, together with the history that its offsets belong to. Both sides of replication share it.
 ///
 /// Thread: the node's loop.
 final class ReplicationState {
-private static final int ANCESTORS_MAX = 8;
+    private static final int ANCESTORS_MAX = 8;
 
     private final ReplicationLog log;
     private final RandomGenerator random;
@@ -26,8 +26,8 @@ private static final int ANCESTORS_MAX = 8;
     /// Where the history ended when the backlog was last dropped. The data still contains its writes.
     private @Nullable SnapshotCut dropped;
 
-/// Where the histories have ended that the present one continues, the newest first. A restart forgets them.
-private final ArrayDeque<LogPosition> ancestors = new ArrayDeque<>();
+    /// Where the histories have ended that the present one continues, the newest first. A restart forgets them.
+    private final ArrayDeque<LogPosition> ancestors = new ArrayDeque<>();
 
     ReplicationState(ReplicationLog log, RandomGenerator random) {
         this.log = log;
@@ -52,26 +52,29 @@ private final ArrayDeque<LogPosition> ancestors = new ArrayDeque<>();
     }
 
     private void enter(ReplicationHistory next) {
-if (next.forkOffset() < 0) {
-ancestors.clear();
-} else if (!next.equals(history) && !next.previous().equals(ReplicationId.DIVERGED)) {
-if (ancestors.size() == ANCESTORS_MAX) {
-ancestors.removeLast();
-}
-ancestors.addFirst(new LogPosition(next.previous().hex(), next.forkOffset() - 1));
-}
-history = next;
-}
+        if (next.forkOffset() < 0) {
+            ancestors.clear();
+        } else if (!next.equals(history) && !next.previous().equals(ReplicationId.DIVERGED)) {
+            if (ancestors.size() == ANCESTORS_MAX) {
+                ancestors.removeLast();
+            }
+            ancestors.addFirst(new LogPosition(next.previous().hex(), next.forkOffset() - 1));
+        }
+        history = next;
+    }
 
-List<LogPosition> histories() {
-return Stream.concat(Stream.of(new LogPosition(history.id().hex(), log.offset())), ancestors.stream()).toList();
-}
+    List<LogPosition> histories() {
+        return Stream.concat(
+                        Stream.of(new LogPosition(history.id().hex(), log.offset())),
+                        ancestors.stream())
+                .toList();
+    }
 
-void forgetAncestors() {
-ancestors.clear();
-}
+    void forgetAncestors() {
+        ancestors.clear();
+    }
 
-/// The histories that this node begins from now on have this stamp.
+    /// The histories that this node begins from now on have this stamp.
     void stamp(HistoryStamp next) {
         stamp = next;
     }

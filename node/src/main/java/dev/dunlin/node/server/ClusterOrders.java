@@ -9,6 +9,7 @@ import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
+import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.clusterbus.wire.PublishBody;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.args.NativeCopy;
@@ -301,7 +302,7 @@ final class ClusterOrders implements ClusterMember.Orders {
         // CLUSTER RESET also makes a primary of a replica, but it forgets the other nodes.
         NodeView former =
                 joined == null || primary == null ? null : joined.bus().view().nodes().get(primary);
-        if (former == null) {
+        if (joined == null || former == null) {
             return false;
         }
         long contactMs =
@@ -314,10 +315,25 @@ final class ClusterOrders implements ClusterMember.Orders {
                 observation
                         .promotions()
                         .promoted(
-                                former.id(), former.flags().isFailed(), contactMs, loop.steadyMs());
+                                former.id(),
+                                former.flags().isFailed(),
+                                contactMs,
+                                lossBy(joined.bus().view()),
+                                loop.steadyMs());
         return cause != Promotions.Cause.FORCED
                 && !lossAccepted
                 && (link() == HostStatus.Link.UP || link() == HostStatus.Link.DOWN);
+    }
+
+    /// Unless a loss is accepted, the keepers of a lossless shard give a term only to a member of the in-sync set.
+    private Promotions.Loss lossBy(ClusterView view) {
+        if (lossAccepted) {
+            return Promotions.Loss.ACCEPTED;
+        }
+        ShardRecord record = view.inSync().record();
+        return record != null && record.lossless()
+                ? Promotions.Loss.NONE
+                : Promotions.Loss.POSSIBLE;
     }
 
     @Override
@@ -344,7 +360,7 @@ final class ClusterOrders implements ClusterMember.Orders {
     @Override
     public void emptyDatabase() {
         replication.forgetAncestors();
-flush.run();
+        flush.run();
     }
 
     @Override

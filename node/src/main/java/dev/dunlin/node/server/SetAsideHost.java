@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import java.util.List;
 import dev.dunlin.base.cluster.DataLineage;
-import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.cluster.ClusterMember;
@@ -13,6 +12,7 @@ import dev.dunlin.node.persistence.SetAside;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.ReplicationId;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,11 +57,12 @@ record SetAsideHost(
     }
 
     @Override
-public @Nullable LogPosition lastWrite() {
-return new DataLineage(replication.get().histories(), List.of()).positionAt(replication.get().log().effectsOffset());
-}
+    public @Nullable LogPosition lastWrite() {
+        return new DataLineage(replication.get().histories(), List.of())
+                .positionAt(replication.get().log().effectsOffset());
+    }
 
-@Override
+    @Override
     public long changes() {
         return context.dirty();
     }

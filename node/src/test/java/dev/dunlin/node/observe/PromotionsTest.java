@@ -27,15 +27,19 @@ class PromotionsTest {
             String cause,
             String durationMs) {
         var promotions = new Promotions();
+        promotions.observeData(7);
         if (requested != null) {
             promotions.requested(requested, requestedMs);
         }
         assertThat(promotions.fields(20_000)).isEmpty();
 
-        promotions.promoted(FORMER, primaryFailed, 17_000, 20_000);
+        promotions.promoted(FORMER, primaryFailed, 17_000, Promotions.Loss.POSSIBLE, 20_000);
+        promotions.observeData(20_400);
 
         assertThat(promotions.fields(20_500))
                 .containsEntry("promotion_cause", cause)
+                .containsEntry("promotion_loss", cause.equals("planned") ? "none" : "possible")
+                .containsEntry("promotion_data_time_ms", "7")
                 .containsEntry("promotion_duration_ms", durationMs)
                 .containsEntry("promotion_ms_ago", "500");
     }

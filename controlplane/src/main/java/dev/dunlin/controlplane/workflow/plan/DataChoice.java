@@ -17,7 +17,6 @@ import java.util.Optional;
 
 /// The part of a recovery that chooses each shard's data, says what that loses, and keeps the data that it replaces (ADR 72).
 final class DataChoice {
-    
 
     private final Survivors survivors;
     private final Recover.Request request;

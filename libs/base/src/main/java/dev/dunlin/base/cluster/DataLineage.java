@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.cluster;
 
-import dev.dunlin.base.feed.SlotOrigin;
-import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.base.feed.Fields;
-import java.util.Map;
+import dev.dunlin.base.feed.LogPosition;
+import dev.dunlin.base.feed.SlotOrigin;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Which writes a node's data has got, by replication offsets (ADR 98).
@@ -27,7 +27,9 @@ public record DataLineage(List<LogPosition> histories, List<SlotOrigin> recovere
     public static DataLineage of(Map<String, String> info) {
         try {
             Fields fields = Fields.parse(info.getOrDefault(FIELD, "").strip());
-            return new DataLineage(fields.all("history", LogPosition::parse), fields.all("recovered", SlotOrigin::parse));
+            return new DataLineage(
+                    fields.all("history", LogPosition::parse),
+                    fields.all("recovered", SlotOrigin::parse));
         } catch (IllegalArgumentException _) {
             return UNKNOWN;
         }
@@ -49,11 +51,18 @@ public record DataLineage(List<LogPosition> histories, List<SlotOrigin> recovere
 
     /// {@return up to which offset the node has applied a history; -1 if that is not known}
     public long endOf(String history) {
-        return histories.stream().filter(end -> end.history().equals(history)).mapToLong(LogPosition::offset).findFirst().orElse(-1);
+        return histories.stream()
+                .filter(end -> end.history().equals(history))
+                .mapToLong(LogPosition::offset)
+                .findFirst()
+                .orElse(-1);
     }
 
     /// {@return the value of [#FIELD]}
     public String encode() {
-        return new Fields().addAll("history", histories, LogPosition::encode).addAll("recovered", recovered, SlotOrigin::encode).encode();
+        return new Fields()
+                .addAll("history", histories, LogPosition::encode)
+                .addAll("recovered", recovered, SlotOrigin::encode)
+                .encode();
     }
 }

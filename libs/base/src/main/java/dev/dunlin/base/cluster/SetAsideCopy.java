@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.base.cluster;
 
-import dev.dunlin.base.feed.LogPosition;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import dev.dunlin.base.feed.Fields;
+import dev.dunlin.base.feed.LogPosition;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Data that a node has kept in its `dir` instead of deleting it. Times are Unix times in milliseconds, by that node's clock.
 ///
@@ -25,15 +25,16 @@ public record SetAsideCopy(
         long dataMs,
         long keys,
         long bytes,
-        SlotSet slots, @Nullable LogPosition position) {
-/// The reason for the data of a node that was declared lost.
-public static final String LOST = "lost";
+        SlotSet slots,
+        @Nullable LogPosition position) {
+    /// The reason for the data of a node that was declared lost.
+    public static final String LOST = "lost";
 
-/// The reason for data that a full sync replaces.
-public static final String REPLACED = "replaced";
+    /// The reason for data that a full sync replaces.
+    public static final String REPLACED = "replaced";
 
-/// The reason for data that a recovery replaces.
-public static final String RECOVERY = "recovery";
+    /// The reason for data that a recovery replaces.
+    public static final String RECOVERY = "recovery";
 
     /// INFO has one field for each copy: this text and a number.
     public static final String FIELD_PREFIX = "set_aside_";
@@ -50,11 +51,18 @@ public static final String RECOVERY = "recovery";
     private static final Pattern FIELD = Pattern.compile(FIELD_PREFIX + "\\d{1,9}");
 
     /// A copy whose position is not known.
-public SetAsideCopy(String name, String reason, long setAsideMs, long dataMs, long keys, long bytes, SlotSet slots) {
-this(name, reason, setAsideMs, dataMs, keys, bytes, slots, null);
-}
+    public SetAsideCopy(
+            String name,
+            String reason,
+            long setAsideMs,
+            long dataMs,
+            long keys,
+            long bytes,
+            SlotSet slots) {
+        this(name, reason, setAsideMs, dataMs, keys, bytes, slots, null);
+    }
 
-/// {@return whether the node with this INFO can set data aside}
+    /// {@return whether the node with this INFO can set data aside}
     public static boolean isSupported(Map<String, String> info) {
         return info.containsKey(IN_PROGRESS);
     }
@@ -80,7 +88,8 @@ this(name, reason, setAsideMs, dataMs, keys, bytes, slots, null);
                 fields.number("data-time"),
                 fields.number("keys"),
                 fields.number("bytes"),
-                fields.slots("slots"), fields.optional("position").map(LogPosition::parse).orElse(null));
+                fields.slots("slots"),
+                fields.optional("position").map(LogPosition::parse).orElse(null));
     }
 
     @Override
@@ -92,7 +101,8 @@ this(name, reason, setAsideMs, dataMs, keys, bytes, slots, null);
                 .add("data-time", dataMs)
                 .add("keys", keys)
                 .add("bytes", bytes)
-                .add("slots", slots).addAll("position", Stream.ofNullable(position).toList())
+                .add("slots", slots)
+                .addAll("position", Stream.ofNullable(position).toList())
                 .toString();
     }
 }

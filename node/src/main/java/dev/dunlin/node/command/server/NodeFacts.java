@@ -431,7 +431,10 @@ public final class NodeFacts implements InfoFacts {
                                 services.lastBackup().status(),
                                 settings.get(Directives.CLUSTER_BACKUP_MAX_AGE),
                                 services.heldSlots().state(),
-                                services.dataTime().age(), new DataLineage(services.replication().histories(), ctx.keyspace().feed().state().notes().recovered()),
+                                services.dataTime().age(),
+                                new DataLineage(
+                                        services.replication().histories(),
+                                        ctx.keyspace().feed().state().notes().recovered()),
                                 member == null
                                         ? Map.of()
                                         : services.knownCopies().fields(member.view()),

@@ -17,7 +17,8 @@ public record SetAsideRules(long limitBytes) {
     static final int COPIES_MAX = 100;
 
     /// A reset of a lost node, a full sync and `clusterctl recover` give these reasons, and wait for the copy.
-    private static final Set<String> RECOVERY_REASONS = Set.of(SetAsideCopy.LOST, SetAsideCopy.REPLACED, SetAsideCopy.RECOVERY);
+    private static final Set<String> RECOVERY_REASONS =
+            Set.of(SetAsideCopy.LOST, SetAsideCopy.REPLACED, SetAsideCopy.RECOVERY);
 
     /// What is left for one more copy.
     ///

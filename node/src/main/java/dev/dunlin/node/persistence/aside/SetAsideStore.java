@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.aside;
 
-import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.node.disk.DiskClaim;
 import dev.dunlin.node.persistence.aof.AofDirectory;
 import dev.dunlin.node.persistence.aof.Disk;
@@ -135,10 +135,13 @@ public record SetAsideStore(Disk disk, Path root, AofDirectory appendOnly, Path 
     }
 
     /// Makes a copy of the complete snapshot. {@return its name}
-    public String adopt(String reason, long dataMs, long keys, SlotSet slots, @Nullable LogPosition position) throws IOException {
+    public String adopt(
+            String reason, long dataMs, long keys, SlotSet slots, @Nullable LogPosition position)
+            throws IOException {
         Path directory = create(reason);
         disk.rename(home().resolve(completeName()), directory.resolve("dump.rdb"));
-        return finish(directory, stored(directory).with(owner.nowMs(), dataMs, keys, slots, position));
+        return finish(
+                directory, stored(directory).with(owner.nowMs(), dataMs, keys, slots, position));
     }
 
     @Override
@@ -183,7 +186,9 @@ public record SetAsideStore(Disk disk, Path root, AofDirectory appendOnly, Path 
             }
             Path directory = filled(reason, filling);
             StoredCopy copy = stored(directory);
-            finish(directory, copy.with(owner.nowMs(), copy.facts().dataMs(), -1, owner.slots(), null));
+            finish(
+                    directory,
+                    copy.with(owner.nowMs(), copy.facts().dataMs(), -1, owner.slots(), null));
         } catch (IOException e) {
             String problem = "the " + reason + " files cannot be set aside: " + e.getMessage();
             owner.filesKept(problem);
@@ -241,7 +246,8 @@ public record SetAsideStore(Disk disk, Path root, AofDirectory appendOnly, Path 
             SetAsideCopy facts = copy.facts();
             Path directory = root.resolve(facts.name());
             if (facts.keys() < 0 && facts.setAsideMs() >= sinceMs && disk.exists(directory)) {
-                copy.with(facts.setAsideMs(), facts.dataMs(), -1, slots, null).describeIn(directory);
+                copy.with(facts.setAsideMs(), facts.dataMs(), -1, slots, null)
+                        .describeIn(directory);
             }
         }
     }

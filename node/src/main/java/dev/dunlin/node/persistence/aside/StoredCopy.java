@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.aside;
 
-import dev.dunlin.base.feed.LogPosition;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.base.file.AtomicFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -51,7 +51,8 @@ public record StoredCopy(SetAsideCopy facts, List<Path> files) {
             SetAsideCopy said =
                     SetAsideCopy.parse(
                             Files.readString(directory.resolve(DESCRIPTION), ISO_8859_1).strip());
-            return found.with(said.setAsideMs(), said.dataMs(), said.keys(), said.slots(), said.position());
+            return found.with(
+                    said.setAsideMs(), said.dataMs(), said.keys(), said.slots(), said.position());
         } catch (NoSuchFileException | IllegalArgumentException e) {
             LOG.debug("a copy has no valid description directory={}", directory, e);
             return found;
@@ -72,7 +73,12 @@ public record StoredCopy(SetAsideCopy facts, List<Path> files) {
                 files);
     }
 
-    StoredCopy with(long setAsideMs, long dataMs, long keys, SlotSet slots, @Nullable LogPosition position) {
+    StoredCopy with(
+            long setAsideMs,
+            long dataMs,
+            long keys,
+            SlotSet slots,
+            @Nullable LogPosition position) {
         return new StoredCopy(
                 new SetAsideCopy(
                         facts.name(),
@@ -81,7 +87,8 @@ public record StoredCopy(SetAsideCopy facts, List<Path> files) {
                         dataMs,
                         keys,
                         facts.bytes(),
-                        slots, position),
+                        slots,
+                        position),
                 files);
     }
 

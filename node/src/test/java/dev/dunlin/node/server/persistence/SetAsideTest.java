@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server.persistence;
 
-import static java.util.Objects.requireNonNull;
-import java.util.Map;
-import dev.dunlin.base.feed.LogPosition;
-import dev.dunlin.base.cluster.DataLineage;
 import static dev.dunlin.node.server.TestNodes.ask;
 import static dev.dunlin.node.server.TestNodes.info;
 import static dev.dunlin.node.server.TestNodes.line;
 import static dev.dunlin.node.server.persistence.KeptCopies.copies;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.SetAsideCopy;
+import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
@@ -25,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,10 +61,10 @@ class SetAsideTest {
     }
 
     private static DataLineage lineage(Node node) {
-return DataLineage.of(Map.of(DataLineage.FIELD, info(node, DataLineage.FIELD)));
-}
+        return DataLineage.of(Map.of(DataLineage.FIELD, info(node, DataLineage.FIELD)));
+    }
 
-/// Edits as most editors do: a new file takes the name.
+    /// Edits as most editors do: a new file takes the name.
     private static void replace(Path file, String text, String other) throws Exception {
         String content = Files.readString(file, ISO_8859_1);
         assertThat(content).contains(text);
@@ -301,17 +301,17 @@ return DataLineage.of(Map.of(DataLineage.FIELD, info(node, DataLineage.FIELD)));
         Node formerReplica = start(dir.resolve("1"), (Object[]) options.get(1));
 
         SetAsideCopy copy = KeptCopies.await(formerReplica, "replaced");
-assertThat(copy.keys()).isEqualTo(2);
-LogPosition last = requireNonNull(copy.position());
-assertThat(lineage(promoted).endOf(last.history())).isBetween(1L, last.offset() - 1);
+        assertThat(copy.keys()).isEqualTo(2);
+        LogPosition last = requireNonNull(copy.position());
+        assertThat(lineage(promoted).endOf(last.history())).isBetween(1L, last.offset() - 1);
         assertThat(copies(formerPrimary)).isEmpty();
 
-TestNodes.awaitLink(formerReplica);
-String history = info(promoted, "master_replid");
-assertThat(lineage(formerReplica).endOf(last.history())).isNegative();
-assertThat(line(formerReplica, "CLUSTER RESET HARD")).isEqualTo("+OK");
-Await.until("it is blank", () -> ask(formerReplica, "DBSIZE").equals(":0"));
-assertThat(lineage(formerReplica).endOf(history)).isNegative();
+        TestNodes.awaitLink(formerReplica);
+        String history = info(promoted, "master_replid");
+        assertThat(lineage(formerReplica).endOf(last.history())).isNegative();
+        assertThat(line(formerReplica, "CLUSTER RESET HARD")).isEqualTo("+OK");
+        Await.until("it is blank", () -> ask(formerReplica, "DBSIZE").equals(":0"));
+        assertThat(lineage(formerReplica).endOf(history)).isNegative();
     }
 
     @Test

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.events;
+
+import dev.dunlin.base.cluster.Info;
+import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.Map;
+
+/// What is known of a shard's acknowledged writes after a node has begun to lead it (ADR 98).
+///
+/// @param dataMs the Unix time up to which that node had the writes; 0 if it had no data, and -1 if that is not known
+record WriteLoss(Kind kind, long dataMs) {
+    static final WriteLoss UNKNOWN = new WriteLoss(Kind.UNKNOWN, -1);
+
+    enum Kind {
+        NONE,
+        POSSIBLE,
+        ACCEPTED,
+        UNKNOWN
+    }
+
+    /// @param info of a node that reports a promotion
+    /// @param earlier its INFO before that; empty if there is none
+    static WriteLoss ofPromotion(Map<String, String> info, Map<String, String> earlier) {
+        Kind kind =
+                switch (info.getOrDefault("promotion_loss", "")) {
+                    case "none" -> Kind.NONE;
+                    case "possible" -> Kind.POSSIBLE;
+                    case "accepted" -> Kind.ACCEPTED;
+                    default ->
+                            "planned".equals(info.get("promotion_cause"))
+                                    ? Kind.NONE
+                                    : byRecord(
+                                            DurabilityStatus.of(info),
+                                            DurabilityStatus.of(earlier));
+                };
+        return new WriteLoss(kind, Info.number(info, "promotion_data_time_ms", -1));
+    }
+
+    /// For earlier releases. The shard may have become lossless after the promotion, so its present record alone proves nothing.
+    private static Kind byRecord(DurabilityStatus now, DurabilityStatus earlier) {
+        if (!now.isLossless()) {
+            return Kind.POSSIBLE;
+        }
+        if (!earlier.isLossless()) {
+            return Kind.UNKNOWN;
+        }
+        return now.lossesAccepted() == earlier.lossesAccepted() ? Kind.NONE : Kind.ACCEPTED;
+    }
+
+    String text() {
+        return switch (kind) {
+            case NONE -> "no acknowledged write was lost";
+            case POSSIBLE ->
+                    "any writes that it had not received are lost"
+                            + (dataMs < 0 ? "" : ". " + data());
+            case ACCEPTED ->
+                    "a loss was accepted. "
+                            + data()
+                            + ". Any writes that it lacked are lost, unless a backup or an archive restores them";
+            case UNKNOWN -> "it is not known whether writes were lost";
+        };
+    }
+
+    private String data() {
+        if (dataMs <= 0) {
+            return dataMs == 0
+                    ? "It had no data of these slots"
+                    : "The age of its data is not known";
+        }
+        return "It had the writes up to about "
+                + Instant.ofEpochMilli(dataMs).truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    Map<String, String> details() {
+        var details = new HashMap<String, String>();
+        details.put("possibleLoss", Boolean.toString(kind != Kind.NONE));
+        if (kind == Kind.ACCEPTED) {
+            details.put("lossAccepted", "true");
+        }
+        if (kind != Kind.NONE && dataMs >= 0) {
+            details.put("dataTimeMs", Long.toString(dataMs));
+        }
+        return details;
+    }
+}
