@@ -26,6 +26,11 @@ public final class RareWarning {
         this.what = what;
     }
 
+    /// {@return how often it has happened, logged or not}
+    public long total() {
+        return total.get();
+    }
+
     public void about(@Nullable SocketAddress peer, String reason) {
         about(
                 peer instanceof InetSocketAddress inet

@@ -3,9 +3,9 @@ package dev.dunlin.clusterbus.transport;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.dunlin.base.cluster.LinkRefusal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
@@ -28,7 +28,7 @@ import java.util.Arrays;
 ///
 /// A proof signs the role of its sender and both greetings, so it can be neither replayed nor sent
 /// back. The caller proves first: an unauthenticated peer gets no material for offline guessing. A
-/// peer that stops halfway is dropped like any silent link.
+/// peer that stops halfway is dropped like any silent link. A refusal is passed on as a user event.
 ///
 /// Thread: the bus loop.
 public final class SecretHandshake extends ChannelDuplexHandler {
@@ -37,28 +37,27 @@ public final class SecretHandshake extends ChannelDuplexHandler {
 
     private final BusSecrets secrets;
     private final boolean inbound;
-    private final RareWarning refusals;
+
     private final byte[] greeting = new byte[GREETING_BYTES];
     private final ByteBuffer peerGreeting = ByteBuffer.allocate(GREETING_BYTES);
     private final ByteBuffer peerProof = ByteBuffer.allocate(BusSecrets.PROOF_BYTES);
 
     /// Frames that wait for the peer's proof. They count towards the link's send buffer.
-    private final PendingWriteQueue frames;
+    @SuppressWarnings("NullAway.Init") // It needs a channel that has its loop.
+    private PendingWriteQueue frames;
 
     private boolean refused;
 
-    public SecretHandshake(
-            Channel channel,
-            boolean inbound,
-            BusSecrets secrets,
-            SecureRandom random,
-            RareWarning refusals) {
+    public SecretHandshake(boolean inbound, BusSecrets secrets, SecureRandom random) {
         this.secrets = secrets;
         this.inbound = inbound;
-        this.refusals = refusals;
-        this.frames = new PendingWriteQueue(channel);
         random.nextBytes(greeting);
         System.arraycopy(MARK, 0, greeting, 0, MARK.length);
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        frames = new PendingWriteQueue(context.channel());
     }
 
     @Override
@@ -99,13 +98,13 @@ public final class SecretHandshake extends ChannelDuplexHandler {
         if (Arrays.equals(MARK, 0, MARK.length, peerGreeting.array(), 0, MARK.length)) {
             send(context, inbound ? greeting : secrets.prove(challenge(false)));
         } else {
-            refuse(context, "it has no cluster-bus-secret-file");
+            refuse(context);
         }
     }
 
     private boolean onProof(ChannelHandlerContext context) {
         if (!secrets.accepts(challenge(!inbound), peerProof.array())) {
-            refuse(context, "its cluster-bus-secret-file has no line in common with ours");
+            refuse(context);
             return false;
         }
         if (inbound) {
@@ -129,18 +128,18 @@ public final class SecretHandshake extends ChannelDuplexHandler {
         context.writeAndFlush(Unpooled.wrappedBuffer(bytes), context.voidPromise());
     }
 
-    private void refuse(ChannelHandlerContext context, String reason) {
+    private void refuse(ChannelHandlerContext context) {
         refused = true;
-        refusals.about(context.channel().remoteAddress(), reason);
+        context.fireUserEventTriggered(LinkRefusal.Reason.SECRET);
         context.close();
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        if (!inbound && !refused) {
-            refusals.about(
-                    context.channel().remoteAddress(),
-                    "it has not accepted our secret; compare its cluster-bus-secret-file with ours");
+        // Before its greeting, the peer has not seen our proof, so it has closed for another
+        // reason.
+        if (!inbound && !refused && !peerGreeting.hasRemaining()) {
+            context.fireUserEventTriggered(LinkRefusal.Reason.SECRET);
         }
         frames.removeAndFailAll(new ClosedChannelException());
         context.fireChannelInactive();

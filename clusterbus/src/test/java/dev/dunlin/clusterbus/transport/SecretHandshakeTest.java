@@ -25,11 +25,7 @@ class SecretHandshakeTest {
         channel.pipeline()
                 .addLast(
                         new SecretHandshake(
-                                channel,
-                                inbound,
-                                new BusSecrets(List.of(secrets)),
-                                new SecureRandom(),
-                                new RareWarning("refused")));
+                                inbound, new BusSecrets(List.of(secrets)), new SecureRandom()));
         channel.pipeline().fireChannelActive();
         channel.writeAndFlush(Unpooled.copiedBuffer("frame", ISO_8859_1));
         return channel;

@@ -103,13 +103,33 @@ public final class UserSources {
                 };
         if (hasFile()) {
             String text = TextFiles.read(settings.path(AccessDirectives.ACL_FILE));
-            Declarations.ofFile(settings.get(AccessDirectives.ACL_FILE), text, users, findings);
+            warnOfUnusedPassword(
+                    Declarations.ofFile(
+                            settings.get(AccessDirectives.ACL_FILE), text, users, findings),
+                    findings);
         } else {
-            Declarations.ofConfiguration(settings.users(), users, findings);
+            warnOfUnusedPassword(
+                    Declarations.ofConfiguration(settings.users(), users, findings), findings);
+        }
+    }
+
+    /// CONFIG REWRITE and ACL SAVE declare `default` with its password of that time, which then wins, as in Redis.
+    private void warnOfUnusedPassword(
+            Map<String, Rights> declared, Declarations.Findings findings) {
+        Rights ofDefault = declared.get(User.DEFAULT);
+        if (ofDefault != null
+                && ofDefault.isEnabled()
+                && settings.get(AccessDirectives.REQUIRE_PASS_FILE).isEmpty()
+                && !passwords().stream().allMatch(ofDefault::accepts)) {
+            findings.warning(
+                    "requirepass has no effect, because the line 'user default' in "
+                            + (hasFile() ? "the ACL file" : "the configuration")
+                            + " has another password; to use requirepass, replace the password in that line by nopass");
         }
     }
 
     private void replace(Map<String, Rights> declared) {
+        warnOfUnusedPassword(declared, STRICT);
         Rights ofDefault = declared.getOrDefault(User.DEFAULT, users.everything());
         boolean keepsItsOwn = ofDefault.needsPassword() && filePasswords.isEmpty();
         declared.put(User.DEFAULT, keepsItsOwn ? ofDefault : ofDefault.withPasswords(passwords()));

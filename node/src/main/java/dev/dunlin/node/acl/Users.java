@@ -70,6 +70,16 @@ public final class Users {
         return user != null && user.rights().accepts(password) ? user : null;
     }
 
+    /// {@return whether a user may run a command that has no keys}
+    public boolean mayRun(User user, String command) {
+        try {
+            return user.rights().check(new BareRequest(catalog.commands(command).nextSetBit(0)))
+                    == null;
+        } catch (RuleException noSuchCommand) {
+            return false;
+        }
+    }
+
     /// Applies all rules or none, to a new user if there is none of that name.
     public void set(String name, List<String> rules) throws RuleException {
         User old = byName.get(name);

@@ -10,7 +10,7 @@ public enum EndpointType {
     UNKNOWN_ENDPOINT;
 
     /// {@return the type for a value of the setting}
-    static EndpointType parse(String value) {
+    public static EndpointType parse(String value) {
         return switch (value) {
             case "hostname" -> HOSTNAME;
             case "unknown-endpoint" -> UNKNOWN_ENDPOINT;

@@ -14,6 +14,7 @@ import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.lossless.InSyncMember;
+import dev.dunlin.node.network.Network;
 import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.persistence.api.AppendOnly;
 import dev.dunlin.node.persistence.api.Persistence;
@@ -21,6 +22,7 @@ import dev.dunlin.node.persistence.api.SetAsideCopies;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.restart.RestartProbe;
 import dev.dunlin.node.sentinel.Sentinel;
 import dev.dunlin.node.stored.ConfigurationStore;
 import dev.dunlin.node.tracking.Tracking;
@@ -158,6 +160,10 @@ public interface NodeServices {
 
     /// {@return the node's copy of the cluster's stored configuration}
     ConfigurationStore storedConfiguration();
+
+    RestartProbe restartProbe();
+
+    Network network();
 
     ChangeFeed changeFeed();
 

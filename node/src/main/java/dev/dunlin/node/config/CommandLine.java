@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.formats.codec.ConfigWords;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,16 +67,25 @@ public record CommandLine(int nodes, Settings settings) {
             lines.load(ConfigFile.read(file), file.toString());
             settings.file(file);
         }
+        byte[] input = parser.readsStdin ? readAll(stdin) : new byte[0];
         if (parser.readsStdin) {
-            try {
-                lines.load(ConfigText.of(stdin.readAllBytes()), "the standard input");
-            } catch (IOException e) {
-                throw new ConfigException("Fatal error, can't read the configuration from stdin");
-            }
+            lines.load(ConfigText.of(input), "the standard input");
         }
         lines.load(parser.options.toString(), "the arguments");
         lines.check();
+        // A pipe cannot be read twice.
+        if (parser.file != null && Files.isRegularFile(Path.of(parser.file))) {
+            settings.origin(() -> parse(arguments, new ByteArrayInputStream(input)).settings());
+        }
         return new CommandLine(parser.nodes, settings);
+    }
+
+    private static byte[] readAll(InputStream stdin) throws ConfigException {
+        try {
+            return stdin.readAllBytes();
+        } catch (IOException e) {
+            throw new ConfigException("Fatal error, can't read the configuration from stdin");
+        }
     }
 
     /// Turns options into lines.
@@ -140,29 +151,34 @@ public record CommandLine(int nodes, Settings settings) {
         if (nodes == 1) {
             return List.of(settings);
         }
-        int first = NetworkDirectives.mainPort(settings);
-        if (first == 0) {
+        if (NetworkDirectives.mainPort(settings) == 0) {
             throw tooFewPorts(Directives.PORT);
         }
         List<Settings> all = new ArrayList<>();
         for (int i = 0; i < nodes; i++) {
-            Settings own = settings.copy();
-            own.nodesInProcess(nodes);
-            for (Setting<Integer> port : PORTS) {
-                int base = settings.get(port);
-                if (base + i > 65535) {
-                    throw tooFewPorts(port);
-                }
-                own.set(port, base == 0 ? 0 : base + i);
-            }
-            own.set(
-                    Directives.DIR,
-                    Path.of(settings.get(Directives.DIR), "node-" + (first + i)).toString());
-            NetworkDirectives.SHARED_FILES.forEach(file -> keepPath(own, file, ""));
-            keepPath(own, NetworkDirectives.UNIX_SOCKET, "." + (first + i));
-            all.add(own);
+            all.add(ofNode(i));
         }
         return all;
+    }
+
+    private Settings ofNode(int i) throws ConfigException {
+        int first = NetworkDirectives.mainPort(settings);
+        Settings own = settings.copy();
+        own.nodesInProcess(nodes);
+        for (Setting<Integer> port : PORTS) {
+            int base = settings.get(port);
+            if (base + i > 65535) {
+                throw tooFewPorts(port);
+            }
+            own.set(port, base == 0 ? 0 : base + i);
+        }
+        own.set(
+                Directives.DIR,
+                Path.of(settings.get(Directives.DIR), "node-" + (first + i)).toString());
+        NetworkDirectives.SHARED_FILES.forEach(file -> keepPath(own, file, ""));
+        keepPath(own, NetworkDirectives.UNIX_SOCKET, "." + (first + i));
+        own.origin(() -> new CommandLine(nodes, settings.readAgain()).ofNode(i));
+        return own;
     }
 
     /// A relative path starts at the `dir` that was given, not at the node's own.

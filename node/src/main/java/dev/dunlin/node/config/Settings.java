@@ -33,9 +33,16 @@ public final class Settings {
     private final List<Renaming> renamings = new ArrayList<>();
     private final Map<String, String> ignored = new LinkedHashMap<>();
     private @Nullable Path file;
+    private @Nullable Origin origin;
     private boolean awaitsNews = true;
     private int nodesInProcess = 1;
     private int changes;
+
+    /// Reads the files and arguments of a node again. Any thread that may wait for the disk.
+    @FunctionalInterface
+    public interface Origin {
+        Settings read() throws ConfigException;
+    }
 
     public Settings() {
         for (Setting<?> setting : Directives.all()) {
@@ -57,6 +64,7 @@ public final class Settings {
         copy.renamings.addAll(renamings);
         copy.ignored.putAll(ignored);
         copy.file = file;
+        copy.origin = origin;
         copy.awaitsNews = awaitsNews;
         copy.nodesInProcess = nodesInProcess;
         return copy;
@@ -118,6 +126,15 @@ public final class Settings {
         file = newFile;
     }
 
+    /// {@return what a start would read now; a copy of these settings if they are from no file} It waits for the disk.
+    public Settings readAgain() throws ConfigException {
+        return origin == null ? copy() : origin.read();
+    }
+
+    void origin(Origin newOrigin) {
+        origin = newOrigin;
+    }
+
     /// {@return whether a primary of a cluster waits a moment after its start, because it may have been replaced}
     public boolean awaitsNews() {
         return awaitsNews;
@@ -130,7 +147,15 @@ public final class Settings {
 
     /// {@return the file that a directive names} As in Redis, a relative name begins at `dir`.
     public Path path(Setting<String> name) {
-        return Path.of(get(Directives.DIR)).toAbsolutePath().normalize().resolve(get(name));
+        return dir().resolve(get(name));
+    }
+
+    public boolean hasDirOf(Settings other) {
+        return dir().equals(other.dir());
+    }
+
+    private Path dir() {
+        return Path.of(get(Directives.DIR)).toAbsolutePath().normalize();
     }
 
     /// {@return the `user` lines: each a name and its rules, with one character for each byte}

@@ -10,6 +10,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 
 /// Reads and replaces the files that people edit: redis.conf, the ACL file, passwords. A text has one character for each byte.
 public final class TextFiles {
@@ -36,6 +37,16 @@ public final class TextFiles {
                     };
             throw new IOException("'" + file + "': " + reason, e);
         }
+    }
+
+    /// {@return the passwords in a text, one for each line; throws if there is none}
+    public static List<String> passwords(String text) throws IOException {
+        List<String> lines =
+                text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
+        if (lines.isEmpty()) {
+            throw new IOException("the file has no password in it");
+        }
+        return lines;
     }
 
     /// Replaces a file, at once or not at all. It keeps its permissions, because it may hold passwords; a new one is for its owner alone.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.network;
 
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.LinkRefusal;
 import dev.dunlin.clusterbus.transport.BusSecrets;
 import dev.dunlin.clusterbus.transport.LinkGuard;
 import dev.dunlin.clusterbus.transport.RareWarning;
@@ -10,11 +12,16 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.Addresses;
 import dev.dunlin.node.loop.NodeLoop;
 import io.netty.channel.Channel;
+import io.netty.util.NetUtil;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps unknown nodes off the cluster bus: by their certificate, by the shared secret, or, in protected mode and with neither, by their address.
 ///
@@ -29,6 +36,9 @@ final class BusGuard implements LinkGuard {
     private final RareWarning refusals = new RareWarning("cluster bus link refused");
     private volatile boolean protectedMode = true;
 
+    /// Only the bus loop replaces it.
+    private volatile RefusalRules refused = RefusalRules.NONE;
+
     BusGuard(NodeLoop loop, Settings settings, NodeTls tls, Executor background)
             throws IOException {
         this.settings = settings;
@@ -41,12 +51,17 @@ final class BusGuard implements LinkGuard {
                 NetworkDirectives.CLUSTER_BUS_PROTECTED_MODE);
     }
 
-    private void load() throws IOException {
+    /// {@return null without a secret; throws if the bus must have one}
+    static @Nullable Path secretFile(Settings settings) throws IOException {
         String problem = NetworkDirectives.unprotectedBus(settings);
         if (problem != null) {
             throw new IOException(problem);
         }
-        Path file = NetworkDirectives.path(settings, NetworkDirectives.CLUSTER_BUS_SECRET_FILE);
+        return NetworkDirectives.path(settings, NetworkDirectives.CLUSTER_BUS_SECRET_FILE);
+    }
+
+    private void load() throws IOException {
+        Path file = secretFile(settings);
         if (file == null) {
             secrets.clear();
         } else {
@@ -76,6 +91,7 @@ final class BusGuard implements LinkGuard {
             return true;
         }
         refusals.about(peer, "protected mode: set a password, or protected-mode no");
+        refused = refused.refusedInbound(LinkRefusal.Reason.CLOSED);
         return false;
     }
 
@@ -88,8 +104,44 @@ final class BusGuard implements LinkGuard {
         }
         BusSecrets now = secrets.current();
         if (now != null) {
-            channel.pipeline()
-                    .addLast(new SecretHandshake(channel, inbound, now, random, refusals));
+            channel.pipeline().addLast(new SecretHandshake(inbound, now, random));
         }
+        channel.pipeline()
+                .addLast(
+                        inbound
+                                ? new LinkOutcome(_ -> {}, this::onInboundRefused)
+                                : new LinkOutcome(
+                                        peer -> refused = refused.accepted(address(peer)),
+                                        this::onRefused));
+    }
+
+    /// A health check that only connects is no refusal.
+    private void onInboundRefused(InetSocketAddress peer, LinkRefusal.Reason reason) {
+        if (reason != LinkRefusal.Reason.CLOSED) {
+            refused = refused.refusedInbound(reason);
+            warn(peer, reason);
+        }
+    }
+
+    private void onRefused(InetSocketAddress peer, LinkRefusal.Reason reason) {
+        refused = refused.refused(address(peer), reason, steadyMs());
+        refused.lasting(address(peer)).ifPresent(known -> warn(peer, known));
+    }
+
+    private void warn(InetSocketAddress peer, LinkRefusal.Reason reason) {
+        refusals.about(peer, reason.text() + "; " + reason.advice());
+    }
+
+    Map<String, String> infoFields() {
+        return refused.fields(steadyMs());
+    }
+
+    private static HostPort address(InetSocketAddress peer) {
+        return new HostPort(NetUtil.toAddressString(peer.getAddress()), peer.getPort());
+    }
+
+    /// The clock of the node's loop is not for other threads.
+    private static long steadyMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 }

@@ -17,7 +17,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -48,18 +50,18 @@ public final class Network {
         this.tls = new NodeTls(loop, settings, background);
         this.bus = new BusGuard(loop, settings, tls, background);
         bus.tick(isProtected());
-        findSource();
+        source = sourceOf(settings);
         settings.onChange(this::changeSource, NetworkDirectives.BIND_SOURCE_ADDR);
     }
 
-    private void findSource() throws IOException {
+    static @Nullable InetAddress sourceOf(Settings settings) throws IOException {
         String name = settings.get(NetworkDirectives.BIND_SOURCE_ADDR);
-        source = name.isEmpty() ? null : Addresses.own("bind-source-addr", name);
+        return name.isEmpty() ? null : Addresses.own("bind-source-addr", name);
     }
 
     private void changeSource() {
         try {
-            findSource();
+            source = sourceOf(settings);
         } catch (IOException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
@@ -103,9 +105,16 @@ public final class Network {
     }
 
     private Channel outgoing(boolean encrypted) {
+        Channel channel = socketFrom(source);
+        if (encrypted) {
+            tls.connect(channel);
+        }
+        return channel;
+    }
+
+    Channel socketFrom(@Nullable InetAddress from) {
         Channel channel = transport.channelFactory().newChannel();
         transport.keepAlive(channel, settings.get(NetworkDirectives.TCP_KEEPALIVE));
-        InetAddress from = source;
         if (from != null) {
             channel.pipeline()
                     .addLast(
@@ -120,10 +129,18 @@ public final class Network {
                                 }
                             });
         }
-        if (encrypted) {
-            tls.connect(channel);
-        }
         return channel;
+    }
+
+    /// {@return the fields of INFO about refused links and certificates}
+    public Map<String, String> infoFields() {
+        var fields = new LinkedHashMap<>(bus.infoFields());
+        fields.putAll(tls.infoFields());
+        return fields;
+    }
+
+    @Nullable TlsContexts tlsInUse() {
+        return tls.current();
     }
 
     /// {@return what protects the links of the cluster bus; any thread}

@@ -12,9 +12,13 @@ import io.netty.channel.Channel;
 import io.netty.handler.ssl.ClientAuth;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,11 +61,27 @@ final class NodeTls {
     private void load() throws IOException {
         if (TlsOptions.areNeeded(settings)) {
             var options = TlsOptions.read(settings);
-            contexts.watch(() -> TlsContexts.load(options, contexts.current()));
+            contexts.watch(() -> read(options));
             LOG.info("TLS configured {}", contexts.current());
+            requireNonNull(contexts.current())
+                    .unfitForBus()
+                    .filter(_ -> onBus)
+                    .ifPresent(fault ->
+                            LOG.warn("other nodes will refuse this node reason=\"{}\"", fault));
         } else {
             contexts.clear();
         }
+    }
+
+    /// Certificates that work on the bus are not replaced by some that cannot. A start takes any, because it has no others.
+    private TlsContexts read(TlsOptions options) throws IOException {
+        TlsContexts before = contexts.current();
+        TlsContexts found = TlsContexts.load(options, before);
+        Optional<String> fault = found.unfitForBus();
+        if (onBus && fault.isPresent() && before != null && before.unfitForBus().isEmpty()) {
+            throw new IOException(fault.get());
+        }
+        return found;
     }
 
     private void change() {
@@ -99,6 +119,23 @@ final class NodeTls {
     void connect(Channel channel) {
         TlsHandler.addTo(
                 channel, requireNonNull(contexts.current()).connecting(channel.alloc()), failures);
+    }
+
+    @Nullable TlsContexts current() {
+        return contexts.current();
+    }
+
+    Map<String, String> infoFields() {
+        TlsContexts now = contexts.current();
+        var fields = new LinkedHashMap<String, String>();
+        if (now != null) {
+            fields.put("tls_connections_failed", Long.toString(failures.total()));
+            fields.put("tls_certificate_expiry_time", Long.toString(now.expirySeconds()));
+            fields.put("tls_certificate_server_auth", now.serverFacts().allowsServer() ? "1" : "0");
+            fields.put("tls_certificate_client_auth", now.clientFacts().allowsClient() ? "1" : "0");
+            fields.put("tls_reload_failed", contexts.hasFailed() ? "1" : "0");
+        }
+        return fields;
     }
 
     List<X509Certificate> certificates() {

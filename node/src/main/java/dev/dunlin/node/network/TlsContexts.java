@@ -4,6 +4,7 @@ package dev.dunlin.node.network;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 
+import dev.dunlin.base.secrets.CertificateFacts;
 import dev.dunlin.base.secrets.TlsMaterial;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
@@ -15,10 +16,12 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
@@ -166,6 +169,53 @@ final class TlsContexts {
                 .map(material -> material.chain().getFirst())
                 .distinct()
                 .toList();
+    }
+
+    CertificateFacts serverFacts() {
+        return new CertificateFacts(asServer);
+    }
+
+    CertificateFacts clientFacts() {
+        return new CertificateFacts(asClient);
+    }
+
+    long expirySeconds() {
+        return Math.min(serverFacts().expirySeconds(), clientFacts().expirySeconds());
+    }
+
+    /// {@return why every node would refuse these certificates on the cluster bus, whatever CAs it trusts}
+    Optional<String> unfitForBus() {
+        if (!serverFacts().allowsServer()) {
+            return Optional.of(
+                    "the certificate in "
+                            + options.server().certificate()
+                            + " does not allow server authentication, which the cluster bus needs; add serverAuth to its extendedKeyUsage");
+        }
+        if (!clientFacts().allowsClient()) {
+            return Optional.of(
+                    "the certificate in "
+                            + options.client().certificate()
+                            + " does not allow client authentication, which the cluster bus needs; add clientAuth to its extendedKeyUsage, or set tls-client-cert-file");
+        }
+        return Optional.empty();
+    }
+
+    /// {@return why a node with the same CAs would refuse the server's certificate, if that is not the client's too}
+    Optional<String> untrustedServer() {
+        try {
+            if (!asServer.equals(asClient)) {
+                // TLS 1.3 has this name for every key exchange.
+                trust.checkServerTrusted(
+                        asServer.chain().toArray(X509Certificate[]::new), "UNKNOWN");
+            }
+            return Optional.empty();
+        } catch (CertificateException e) {
+            return Optional.of(
+                    "its own CAs do not accept the certificate in "
+                            + options.server().certificate()
+                            + ": "
+                            + e.getMessage());
+        }
     }
 
     @Override

@@ -17,6 +17,7 @@ final class Watched<T> {
     private volatile @Nullable T current;
     private @Nullable Renewal<T> renewal;
     private boolean reading;
+    private boolean failed;
     private long readAtMs;
 
     /// @param what names the files in the log
@@ -35,11 +36,18 @@ final class Watched<T> {
     void watch(Renewal.Source<T> source) throws IOException {
         T loaded = source.load();
         current = loaded;
+        failed = false;
         renewal = new Renewal<>(what, source, loaded);
         readAtMs = loop.steadyMs();
     }
 
+    /// {@return whether the files could not be used when they were last read again}
+    boolean hasFailed() {
+        return failed;
+    }
+
     void clear() {
+        failed = false;
         current = null;
         renewal = null;
     }
@@ -60,6 +68,8 @@ final class Watched<T> {
         background.execute(() -> {
             try {
                 asked.check().ifPresent(found -> loop.offer(() -> take(asked, found)));
+                boolean unusable = asked.problem().isPresent();
+                loop.offer(() -> failed = unusable && asked.equals(renewal));
             } finally {
                 loop.offer(() -> reading = false);
             }

@@ -66,6 +66,7 @@ public interface InfoFacts {
     /// @param writeRefusal the first word of the error that every write gets now, apart from OOM; empty if there is none
     /// @param promotion see [Promotions#fields]
     /// @param flushes see [Flushes#fields]
+    /// @param links the fields about refused links and certificates
     record Membership(
             long leaseWaits,
             long longestLeaseWaitMs,
@@ -81,6 +82,7 @@ public interface InfoFacts {
             long clientPauseLeftMs,
             boolean warmingUp,
             Logins logins,
+            Map<String, String> links,
             Home home,
             Backups backups,
             FeedStatus feed) {}

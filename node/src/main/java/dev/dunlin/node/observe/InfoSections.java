@@ -106,6 +106,7 @@ public final class InfoSections {
             membership.directiveSources().forEach(text::field);
             membership.promotion().forEach(text::field);
             membership.flushes().forEach(text::field);
+            membership.links().forEach(text::field);
             DurabilityFacts durability = membership.durability();
             if (durability != null) {
                 durability.fields().forEach(text::field);

@@ -68,6 +68,7 @@ import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.ReplicationConfig;
 import dev.dunlin.node.replication.ReplicationLog;
 import dev.dunlin.node.resp.ReplyWriter;
+import dev.dunlin.node.restart.RestartProbe;
 import dev.dunlin.node.sentinel.Sentinel;
 import dev.dunlin.node.stored.ConfigurationStore;
 import dev.dunlin.node.stored.ConfigurationSync;
@@ -177,6 +178,7 @@ final class NodeParts {
     final Retries retries = new Retries();
     final ClientRegistry clients;
     final Network network;
+    final RestartProbe restartProbe;
     final BusyClients busyClients;
     final BackPressure backPressure;
     final RespServer server;
@@ -241,6 +243,15 @@ final class NodeParts {
         new SecretFiles(loop, settings, background).start(context.access().sources());
         storedConfiguration.start(context.access().sources());
         network = new Network(loop, transport, settings, this::isUnprotected, background);
+        restartProbe =
+                new RestartProbe(
+                        loop,
+                        settings,
+                        network,
+                        storedConfiguration,
+                        commands.catalog(),
+                        context.access().users(),
+                        background);
         configurationSync =
                 new ConfigurationSync(
                         loop,

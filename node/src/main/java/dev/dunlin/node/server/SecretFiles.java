@@ -86,11 +86,7 @@ final class SecretFiles {
 
     private static List<String> passwords(Setting<String> directive, String text)
             throws IOException {
-        List<String> lines =
-                text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
-        if (lines.isEmpty()) {
-            throw new IOException("the file has no password in it");
-        }
+        List<String> lines = TextFiles.passwords(text);
         if (lines.stream().anyMatch(line -> line.startsWith("#"))) {
             LOG.warn(
                     "a line of {} begins with #, and is a password like any other line; remove it if it is meant as a comment",

@@ -20,6 +20,7 @@ import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.lossless.InSyncMember;
+import dev.dunlin.node.network.Network;
 import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.persistence.api.AppendOnly;
 import dev.dunlin.node.persistence.api.Persistence;
@@ -27,6 +28,7 @@ import dev.dunlin.node.persistence.api.SetAsideCopies;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.replication.LinkState;
 import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.restart.RestartProbe;
 import dev.dunlin.node.sentinel.Sentinel;
 import dev.dunlin.node.stored.ConfigurationStore;
 import dev.dunlin.node.tracking.Tracking;
@@ -264,6 +266,16 @@ final class WiredServices implements NodeServices {
     @Override
     public ServiceReports serviceReports() {
         return parts.serviceReports;
+    }
+
+    @Override
+    public RestartProbe restartProbe() {
+        return parts.restartProbe;
+    }
+
+    @Override
+    public Network network() {
+        return parts.network;
     }
 
     @Override

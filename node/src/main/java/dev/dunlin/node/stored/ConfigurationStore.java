@@ -123,6 +123,21 @@ public final class ConfigurationStore {
         }
     }
 
+    /// {@return a task for another thread, which reads the settings that a start would have now}
+    public Settings.Origin nextSettings() {
+        Settings own = storedSettings.ownCopy();
+        Map<ConfigItem, String> stored = current.values();
+        return () -> {
+            Settings next = own.readAgain();
+            try {
+                var _ = new StoredSettings(next).apply(stored, List.of());
+            } catch (ConfigurationRefused e) {
+                throw new IllegalArgumentException(e.getMessage(), e);
+            }
+            return next;
+        };
+    }
+
     public StoredConfiguration current() {
         return current;
     }

@@ -31,6 +31,10 @@ final class StoredSettings {
         return own.text(setting);
     }
 
+    Settings ownCopy() {
+        return own.copy();
+    }
+
     /// {@return the same, but an empty text in place of the default}
     String given(Setting<?> setting) {
         return own.isGiven(setting) ? own(setting) : "";

@@ -21,6 +21,7 @@ import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.lossless.InSyncMember;
+import dev.dunlin.node.network.Network;
 import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.persistence.api.AppendOnly;
@@ -31,6 +32,7 @@ import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.node.restart.RestartProbe;
 import dev.dunlin.node.sentinel.Sentinel;
 import dev.dunlin.node.server.Families;
 import dev.dunlin.node.stored.ConfigurationStore;
@@ -232,6 +234,16 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     @Override
     public ServiceReports serviceReports() {
         throw new UnsupportedOperationException("a harness has no files");
+    }
+
+    @Override
+    public RestartProbe restartProbe() {
+        throw new UnsupportedOperationException("a harness has no files");
+    }
+
+    @Override
+    public Network network() {
+        throw new UnsupportedOperationException("a harness has no sockets");
     }
 
     @Override

@@ -59,12 +59,18 @@ public final class Authority {
     /// @param name the common name
     /// @param alternativeNames such as `DNS:a.example` or `URI:spiffe://a`; if there are none, the names of the loopback address
     public Issued issue(String name, String... alternativeNames) throws IOException {
+        return issueWith(name, "", alternativeNames);
+    }
+
+    /// Same, with further options of `openssl req`.
+    public Issued issueWith(String name, String options, String... alternativeNames)
+            throws IOException {
         String names =
                 alternativeNames.length == 0
                         ? "DNS:localhost,IP:127.0.0.1,IP:::1"
                         : String.join(",", alternativeNames);
         openssl(
-                NEW_KEY
+                (NEW_KEY + " " + options).strip()
                         + " -CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE"
                         + " -keyout %s.key -out %s.crt -subj /CN=%s -addext subjectAltName=%s"
                                 .formatted(name, name, name, names));

@@ -11,9 +11,12 @@ import static dev.dunlin.node.command.args.Flag.SKIP_AUDIT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static dev.dunlin.node.command.scripting.Scripting.guarded;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.base.cluster.ProbeResult;
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.config.StoredConfiguration;
+import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
@@ -22,6 +25,7 @@ import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.args.Secrets;
 import dev.dunlin.node.command.docs.HelpText;
 import dev.dunlin.node.command.scripting.Scripting;
+import dev.dunlin.node.command.support.DiskWait;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.stored.ConfigurationRefused;
@@ -53,7 +57,8 @@ public final class StoredConfigCommands {
         command("storedconfig|check",  -3,    guarded(StoredConfigCommands::check), "",       ADMIN, NOSCRIPT, NO_MULTI, STALE, SKIP_AUDIT)
                 .hiding(Secrets.from(2)).runningScripts(),
         command("storedconfig|get",     2,    StoredConfigCommands::get,            "",       ADMIN, NOSCRIPT, LOADING, STALE, SKIP_AUDIT),
-        command("storedconfig|help",    2,    StoredConfigCommands::help,           "",       LOADING, STALE))));
+        command("storedconfig|probe",   2,    StoredConfigCommands::probe,          "",       ADMIN, NOSCRIPT, NO_MULTI, STALE, SKIP_AUDIT),
+                command("storedconfig|help",    2,    StoredConfigCommands::help,           "",       LOADING, STALE))));
     }
     // spotless:on
 
@@ -64,6 +69,29 @@ public final class StoredConfigCommands {
 
     private static void get(CommandContext ctx, Args args, ReplyWriter reply) {
         reply.bulk(store(ctx).current().text().getBytes(ISO_8859_1));
+    }
+
+    private static void probe(CommandContext ctx, Args args, ReplyWriter unused) {
+        CommandException.check(ctx.services().clusterEnabled(), RespError.CLUSTER_DISABLED);
+        ClusterMember member = ctx.services().cluster();
+        var wait = new DiskWait(ctx.client());
+        if (member == null
+                || !ctx.services()
+                        .restartProbe()
+                        .run(member, results -> wait.end(reply -> write(results, reply)))) {
+            throw refusal("the node cannot start a probe now, try again");
+        }
+        ctx.client().block(wait);
+    }
+
+    private static void write(List<ProbeResult> results, ReplyWriter reply) {
+        reply.array(results.size());
+        for (ProbeResult result : results) {
+            reply.array(3);
+            reply.bulk(result.kind().name());
+            reply.bulk(result.subject().getBytes(ISO_8859_1));
+            reply.bulk(result.text().getBytes(UTF_8));
+        }
     }
 
     private static void check(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -159,6 +187,8 @@ public final class StoredConfigCommands {
                         "CHECK <text> [VALUES]",
                         "    Check that this node can use a new version. With VALUES, return the settings and users that it would have.",
                         "APPLY <text> [FORCE]",
-                        "    Apply and store a new version. With FORCE, its number need not be higher."));
+                        "    Apply and store a new version. With FORCE, its number need not be higher.",
+                        "PROBE",
+                        "    Read the files as a restart would, and try new connections to other nodes with them. Nothing is changed."));
     }
 }

@@ -423,6 +423,7 @@ public final class NodeFacts implements InfoFacts {
                                 ctx.access().users().requiresAuthentication(),
                                 !settings.get(Directives.MASTER_AUTH).isEmpty(),
                                 acceptsMasterauth()),
+                        services.network().infoFields(),
                         new Home(
                                 observation.freeDiskBytes(),
                                 settings.get(Directives.SAVE).size(),

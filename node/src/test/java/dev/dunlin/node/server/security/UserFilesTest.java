@@ -5,21 +5,27 @@ import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.node.command.CommandTable;
 import dev.dunlin.node.config.CommandLine;
+import dev.dunlin.node.server.Families;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.ServerProcess;
 import dev.dunlin.node.server.ServerProcess.Kind;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.node.server.TlsServers;
+import dev.dunlin.node.tools.CheckConfig;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Judge;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.SystemTest;
 import dev.dunlin.testkit.Words;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintStream;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -67,6 +73,33 @@ class UserFilesTest {
 
     private static boolean accepts(Node node, String user, String password) {
         return ask(node, "AUTH", user, password).equals("+OK");
+    }
+
+    @Test
+    void givenARewrittenFile_whenRequirepassIsChanged_thenAWarningSaysHowToUseIt()
+            throws Exception {
+        Path file = dir.resolve("redis.conf");
+        try (Node node = start("requirepass first")) {
+            assertThat(as(node.port(), "default", "first", "CONFIG", "REWRITE")).isEqualTo("+OK");
+        }
+        assertThat(checkConfig(file)).doesNotContain("requirepass");
+        write("redis.conf", Files.readString(file).replace("first", "second"));
+        assertThat(checkConfig(file)).contains("warning: requirepass has no effect", "nopass");
+
+        try (Node node = start(Files.readString(file).replaceAll("#[0-9a-f]{64}", "nopass"))) {
+            assertThat(accepts(node, "default", "second")).isTrue();
+            assertThat(accepts(node, "default", "first")).isFalse();
+        }
+    }
+
+    private static String checkConfig(Path file) {
+        var out = new ByteArrayOutputStream();
+        CheckConfig.run(
+                List.of(file.toString()),
+                new CommandTable(Families.all()).catalog(),
+                InputStream.nullInputStream(),
+                new PrintStream(out));
+        return out.toString(StandardCharsets.UTF_8);
     }
 
     @ParameterizedTest
