@@ -46,7 +46,7 @@ class ProductionTest {
             servers.each("ACL", "SETUSER", "app", "on", "nopass", "+info", "+cluster");
             servers.each("CONFIG", "SET", "requirepass", PASSWORD);
             List<Object> check = List.of("check", "--production", "--password-file", secret);
-            List<String> rest = List.of("--skip", "debug,tls,failover,placement,rehearsal");
+            List<String> rest = List.of("--skip", "debug,tls,restart,failover,placement,rehearsal");
             servers.clusterctl(0, "check", "--password-file", secret);
 
             JsonNode before = JSON.readTree(servers.clusterctl(5, check, rest, "-o", "json"));
@@ -71,7 +71,7 @@ class ProductionTest {
             }
 
             assertThat(servers.clusterctl(0, check, rest))
-                    .contains("\nREADY for production: 6 passed");
+                    .contains("\nREADY for production: 7 passed");
             assertThat(servers.clusterctl(5, check, rest, "--user", "app"))
                     .contains("UNKNOWN  authentication", "UNKNOWN  bus", "+config|get", "0 failed");
             servers.run(
@@ -81,6 +81,12 @@ class ProductionTest {
                     .contains("UNKNOWN  health");
             servers.run("ACL SETUSER reader +storedconfig|check");
             servers.clusterctl(0, check, rest, "--user", "reader");
+            assertThat(servers.clusterctl(5, check, "--user", "reader"))
+                    .contains("UNKNOWN  restart", "+storedconfig|probe");
+            assertThat(servers.clusterctl(5, check))
+                    .contains(
+                            "\"default\" would need no password",
+                            "a restart would change cluster-bus-secret-file\n");
             assertThat(servers.clusterctl(2, check, "--skip", "tsl")).contains("debug, tls, bus");
         }
     }

@@ -116,6 +116,14 @@ public final class CheckService extends CheckServiceGrpc.CheckServiceImplBase {
 
     SupportBundle bundle() {
         var bundle = new SupportBundle();
+        bundle.attempt("nodes and findings", () -> addCluster(bundle));
+        bundle.addEach(
+                "events", () -> events.latest(_ -> true, SupportBundle.EVENTS_MAX), bundle::add);
+        bundle.addEach("workflows", () -> runner.list(SupportBundle.WORKFLOWS_MAX), bundle::add);
+        return bundle;
+    }
+
+    private void addCluster(SupportBundle bundle) {
         try {
             Diagnosis diagnosis = Diagnosis.of(changes);
             ClusterSnapshot snapshot = diagnosis.snapshot();
@@ -126,12 +134,9 @@ public final class CheckService extends CheckServiceGrpc.CheckServiceImplBase {
                             bundle.addNodes(
                                     snapshot,
                                     NodeDetails.read(client, changes.known().round(), snapshot)));
-            findings.list().forEach(bundle::add);
+            bundle.addEach("findings", findings::list, bundle::add);
         } catch (Refused e) {
             bundle.addUnreadCluster(changes.known().addresses(), e.text());
         }
-        events.latest(_ -> true, SupportBundle.EVENTS_MAX).forEach(bundle::add);
-        runner.list(SupportBundle.WORKFLOWS_MAX).forEach(bundle::add);
-        return bundle;
     }
 }

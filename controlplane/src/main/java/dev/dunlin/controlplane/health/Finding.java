@@ -34,6 +34,7 @@ public record Finding(
         CLUSTER_DOWN,
         NODE_UNREACHABLE,
         NODE_FAILED,
+        BUS_LINK_REFUSED,
         REPLICA_LINK_DOWN,
         REPLICA_NOT_A_MEMBER,
         SHARD_WITHOUT_REPLICA,
@@ -97,7 +98,7 @@ public record Finding(
 
         private int rank() {
             return switch (this) {
-                case SHARD_LOST -> 0;
+                case BUS_LINK_REFUSED, SHARD_LOST -> 0;
                 case MAJORITY_LOST -> 1;
                 case SHARD_STOPPED, KEEPERS_LOST -> 2;
                 case CLUSTER_DOWN -> 4;

@@ -85,6 +85,7 @@ public final class HealthChecks {
         findings.run("replicas", checks::replicas);
         findings.run("balance", checks::balance);
         findings.run("versions", checks::versions);
+        findings.collect("bus links", () -> LinkChecks.run(snapshot));
         findings.collect("syncs", () -> SyncChecks.run(snapshot));
         NodeChecks.run(snapshot, moving, findings);
         findings.collect("voters", () -> VoterChecks.run(snapshot));
@@ -282,7 +283,7 @@ public final class HealthChecks {
                         node.flags().isFailed()
                                 ? "the other nodes agreed that it is down, though it answers us"
                                 : "another node suspects it",
-                        remedies.recoverOr(Remedy.WATCH));
+                        LinkChecks.remedy(snapshot, node).orElse(remedies.recoverOr(Remedy.WATCH)));
             }
         }
     }

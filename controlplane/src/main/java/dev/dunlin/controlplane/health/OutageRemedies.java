@@ -40,6 +40,10 @@ final class OutageRemedies {
 
     /// {@return how to get a node back, or to go on without it} `remove-node` refuses a node that is down and has slots.
     Remedy forNode(ClusterNode node) {
+        Optional<Remedy> ofLinks = LinkChecks.remedy(survivors.snapshot(), node);
+        if (ofLinks.isPresent()) {
+            return ofLinks.get();
+        }
         Optional<HostPort> empty = survivors.snapshot().emptyNodeAt(node);
         if (empty.isPresent()) {
             return recoverOr(

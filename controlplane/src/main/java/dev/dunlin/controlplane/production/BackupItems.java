@@ -55,6 +55,17 @@ final class BackupItems {
         String byHand = "restore a backup into another cluster yourself, and add --skip rehearsal";
         missing.ifPresent(finding ->
                 fail(check, finding, schedule, "the item passes after the first rehearsal"));
+        if (last.filter(
+                        received ->
+                                received.report().result().restoredMs() > 0
+                                        && received.report().result().keys() == 0)
+                .isPresent()) {
+            check.note(
+                    "REHEARSAL_EMPTY",
+                    "archive",
+                    "the last rehearsal restored 0 keys, so it says nothing about your data or the time of a restore",
+                    Remedy.clusterctl("rehearse PLACE").noting("when the cluster has its data"));
+        }
         if (last.isPresent() || missing.isPresent()) {
             return;
         }

@@ -38,6 +38,14 @@ final class CapacityItems {
                 "AOF_NOT_SYNCED",
                 "with appendfsync no, a power failure loses all that the kernel has not written",
                 check.setting("appendfsync=everysec"));
+        check.failIf(
+                check.withSettings(),
+                node ->
+                        node.has("appendonly", "yes")
+                                && node.has("auto-aof-rewrite-percentage", "0"),
+                "AOF_NEVER_REWRITTEN",
+                "with auto-aof-rewrite-percentage 0, the append-only file grows until the disk is full",
+                check.setting("auto-aof-rewrite-percentage=100"));
     }
 
     static void memory(Inspection check) {

@@ -38,6 +38,16 @@ public final class Checklist {
                             AccessItems::tls),
                     row("bus", "only nodes can join the cluster bus", AccessItems::bus),
                     row(
+                            "certificates",
+                            "each certificate fits its uses, and is valid for "
+                                    + RestartItems.CERTIFICATE_DAYS_MIN
+                                    + " more days",
+                            RestartItems::certificates),
+                    row(
+                            "restart",
+                            "with its present files, every node can start and open new links",
+                            RestartItems::restart),
+                    row(
                             "persistence",
                             "every node syncs its writes to disk",
                             CapacityItems::persistence,

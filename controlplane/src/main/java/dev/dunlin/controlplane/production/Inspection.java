@@ -3,6 +3,8 @@ package dev.dunlin.controlplane.production;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.cluster.ProbeResult;
 import dev.dunlin.controlplane.health.Finding.Severity;
 import dev.dunlin.controlplane.health.Remedy;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -13,9 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Collects the remarks of one item. A rule gets the nodes from here, and each node that cannot be judged leaves a
 /// NOT_CHECKED. So a rule cannot pass for lack of facts.
@@ -23,6 +27,7 @@ import java.util.stream.Collectors;
 /// Thread: the caller's.
 final class Inspection {
     private static final int NODES_NAMED_MAX = 3;
+    private static final int ALIKE_MAX = 20;
 
     private final ClusterSnapshot snapshot;
     private final Map<HostPort, NodeDetails> details;
@@ -37,6 +42,17 @@ final class Inspection {
 
         boolean has(String name, String value) {
             return setting(name).equals(value);
+        }
+
+        /// {@return a directive's value; -1 if it is no number}
+        long number(String name) {
+            return Info.number(Map.of(name, setting(name)), name, -1);
+        }
+
+        List<ProbeResult> probed(ProbeResult.Kind kind) {
+            return details.probeResults().orElse(List.of()).stream()
+                    .filter(result -> result.kind() == kind)
+                    .toList();
         }
 
         boolean listensOn(String portDirective) {
@@ -85,9 +101,43 @@ final class Inspection {
         return showing(NodeDetails::acl, "ACL LIST", "+acl|list");
     }
 
+    /// {@return those of the nodes that have run a probe}
+    List<Member> withProbes(List<Member> members, String item) {
+        Predicate<Member> lacks =
+                member ->
+                        member.details().probe() instanceof Reply.Failed(String text)
+                                && text.startsWith("ERR unknown");
+        those(members, lacks)
+                .ifPresent(nodes ->
+                        unknown(
+                                nodes,
+                                "Redis and earlier releases have no STOREDCONFIG PROBE",
+                                Remedy.NONE.noting(
+                                        "upgrade the nodes; or check this yourself, and add --skip "
+                                                + item)));
+        return showing(
+                members.stream().filter(lacks.negate()).toList(),
+                member -> member.details().probeResults().isPresent(),
+                NodeDetails::probe,
+                "STOREDCONFIG PROBE",
+                "+storedconfig|probe");
+    }
+
     private List<Member> showing(Function<NodeDetails, Reply> reply, String command, String right) {
-        List<Member> members = members();
-        Predicate<Member> shows = member -> !reply.apply(member.details()).list().isEmpty();
+        return showing(
+                members(),
+                member -> !reply.apply(member.details()).list().isEmpty(),
+                reply,
+                command,
+                right);
+    }
+
+    private List<Member> showing(
+            List<Member> members,
+            Predicate<Member> shows,
+            Function<NodeDetails, Reply> reply,
+            String command,
+            String right) {
         Predicate<Member> denies =
                 member ->
                         reply.apply(member.details()) instanceof Reply.Failed(String text)
@@ -163,6 +213,32 @@ final class Inspection {
             String evidence,
             Remedy remedy) {
         those(members, wrong).ifPresent(nodes -> fail(id, nodes, evidence, remedy));
+    }
+
+    /// Adds one remark for each distinct evidence, with the nodes that have it.
+    void report(
+            List<Member> members,
+            Function<Member, Stream<String>> evidence,
+            String id,
+            Severity severity,
+            Remedy remedy) {
+        var nodes = new TreeMap<String, List<ClusterNode>>();
+        for (Member member : members) {
+            evidence.apply(member)
+                    .distinct()
+                    .forEach(text ->
+                            nodes.computeIfAbsent(text, _ -> new ArrayList<>()).add(member.node()));
+        }
+        nodes.entrySet().stream()
+                .limit(ALIKE_MAX)
+                .forEach(each ->
+                        add(
+                                new Remark(
+                                        id,
+                                        severity,
+                                        names(each.getValue()),
+                                        each.getKey().replaceAll("\\p{Cc}", "?"),
+                                        remedy)));
     }
 
     void fail(String id, String object, String evidence, Remedy remedy) {

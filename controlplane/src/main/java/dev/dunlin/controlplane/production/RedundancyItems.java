@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.production;
 
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.PlaceChecks;
 import dev.dunlin.controlplane.health.PlaceChecks.Loss;
@@ -15,21 +17,30 @@ import java.util.Optional;
 
 /// The items about the loss of a node, a machine or a zone.
 final class RedundancyItems {
+    /// Four times the default.
+    private static final long NODE_TIMEOUT_MS_MAX = 60_000;
+
     private RedundancyItems() {}
 
     static void failover(Inspection check) {
         ClusterSnapshot snapshot = check.snapshot();
-        // Of one or two shards, the voters are known only from the directives.
-        List<Member> members =
-                new Voting(snapshot).owners().size() < Voting.VOTERS_MIN
-                        ? check.withSettings()
-                        : check.members();
+        List<Member> members = check.withSettings();
+        check.failIf(
+                members,
+                node -> node.number("cluster-node-timeout") > NODE_TIMEOUT_MS_MAX,
+                "SLOW_FAILOVER",
+                "cluster-node-timeout is over a minute, and the shard of a lost machine is down for that long",
+                check.orInChart(
+                        Remedy.clusterctl("config set cluster-node-timeout=5000"),
+                        "cluster.nodeTimeoutMs=5000",
+                        ""));
         if (members.size() < snapshot.topology().nodes().size() || lacksSlots(check)) {
             return;
         }
         List<ShardDurability> shards =
                 ShardDurability.all(snapshot).stream().filter(ShardDurability::hasSlots).toList();
         shards.forEach(shard -> copies(check, shard));
+        shards.forEach(shard -> settings(check, shard, members));
         if (!shards.stream().allMatch(ShardDurability::isLossless)) {
             check.note(
                     "ASYNC_REPLICATION",
@@ -69,11 +80,78 @@ final class RedundancyItems {
                         ""));
     }
 
+    private static void settings(Inspection check, ShardDurability shard, List<Member> members) {
+        String object = "shard of " + shard.primary().name();
+        if (!isReported(check, object)) {
+            shard.nodes().stream()
+                    .flatMap(node -> obstacle(check, shard, members, List.of(node)).stream())
+                    .findFirst()
+                    .ifPresent(found ->
+                            check.fail(
+                                    found.id(),
+                                    object,
+                                    "after the loss of one node, it " + found.text(),
+                                    found.remedy()));
+        }
+    }
+
+    /// A directive that keeps the rest of a shard from serving writes.
+    ///
+    /// @param text its subject is the shard
+    private record Obstacle(String id, String text, Remedy remedy) {}
+
+    /// Roles change, so any node that may take over counts as the primary.
+    private static Optional<Obstacle> obstacle(
+            Inspection check, ShardDurability shard, List<Member> members, List<ClusterNode> gone) {
+        List<Member> left =
+                members.stream()
+                        .filter(node ->
+                                shard.nodes().contains(node.node()) && !gone.contains(node.node()))
+                        .toList();
+        if (left.isEmpty() || left.size() == shard.nodes().size()) {
+            return Optional.empty();
+        }
+        if (left.stream().noneMatch(RedundancyItems::takesOver)) {
+            return Optional.of(
+                    new Obstacle(
+                            "NO_CANDIDATE",
+                            "may have only replicas that never take over",
+                            Remedy.NONE.noting(
+                                    "on "
+                                            + left.getFirst().node().name()
+                                            + ", set cluster-replica-no-failover no, and replica-priority above 0")));
+        }
+        int replicas = left.size() - 1;
+        return left.stream()
+                .filter(node -> takesOver(node) || node.node().isPrimary())
+                .filter(node ->
+                        node.number("min-replicas-max-lag") != 0
+                                && node.number("min-replicas-to-write") > replicas)
+                .findFirst()
+                .map(node ->
+                        new Obstacle(
+                                "MIN_REPLICAS_TOO_HIGH",
+                                "refuses writes, because min-replicas-to-write is "
+                                        + node.number("min-replicas-to-write"),
+                                check.setting("min-replicas-to-write=" + replicas)
+                                        .noting("or add replicas on other machines")));
+    }
+
+    private static boolean takesOver(Member node) {
+        return !node.node().flags().has(NodeFlags.NO_FAILOVER)
+                && !node.has("cluster-replica-no-failover", "yes");
+    }
+
     static void placement(Inspection check) {
         int nodes = check.snapshot().topology().nodes().size();
-        if (check.members().size() < nodes || lacksSlots(check)) {
+        List<Member> members = check.withSettings();
+        if (members.size() < nodes || lacksSlots(check)) {
             return;
         }
+        List<ShardDurability> shards =
+                ShardDurability.all(check.snapshot()).stream()
+                        .filter(ShardDurability::hasSlots)
+                        .toList();
         List<Loss> losses = PlaceChecks.losses(check.snapshot());
         for (Loss loss : losses) {
             String object = loss.kind() + " " + loss.name();
@@ -91,6 +169,21 @@ final class RedundancyItems {
                                         object,
                                         evidence,
                                         spread(check, loss)));
+                // The item failover covers the loss of one node of a shard.
+                shards.stream()
+                        .filter(shard ->
+                                shard.nodes().stream().filter(loss.nodes()::contains).count() > 1)
+                        .forEach(shard ->
+                                obstacle(check, shard, members, loss.nodes())
+                                        .ifPresent(found ->
+                                                check.fail(
+                                                        found.id(),
+                                                        object,
+                                                        "without it, the shard of "
+                                                                + shard.primary().name()
+                                                                + " "
+                                                                + found.text(),
+                                                        found.remedy())));
             }
         }
     }

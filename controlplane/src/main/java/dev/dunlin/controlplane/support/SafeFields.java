@@ -31,7 +31,7 @@ final class SafeFields {
 
     private static final List<String> CAUSES = lines("causes.txt");
     private static final Pattern NUMBERS = Pattern.compile("yes|no|true|false|[-0-9.,%@ ]*");
-    private static final Pattern WORDS = Pattern.compile("[-\\w .,:/+*$\\[\\]]{0,1000}");
+    private static final Pattern WORDS = Pattern.compile("[-\\w .,:/+*$()\\[\\]]{0,1000}");
     private static final Pattern INDEX = Pattern.compile("\\d{1,9}$");
     private static final Pattern COMMAND = Pattern.compile("cmdstat_[-a-zA-Z_.|]{1,64}");
 

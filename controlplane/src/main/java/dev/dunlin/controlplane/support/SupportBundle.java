@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.support;
 
+import java.util.regex.Pattern;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.base.build.Build;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.OpenSlot;
+import dev.dunlin.base.cluster.ProbeResult;
 import dev.dunlin.controlplane.events.Event;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -21,7 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Collects the parts of a support bundle.
 ///
@@ -33,6 +39,8 @@ public final class SupportBundle {
     public static final int EVENTS_MAX = 10_000;
     public static final int WORKFLOWS_MAX = 500;
 
+    private static final Logger LOG = LoggerFactory.getLogger(SupportBundle.class);
+    private static final Pattern SOURCE_LINE = Pattern.compile("\\w+ at \\w+\\.java:\\d+$");
     private static final int VIEW_NODES_MAX = 100;
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -65,36 +73,66 @@ public final class SupportBundle {
         var disagreeing = Set.copyOf(snapshot.disagreeing());
         for (ClusterNode node : snapshot.topology().nodes()) {
             members.add(node.name());
-            Map<String, Object> entry = line(node);
-            entry.put("zone", SafeFields.word(snapshot.placeOf(node).zone()));
-            entry.put("machine", SafeFields.word(snapshot.placeOf(node).host()));
-            var answer = snapshot.answerOf(node);
-            NodeDetails own = answer.isEmpty() ? null : details.get(node.address());
-            entry.put("answers", own != null);
-            if (own == null) {
-                missing(
-                        "node " + node.name(),
-                        snapshot.silence(node.address())
-                                .map(e -> e.reason() + " " + e.text())
-                                .orElse(""));
-            } else {
-                entry.putAll(answers(node, answer.orElseThrow(), own));
-                // All views together would grow with the square of the nodes.
-                boolean whole = disagreeing.contains(node.address());
-                entry.put(
-                        "view",
-                        answer.orElseThrow().view().stream()
-                                .filter(seen ->
-                                        whole
-                                                || !seen.connected()
-                                                || !seen.isUsable()
-                                                || seen.flags().isSuspected())
-                                .limit(VIEW_NODES_MAX)
-                                .map(SupportBundle::line)
-                                .toList());
-            }
-            put("nodes", entry);
+            attempt("node " + node.name(), () -> addNode(snapshot, node, details, disagreeing));
         }
+    }
+
+    /// Records a part that throws as missing, so that the others are still written.
+    ///
+    /// @param what a constant, or the address of a node
+    public void attempt(String what, Runnable part) {
+        try {
+            part.run();
+        } catch (RuntimeException e) {
+            LOG.warn("part of a support bundle failed part=\"{}\"", what, e);
+            missing(what, e.getClass().getSimpleName());
+        }
+    }
+
+    /// Same for a list, and for each of its entries.
+    public <T> void addEach(String what, Supplier<List<T>> entries, Consumer<T> add) {
+        attempt(
+                what,
+                () ->
+                        entries.get()
+                                .forEach(entry ->
+                                        attempt("one of the " + what, () -> add.accept(entry))));
+    }
+
+    private void addNode(
+            ClusterSnapshot snapshot,
+            ClusterNode node,
+            Map<HostPort, NodeDetails> details,
+            Set<HostPort> disagreeing) {
+        Map<String, Object> entry = line(node);
+        entry.put("zone", SafeFields.word(snapshot.placeOf(node).zone()));
+        entry.put("machine", SafeFields.word(snapshot.placeOf(node).host()));
+        var answer = snapshot.answerOf(node);
+        NodeDetails own = answer.isEmpty() ? null : details.get(node.address());
+        entry.put("answers", own != null);
+        if (own == null) {
+            missing(
+                    "node " + node.name(),
+                    snapshot.silence(node.address())
+                            .map(e -> e.reason() + " " + e.text())
+                            .orElse(""));
+        } else {
+            entry.putAll(answers(node, answer.orElseThrow(), own));
+            // All views together would grow with the square of the nodes.
+            boolean whole = disagreeing.contains(node.address());
+            entry.put(
+                    "view",
+                    answer.orElseThrow().view().stream()
+                            .filter(seen ->
+                                    whole
+                                            || !seen.connected()
+                                            || !seen.isUsable()
+                                            || seen.flags().isSuspected())
+                            .limit(VIEW_NODES_MAX)
+                            .map(SupportBundle::line)
+                            .toList());
+        }
+        put("nodes", entry);
     }
 
     private Map<String, Object> answers(
@@ -120,7 +158,40 @@ public final class SupportBundle {
         } else {
             entry.put("users", details.acl().list().size());
         }
+        details.probeResults()
+                .ifPresentOrElse(
+                        results ->
+                                entry.put(
+                                        "probe",
+                                        results.stream().map(SupportBundle::probed).toList()),
+                        () ->
+                                missing(
+                                        "probe of " + node.name(),
+                                        details.probe() instanceof Reply.Failed(String text)
+                                                ? text
+                                                : ""));
         return entry;
+    }
+
+    private static Map<String, Object> probed(ProbeResult result) {
+        String subject =
+                switch (result.kind()) {
+                    case BUS_FAILS,
+                            REPLICATION_FAILS,
+                            SETTING_CHANGES,
+                            ADDRESS_UNNAMED,
+                            CERTIFICATE_EXPIRY ->
+                            SafeFields.word(result.subject());
+                    case LOGIN_CHANGES -> SafeFields.WITHHELD;
+                    case START_FAILS, REPLICAS_REFUSED, CERTIFICATE_UNFIT -> "";
+                };
+        return fields(
+                "kind",
+                result.kind(),
+                "subject",
+                subject,
+                "causes",
+                SafeFields.causes(result.text()));
     }
 
     private static Map<String, Object> line(ClusterNode node) {
@@ -155,8 +226,10 @@ public final class SupportBundle {
         }
         entry.put("causes", SafeFields.causes(finding.evidence()));
         if (finding.check() == Finding.Check.CHECK_FAILED) {
-            // These are names from the source code.
-            entry.put("error", finding.object() + ": " + finding.evidence());
+            SOURCE_LINE
+                    .matcher(finding.evidence())
+                    .results()
+                    .forEach(found -> entry.put("error", found.group()));
         }
         put("findings", entry);
     }

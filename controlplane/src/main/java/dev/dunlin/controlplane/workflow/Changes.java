@@ -125,12 +125,38 @@ public final class Changes {
             throws Refused {
         known.expectNewCluster();
         List<NodeProbe> nodes = probe(addresses);
+        requireNoFailedCreation(nodes);
         Plan plan =
                 voterSetting().atCreation(CreateCluster.plan(nodes, replicas, durability), nodes);
         if (plan.shards().size() == 1 && plan.stepsOf(Step.StoreConfiguration.class).isEmpty()) {
             OneShardPlans.requireVoters(client, nodes, acceptNoFailover);
         }
         return keep(plan);
+    }
+
+    /// A creation that has failed leaves nodes that are not empty. It can go on, and needs no reset.
+    private void requireNoFailedCreation(List<NodeProbe> nodes) throws Refused {
+        Set<NodeId> ids = nodes.stream().map(NodeProbe::id).collect(Collectors.toSet());
+        boolean begun = nodes.stream().anyMatch(node -> node.knownNodes() > 1 || node.slots() > 0);
+        for (Workflow.Status last : runner.list(1)) {
+            Set<NodeId> planned =
+                    last.plan().stepsOf(Step.JoinNodes.class).stream()
+                            .flatMap(join ->
+                                    Stream.concat(Stream.of(join.peer()), join.nodes().stream()))
+                            .map(Step.Member::id)
+                            .collect(Collectors.toSet());
+            if (begun
+                    && last.state() == Workflow.State.FAILED
+                    && last.plan().kind() == Plan.Kind.CREATE_CLUSTER
+                    && planned.equals(ids)) {
+                throw new Refused(
+                        Refused.Code.PRECONDITION,
+                        "workflow "
+                                + last.id()
+                                + " has begun to create a cluster of these nodes, and has failed; it can continue",
+                        "clusterctl workflow retry " + last.id());
+            }
+        }
     }
 
     private VoterSetting voterSetting() {

@@ -47,8 +47,17 @@ class ChecklistTest {
     private List<String> places = List.of("/a", "/b", "/c", "/b", "/c", "/a");
     private String hostname = "";
     private long rehearsedMs = NOW_MS;
+    private ServiceReport.Result rehearsed = ServiceReport.Result.NONE;
     private int down = -1;
     private int denying = -1;
+    private Reply probe = probe();
+
+    private static Reply probe(String... rows) {
+        return new Reply.Array(
+                Stream.concat(Stream.of("CERTIFICATE_EXPIRY/9999999/"), Stream.of(rows))
+                        .map(row -> array(Stream.of(row.split("/", -1))))
+                        .toList());
+    }
 
     private static Map<String, String> pairs(String text) {
         var pairs = new HashMap<String, String>();
@@ -68,7 +77,9 @@ class ChecklistTest {
                                     node + 1,
                                     hostname,
                                     node == self ? "myself," : "",
-                                    node < 3 ? "master -" : "slave " + ("" + (node - 2)).repeat(40),
+                                    node < 3
+                                            ? "master -"
+                                            : "slave " + ("" + (node % 3 + 1)).repeat(40),
                                     node % 3 + 1,
                                     node < 3
                                             ? List.of(" 0-5460", " 5461-10922", " 10923-16383")
@@ -87,7 +98,7 @@ class ChecklistTest {
                         "",
                         ServiceReport.State.EXITED,
                         List.of(),
-                        ServiceReport.Result.NONE);
+                        rehearsed);
         Reply config =
                 array(
                         settings.entrySet().stream()
@@ -109,8 +120,12 @@ class ChecklistTest {
             details.put(
                     address,
                     node == denying
-                            ? new NodeDetails(denied, denied, denied)
-                            : new NodeDetails(config, array(users.stream()), new Reply.Nil()));
+                            ? new NodeDetails(denied, denied, denied, denied)
+                            : new NodeDetails(
+                                    config,
+                                    array(users.stream()),
+                                    new Reply.Nil(),
+                                    node == 4 ? probe : probe()));
         }
         var snapshot = new ClusterSnapshot(new Topology(view(0)), reports);
         return Checklist.run(snapshot, details, HealthChecks.run(snapshot, false));
@@ -154,6 +169,11 @@ class ChecklistTest {
         "cluster-bus-secret-file= tls-auth-clients=optional, bus:BUS_OPEN_TO_CLIENTS",
         "aof_enabled=0, persistence:AOF_OFF",
         "appendfsync=no, persistence:AOF_NOT_SYNCED",
+        "appendonly=yes auto-aof-rewrite-percentage=0, persistence:AOF_NEVER_REWRITTEN",
+        "min-replicas-to-write=1, failover:MIN_REPLICAS_TOO_HIGH",
+        "min-replicas-to-write=1 min-replicas-max-lag=0, ''",
+        "cluster-replica-no-failover=yes, failover:NO_CANDIDATE",
+        "cluster-node-timeout=600000, failover:SLOW_FAILOVER",
         "maxmemory=0, memory:NO_MEMORY_LIMIT",
         "maxmemory=1700000000, memory:MEMORY_OVERCOMMITTED",
         "total_system_memory=0, memory:NOT_CHECKED",
@@ -165,6 +185,9 @@ class ChecklistTest {
         "archive_lag_ms=90000, backups:ARCHIVE_LAGGING",
         "service_0=, rehearsal:NOT_CHECKED",
         "service_0= archive_lag_ms=900, rehearsal:NO_REHEARSAL",
+        "'uptime_in_seconds=9 bus_refusal_0=addr=192.0.2.1:16379,cause=SECRET,count=3,age_ms=5', health:BUS_LINK_REFUSED",
+        "'uptime_in_seconds=1 bus_refusal_0=addr=192.0.2.1:16379,cause=CLOSED,count=3,age_ms=5000', ''",
+        "'uptime_in_seconds=9 bus_refusal_0=addr=192.0.2.99:16379,cause=SECRET,count=3,age_ms=5', ''",
         "file_awaiting_repair=1, health:FILES_DAMAGED"
     })
     void givenOneChange_whenChecked_thenOnlyItsItemIsOpen(String change, String expected) {
@@ -203,6 +226,52 @@ class ChecklistTest {
         assertThat(open()).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "START_FAILS//why, restart:START_WOULD_FAIL",
+        "BUS_FAILS/192.0.2.1:6379/why, restart:BUS_PROBE_FAILED",
+        "REPLICATION_FAILS/192.0.2.1:6379/why, restart:REPLICATION_PROBE_FAILED",
+        "REPLICAS_REFUSED//why, restart:REPLICAS_WOULD_BE_REFUSED",
+        "LOGIN_CHANGES/app/why, restart:LOGIN_NOT_SAVED",
+        "SETTING_CHANGES/dir/, restart:SETTINGS_NOT_SAVED",
+        "SETTING_CHANGES/loglevel/, ''",
+        "CERTIFICATE_UNFIT//why, certificates:CERTIFICATE_UNFIT",
+        "ADDRESS_UNNAMED/192.0.2.5/, certificates:ADDRESS_NOT_IN_CERTIFICATE",
+        "CERTIFICATE_EXPIRY/8726400/, certificates:CERTIFICATE_EXPIRING",
+        "OF_A_LATER_RELEASE//, certificates:NOT_CHECKED restart:NOT_CHECKED"
+    })
+    void givenOneResultOfAProbe_whenChecked_thenOnlyItsItemIsOpen(String row, String expected) {
+        probe = probe(row);
+        assertThat(open()).isEqualTo(expected);
+    }
+
+    @Test
+    void givenAnItemThrows_whenChecked_thenItIsUnknownAndLaterItemsRun() {
+        probe = probe("CERTIFICATE_EXPIRY/no number/", "START_FAILS//why");
+        assertThat(open()).isEqualTo("certificates:NOT_CHECKED restart:START_WOULD_FAIL");
+    }
+
+    @Test
+    void givenANodeWithoutProbes_whenChecked_thenTheirItemsAreUnknown() {
+        probe = new Reply.Failed("ERR unknown subcommand 'PROBE'");
+        assertThat(open()).isEqualTo("certificates:NOT_CHECKED restart:NOT_CHECKED");
+    }
+
+    @Test
+    void givenTwoReplicasShareAMachine_whenWritesNeedOne_thenItsLossFails() {
+        settings.put("min-replicas-to-write", "1");
+        places = List.of("/a", "/b", "/c", "/d", "/e", "/f", "/g", "/h", "/i");
+        assertThat(open()).isEmpty();
+        places = List.of("/a", "/b", "/c", "/d", "/e", "/f", "/d", "/h", "/i");
+        assertThat(open()).contains("placement:MIN_REPLICAS_TOO_HIGH");
+    }
+
+    @Test
+    void givenARehearsalOfNoKeys_whenChecked_thenANoteSaysSo() {
+        rehearsed = new ServiceReport.Result(NOW_MS, 1, 0);
+        assertThat(run().getLast().remarks()).map(Remark::id).containsExactly("REHEARSAL_EMPTY");
+    }
+
     @Test
     void givenAnOldRehearsal_whenChecked_thenItFails() {
         rehearsedMs = NOW_MS - TimeUnit.DAYS.toMillis(35);
@@ -232,7 +301,16 @@ class ChecklistTest {
         assertThat(run())
                 .filteredOn(item -> item.result().equals("unknown"))
                 .map(Checklist.Item::name)
-                .containsExactly("authentication", "debug", "tls", "bus", "persistence");
+                .containsExactly(
+                        "authentication",
+                        "debug",
+                        "tls",
+                        "bus",
+                        "certificates",
+                        "restart",
+                        "persistence",
+                        "failover",
+                        "placement");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.controlplane.events.Event;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.Remedy;
@@ -67,6 +68,25 @@ class SupportBundleTest {
 
         assertThat(bundle.parts().toString())
                 .contains("SYNC_FAILED", "FLUSH", "WRONGPASS")
+                .doesNotContain("planted");
+    }
+
+    @Test
+    void givenAPartThrows_whenARestartFollows_thenItIsKeptWithItsVersion() {
+        var bundle = new SupportBundle();
+        String version =
+                Info.version(Map.of("dunlin_version", "1.1.0", "dunlin_commit", "b7435901"));
+
+        bundle.attempt(
+                "workflows",
+                () -> {
+                    throw new IllegalStateException("planted");
+                });
+        bundle.add(
+                new Event(1, 1, Event.Kind.NODE_RESTARTED, "node", "", Map.of("version", version)));
+
+        assertThat(bundle.parts().toString())
+                .contains("IllegalStateException", version)
                 .doesNotContain("planted");
     }
 

@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow.run;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.LinkRefusal;
 import dev.dunlin.base.cluster.OpenSlot;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out one step: it checks the state of the nodes, does what is missing, and checks again.
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 final class StepRunner {
     /// A CLUSTER MEET that had no effect is repeated after this time.
     private static final long REPEAT_NS = 2_000_000_000L;
+
+    /// How long the bus links of a joining node may be refused. A node reads a corrected secret within a second.
+    private static final long REFUSED_NS = 10_000_000_000L;
 
     private static final int DROPPED_KEYS_MAX = 100;
 
@@ -111,6 +116,7 @@ final class StepRunner {
         context.known().addSeeds(List.of(step.peer().address()));
         ConfigurationSteps.giveStored(context, step);
         var askedNs = new HashMap<Step.Member, Long>();
+        long startNs = context.pacer().nowNs();
         context.await(
                 step.text(),
                 () -> {
@@ -118,6 +124,9 @@ final class StepRunner {
                     for (Step.Member node : step.nodes()) {
                         if (!introduced(context, step.peer(), node, askedNs)) {
                             missing = node.address() + " is being introduced";
+                            if (context.pacer().nowNs() - startNs >= REFUSED_NS) {
+                                requireAccepted(context, node);
+                            }
                         }
                     }
                     if (missing != null) {
@@ -125,6 +134,26 @@ final class StepRunner {
                     }
                     return knownByAll(context, step);
                 });
+    }
+
+    /// Fails if the links of a joining node are still being refused. Waiting would not help.
+    private static void requireAccepted(StepContext context, Step.Member node)
+            throws NodeException, Failure.StepFailed {
+        for (LinkRefusal refusal : LinkRefusal.lasting(context.client().info(node.address()))) {
+            if (refusal.ageMs() < TimeUnit.NANOSECONDS.toMillis(REPEAT_NS)) {
+                throw new Failure.StepFailed(
+                        "BUS_LINK_REFUSED",
+                        node.address()
+                                + " cannot join, because its bus link to "
+                                + refusal.peer()
+                                + " fails: "
+                                + refusal.reason().text()
+                                + "; "
+                                + refusal.reason().advice(),
+                        "the steps before it are done; correct the nodes, and then continue",
+                        "clusterctl workflow retry WORKFLOW");
+            }
+        }
     }
 
     /// {@return whether `node` and `peer` know each other; introduces them when not}
