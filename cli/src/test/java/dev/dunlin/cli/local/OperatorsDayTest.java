@@ -102,7 +102,9 @@ class OperatorsDayTest {
                 assertThat(load.lostOrWrong()).isEmpty();
             }
             assertThat(json(cluster, "check").at("/status/findings").findValuesAsText("evidence"))
-                    .containsExactly("all nodes run on it");
+                    .containsExactly(
+                            "all nodes run on it",
+                            "no node knows of a backup or an archive; replicas do not protect against a deletion");
             assertThat(cluster.status().at("/durability/mode").asText("async"))
                     .isEqualTo(durability);
             assertHistory(cluster);

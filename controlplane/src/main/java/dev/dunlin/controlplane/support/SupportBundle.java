@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.support;
 
-import java.util.regex.Pattern;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.base.build.Build;
 import dev.dunlin.base.cluster.ClusterNode;
@@ -25,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +42,7 @@ public final class SupportBundle {
     private static final Logger LOG = LoggerFactory.getLogger(SupportBundle.class);
     private static final Pattern SOURCE_LINE = Pattern.compile("\\w+ at \\w+\\.java:\\d+$");
     private static final int VIEW_NODES_MAX = 100;
+    private static final Pattern FAILURE = Pattern.compile("\\w+ at \\w+\\.java:\\d+$");
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final List<Part> parts = new ArrayList<>();
