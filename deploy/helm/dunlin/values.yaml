@@ -221,6 +221,12 @@ standby:
   from: ""
   # -- Set it in the region that is active at first. It follows only after a switchover.
   active: false
+  # -- Whether an empty cluster refuses writes until the other region has answered, or until `clusterctl standby activate`.
+  # -- Set it: a rebuilt region cannot tell an unreachable partner from a first install.
+  requireRole: false
+  # -- Whether the other region's follower may demote this cluster after a forced promotion. Set it to false, so that
+  # -- a clone of the standby cannot. This release's own follower still demotes it.
+  remoteDemotion: true
   # -- A Secret that appears as /etc/link, with the password and certificates for the other cluster.
   existingSecret: ""
   # -- How to log in there, such as [--from-user=link, --from-password-file=/etc/link/password, --from-tls-ca=/etc/link/ca.crt].

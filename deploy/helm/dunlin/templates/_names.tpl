@@ -260,6 +260,14 @@ log-timestamp-format iso8601
 {{- if (.Values.standby).from }}
 - --standby-ask-partner
 - "yes"
+{{- if .Values.standby.requireRole }}
+- --standby-require-role
+- "yes"
+{{- end }}
+{{- if eq (toString .Values.standby.remoteDemotion) "false" }}
+- --standby-remote-demotion
+- "no"
+{{- end }}
 {{- end }}
 {{- with include "dunlin.activePort" . }}
 - --http-active-port

@@ -198,7 +198,17 @@ class ChartFollowersTest {
 
         assertThat(nodeArguments(chart))
                 .containsSequence("--standby-ask-partner", "yes")
-                .doesNotContain("--http-active-port");
+                .doesNotContain(
+                        "--http-active-port",
+                        "--standby-require-role",
+                        "--standby-remote-demotion");
+        assertThat(
+                        nodeArguments(
+                                helm.set("standby.requireRole", true)
+                                        .set("standby.remoteDemotion", false)
+                                        .render()))
+                .containsSequence(
+                        "--standby-require-role", "yes", "--standby-remote-demotion", "no");
         assertThat(chart.all(Service.class))
                 .noneMatch(service -> service.getMetadata().getName().endsWith("-active"));
         assertThat(nodeArguments(Chart.rendered("default.yaml")))
@@ -250,6 +260,8 @@ class ChartFollowersTest {
                         "archive.rehearsal",
                         "restore.archiveDirectory",
                         "standby.readyNeedsPartner",
+                        "standby.requireRole",
+                        "standby.remoteDemotion",
                         "controlPlane.podLabels",
                         "controlPlane.podAnnotations")
                 .forEach(added -> helm.set(added, "null"));

@@ -104,6 +104,8 @@ record Region(
         standby:
           from: "%1$s:%3$d"
           active: %4$b
+          requireRole: true
+          remoteDemotion: false
           pods: %5$d
           existingSecret: link
           linkArgs:

@@ -48,6 +48,8 @@ record RegionSteps(Region east, Region west, Consumer<String> story) {
         east.issueCredentials(west);
         west.issueCredentials(east);
         east.install("--wait");
+        awaitRefusal(east);
+        require("the activation", succeeded(east.standby("activate --yes")));
         awaitActive(east);
         require("metrics are not served to the outside", east.status("/metrics") == 404);
         write(east, "first");

@@ -51,6 +51,7 @@ import picocli.CommandLine.Parameters;
             "switchover  Make this cluster active, and the other its standby. Loses nothing.",
             "promote     Make this cluster active without the other. Loses the last writes.",
             "rejoin      Save an old or rebuilt cluster, and make it the standby.",
+            "activate    Let a new cluster accept writes before the other has answered.",
             "end         Make an active cluster forget its standby, or free a fenced one."
         },
         footer = {
@@ -75,6 +76,7 @@ final class StandbyCommand implements Callable<Integer> {
         switchover,
         promote,
         rejoin,
+        activate,
         end
     }
 
@@ -183,7 +185,7 @@ final class StandbyCommand implements Callable<Integer> {
                 "--save and the --s3 options",
                 Verb.rejoin);
         requireFor(dryRun, "--dry-run", Verb.switchover, Verb.promote, Verb.rejoin);
-        // promote and end ignore --from, so that one file of options serves all verbs.
+        // promote, activate and end ignore --from, so that one file of options serves all verbs.
         if (undo && dryRun) {
             throw CliException.usage("--undo has no dry run", "clusterctl standby status");
         }
@@ -205,6 +207,7 @@ final class StandbyCommand implements Callable<Integer> {
                 case switchover -> switchover(run);
                 case promote -> promote(run);
                 case rejoin -> rejoin(run);
+                case activate -> activate(run);
                 case end -> end(run);
             };
         } catch (PlanShown _) {
@@ -351,6 +354,15 @@ final class StandbyCommand implements Callable<Integer> {
                         run::stateNow)
                 .map(StandbyResults::rejoined)
                 .orElseGet(StandbyResults::rejoinedEmpty);
+    }
+
+    private Results.Result activate(DataRun run) throws IOException {
+        String plan =
+                "Plan: the shards without a role accept writes, and pass /active.\n"
+                        + "If the other cluster is active, both accept writes until a follower reaches both.";
+        Promotion.activate(
+                cluster.servers(session, run), () -> confirm(run, plan, "--yes"), run.progress());
+        return Results.line("Standby", "This cluster does not wait for its partner any more");
     }
 
     private Results.Result end(DataRun run) throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.backup.run.Resources;
+import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Ports;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
@@ -169,5 +170,81 @@ class PairMembersTest {
         follower.awaitOutput("Both accept writes");
         remote.awaitOutput("both clusters accept writes");
         assertThat(active(http)).as("it has left the pair").isEqualTo(200);
+    }
+
+    @Test
+    void givenARequiredRole_whenThePartnerDoesNotAnswer_thenOnlyAnOperatorLetsClientsWrite()
+            throws Exception {
+        int http = Ports.free();
+        TestServers east =
+                cluster(
+                        "--http-port",
+                        http,
+                        "--standby-ask-partner",
+                        "yes",
+                        "--standby-require-role",
+                        "yes");
+        east.run("STANDBY PAIR ,none,0,false ANSWER unreached");
+
+        assertThatThrownBy(() -> east.run("SET a 1"))
+                .hasMessageContainingAll("READONLY", "clusterctl standby activate");
+        assertThat(east.cli().run("check", "--seed", east.address()).out())
+                .contains("PARTNER_UNREACHED", "refuse writes", "standby activate");
+        assertThat(active(http)).isEqualTo(503);
+
+        east.clusterctl(0, "standby", "activate", "--yes");
+        east.run("SET a 1");
+        Await.until("it passes", () -> active(http) == 200);
+
+        east.run("STANDBY PAIR ,none,0,false ANSWER has-data");
+        assertThatThrownBy(() -> east.run("SET a 2")).hasMessageContaining("READONLY");
+        assertThat(east.clusterctl(4, "standby", "activate", "--yes")).contains("standby end");
+        east.clusterctl(0, "standby", "end", "--yes");
+        east.run("SET a 2");
+    }
+
+    @Test
+    @Tag(Repetition.TAG)
+    void
+            givenTheSettingsOfTheManual_whenAPairFormsAndIsPromoted_thenOnlyItsOwnFollowerDemotesACluster()
+                    throws Exception {
+        Object[] settings = {"--standby-require-role", "yes", "--standby-remote-demotion", "no"};
+        TestServers east = cluster(settings).expectingDemotions();
+        TestServers west = cluster(settings);
+        Background follower = follow(west, east);
+        follower.await("it has a role", () -> east.run("INFO cluster").contains("role:active"));
+        awaitPair(follower, west, east);
+        assertThat(west.clusterctl(4, "standby", "activate", "--yes")).contains("standby promote");
+
+        west.clusterctl(0, "standby", "promote", "--accept-loss");
+        follower.awaitOutput("standby-remote-demotion no");
+        west.run("SET a 1");
+        east.run("SET a 1");
+
+        follow(east, west, "--active").awaitOutput("this cluster has stepped down");
+    }
+
+    @Test
+    @Tag(Repetition.TAG)
+    void givenACloneOfTheStandbyThatFollows_whenItIsPromoted_thenProductionStaysActive()
+            throws Exception {
+        TestServers east = cluster().expectingDemotions();
+        TestServers west = cluster();
+        Background follower = follow(west, east);
+        awaitPair(follower, west, east);
+        follower.await(
+                "it has reported", () -> east.run("INFO cluster").contains("standby_until_ms"));
+        TestServers clone = open.add(TestServers.ofClone(temp, west));
+        Background ofClone = follow(clone, east);
+        awaitPair(ofClone, clone, east);
+
+        clone.clusterctl(0, "standby", "promote", "--accept-loss");
+
+        ofClone.await(
+                "it has decided",
+                () -> ofClone.output().matches("(?s).*(has later writes|role demoted).*"));
+        awaitPair(follower, west, east);
+        clone.clusterctl(0, "standby", "end", "--yes");
+        clone.run("SET a 1");
     }
 }

@@ -65,6 +65,19 @@ final class TestServers implements Closeable {
         return flock;
     }
 
+    /// Starts a second cluster from the files of a cluster of one node.
+    static TestServers ofClone(Path temp, TestServers original) throws Exception {
+        original.run("SAVE");
+        var flock = new TestServers(temp, 1);
+        Path copy = Files.createDirectory(flock.directory(0));
+        for (String file : List.of("dump.rdb", "nodes.conf")) {
+            Files.copy(original.directory(0).resolve(file), copy.resolve(file));
+        }
+        flock.start(
+                NodeProgram.command(List.of("-Xmx128m")), 0, List.of("--cluster-enabled", "yes"));
+        return flock.join();
+    }
+
     /// Adds a replica to a cluster of one node. Its connection reads from it.
     static TestServers ofReplica(Path temp, TestServers primary, Object... options)
             throws Exception {
@@ -115,7 +128,7 @@ final class TestServers implements Closeable {
     private void start(List<String> program, int node, List<String> options) throws IOException {
         var command = new ArrayList<>(program);
         command.addAll(List.of("--port", "" + port(node), "--bind", "127.0.0.1", "--save", ""));
-        command.addAll(List.of("--dir", Files.createDirectory(directory(node)).toString()));
+        command.addAll(List.of("--dir", Files.createDirectories(directory(node)).toString()));
         command.addAll(List.of("--cluster-enabled", size > 1 ? "yes" : "no"));
         command.addAll(List.of("--enable-debug-command", "yes", "--repl-diskless-sync-delay", "0"));
         command.addAll(List.of("--cluster-node-timeout", "" + DEADLINE_MS));

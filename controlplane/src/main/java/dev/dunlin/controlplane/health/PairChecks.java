@@ -7,6 +7,7 @@ import dev.dunlin.controlplane.health.Finding.Check;
 import dev.dunlin.controlplane.health.Finding.Severity;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import java.util.List;
+import java.util.Map;
 
 /// Checks a cluster that has a partner, but no role in a pair (ADR 75).
 final class PairChecks {
@@ -19,12 +20,13 @@ final class PairChecks {
     private PairChecks() {}
 
     static List<Finding> run(ClusterSnapshot snapshot) {
-        List<FeedStatus> shards =
+        List<Map<String, String>> infos =
                 snapshot.topology().primaries().stream()
                         .filter(node ->
                                 !node.slots().isEmpty() && snapshot.answerOf(node).isPresent())
-                        .map(node -> FeedStatus.of(snapshot.infoOf(node)))
+                        .map(snapshot::infoOf)
                         .toList();
+        List<FeedStatus> shards = infos.stream().map(FeedStatus::of).toList();
         List<PartnerAnswer> answers = shards.stream().map(FeedStatus::answer).toList();
         if (shards.stream().anyMatch(FeedStatus::isFenced)) {
             return one(
@@ -39,6 +41,16 @@ final class PairChecks {
                     Severity.ERROR,
                     "it fails /active, because it has no role and its partner has the data",
                     REJOIN.noting("promote the partner first, unless it is active"));
+        }
+        if (infos.stream().anyMatch(PairChecks::awaitsRole)) {
+            return one(
+                    answers.contains(PartnerAnswer.UNREACHED)
+                            ? Check.PARTNER_UNREACHED
+                            : Check.PARTNER_NOT_ASKED,
+                    Severity.ERROR,
+                    "its shards without a role refuse writes and fail /active, because its partner has not answered",
+                    FOLLOW.noting(
+                            "see that its follower runs; if no other cluster has the data, run clusterctl standby activate"));
         }
         if (answers.contains(PartnerAnswer.NOT_ASKED)) {
             return one(
@@ -55,6 +67,11 @@ final class PairChecks {
                     FOLLOW);
         }
         return List.of();
+    }
+
+    private static boolean awaitsRole(Map<String, String> info) {
+        return FeedStatus.of(info).answer().isSilence()
+                && "READONLY".equals(info.get("write_refusal"));
     }
 
     private static List<Finding> one(Check check, Severity severity, String text, Remedy remedy) {

@@ -12,6 +12,7 @@ import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.FeedTransfer;
 import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.feed.PartnerAnswer;
 import dev.dunlin.base.feed.StandbyPosition;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.node.cluster.ClusterMember;
@@ -149,6 +150,14 @@ public final class ChangeFeed {
         replication.keepForFollowers(data.isOn() ? backlogBytes() : 0);
         seenView = null;
         refresh();
+        // A shard that has keys is in use. It must not begin to wait when they are deleted.
+        if (lacksRequiredRole()
+                && data.state().notes().answer().isSilence()
+                && !keyspace.isEmpty()
+                && serves()) {
+            note(notes -> notes.answered(PartnerAnswer.CLEAR));
+            log.publish();
+        }
         // A primary that may have been replaced must not say that nothing was written.
         if (data.isOn() && replication.asPrimary().acks().followers() > 0 && serves()) {
             markIdle();
@@ -172,6 +181,33 @@ public final class ChangeFeed {
                 && member.isPrimary()
                 && member.mayServe()
                 && member.view().health().ok();
+    }
+
+    /// {@return whether a shard without a role needs an answer of the other region}
+    public static boolean asksPartner(Settings settings) {
+        return settings.get(Directives.STANDBY_ASK_PARTNER)
+                || settings.get(Directives.STANDBY_REQUIRE_ROLE);
+    }
+
+    /// {@return whether `standby-require-role` keeps clients from writing (ADR 101)}
+    public boolean awaitsRole() {
+        if (!lacksRequiredRole()) {
+            return false;
+        }
+        PartnerAnswer answer = data.state().notes().answer();
+        // Only a shard that accepts writes migrates a slot key by key.
+        return answer == PartnerAnswer.HAS_DATA
+                || (answer.isSilence() && keyspace.isEmpty() && keyspace.openSlots().isEmpty());
+    }
+
+    /// A shard without slots needs no role. It gets that of the first migration's source.
+    private boolean lacksRequiredRole() {
+        if (data.state().pairing().role() != Pairing.Role.NONE
+                || !settings.get(Directives.STANDBY_REQUIRE_ROLE)) {
+            return false;
+        }
+        ClusterMember member = host.member();
+        return member != null && !member.view().myShardSlots().isEmpty();
     }
 
     private long backlogBytes() {

@@ -48,7 +48,9 @@ public final class NodeHealth {
     }
 
     /// Records what the other region has answered. Called on every tick.
-    public void observePartner(PartnerAnswer answer, long steadyMs) {
+    ///
+    /// @param awaitsRole whether the shard refuses writes for lack of an answer. No timeout ends that wait
+    public void observePartner(PartnerAnswer answer, boolean awaitsRole, long steadyMs) {
         if (answer != PartnerAnswer.NOT_ASKED) {
             waitsSinceMs = -1;
         } else if (waitsSinceMs < 0 && obstacle == null && hasSlots) {
@@ -58,11 +60,15 @@ public final class NodeHealth {
         partnerObstacle =
                 switch (answer) {
                     case NOT_ASKED ->
-                            overdue
+                            overdue && !awaitsRole
                                     ? null
                                     : "no follower has asked the other cluster for its role yet";
                     case HAS_DATA -> "the cluster has no role, and the other one has the data";
-                    case UNREACHED, CLEAR, ENDED -> null;
+                    case UNREACHED ->
+                            awaitsRole
+                                    ? "the cluster has no role, and the other one does not answer"
+                                    : null;
+                    case CLEAR, ENDED -> null;
                 };
     }
 

@@ -43,7 +43,7 @@ final class Demotions {
             return;
         }
         boolean active = !policy.isStandby();
-        sentinel.active(active);
+        sentinel.active(active && !policy.awaitsRole());
         if (wasActive && !active) {
             // Clients that wait for keys get READONLY first.
             checkBlocked.run();

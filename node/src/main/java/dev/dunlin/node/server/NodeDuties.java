@@ -7,6 +7,7 @@ import dev.dunlin.node.client.IdleClients;
 import dev.dunlin.node.client.SlowReaders;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.health.Readiness;
 import dev.dunlin.node.loop.Duties;
 import org.jspecify.annotations.Nullable;
@@ -100,8 +101,8 @@ final class NodeDuties {
         // First, so that /active cannot pass between the two.
         parts.health.observePartner(
                 FeedStatus.answerOf(
-                        parts.keyspace.feed().state(),
-                        parts.settings.get(Directives.STANDBY_ASK_PARTNER)),
+                        parts.keyspace.feed().state(), ChangeFeed.asksPartner(parts.settings)),
+                parts.changeFeed.awaitsRole(),
                 parts.loop.steadyMs());
         parts.health.observe(
                 new Readiness.Facts(

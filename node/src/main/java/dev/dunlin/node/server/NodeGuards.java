@@ -477,6 +477,10 @@ final class NodeGuards implements Guards, PrimaryLease {
         if (state.isReplica() && settings.replicaReadOnly()) {
             return RespError.READ_ONLY;
         }
+        // A recovery must be able to load a new shard. Held slots refuse all other clients.
+        if (state.awaitsRole() && !holdsOwnSlots()) {
+            return RespError.NO_ROLE;
+        }
         return state.isStandby() ? RespError.STANDBY : null;
     }
 

@@ -91,6 +91,11 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
     }
 
     @Override
+    public boolean awaitsRole() {
+        return parts.hotSettings.requiresRole() && parts.changeFeed.awaitsRole();
+    }
+
+    @Override
     public Optional<Replication.Primary> primary() {
         return parts.clustered ? Optional.empty() : parts.replication.primary();
     }

@@ -19,6 +19,9 @@ interface NodeState {
     /// {@return whether the cluster refuses writes, because it is a standby or was demoted}
     boolean isStandby();
 
+    /// {@return whether the shard refuses writes, because it does not know whether its cluster is the active one}
+    boolean awaitsRole();
+
     /// {@return the primary to which this node may send clients; empty on a primary, and in a cluster, which has its own redirections}
     Optional<Replication.Primary> primary();
 

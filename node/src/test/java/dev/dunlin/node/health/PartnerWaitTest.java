@@ -11,7 +11,7 @@ class PartnerWaitTest {
     private final NodeHealth health = new NodeHealth(() -> 0, () -> false);
 
     private boolean isActive(PartnerAnswer answer, long steadyMs) {
-        health.observePartner(answer, steadyMs);
+        health.observePartner(answer, false, steadyMs);
         return health.active().isOk();
     }
 
@@ -24,6 +24,8 @@ class PartnerWaitTest {
         assertThat(isActive(PartnerAnswer.NOT_ASKED, waitMs)).isFalse();
         assertThat(health.ready().isOk()).isTrue();
         assertThat(isActive(PartnerAnswer.NOT_ASKED, 2 * waitMs)).isTrue();
+        health.observePartner(PartnerAnswer.NOT_ASKED, true, 3 * waitMs);
+        assertThat(health.active().isOk()).as("with standby-require-role").isFalse();
         assertThat(isActive(PartnerAnswer.HAS_DATA, 9 * waitMs)).isFalse();
         assertThat(isActive(PartnerAnswer.UNREACHED, 9 * waitMs)).isTrue();
     }

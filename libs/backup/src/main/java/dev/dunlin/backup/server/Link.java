@@ -150,9 +150,11 @@ public final class Link implements Closeable {
                     new BackupException(
                             BackupException.Kind.PRECONDITION,
                             text,
-                            refusal.text().contains("standby")
-                                    ? "name the active cluster, whose writes reach the standby; or make this one active first, with clusterctl standby promote"
-                                    : "name its primary");
+                            refusal.text().contains("no role")
+                                    ? "clusterctl standby activate, unless the other cluster has the data"
+                                    : refusal.text().contains("standby")
+                                            ? "name the active cluster, whose writes reach the standby; or make this one active first, with clusterctl standby promote"
+                                            : "name its primary");
             default ->
                     new BackupException(
                             BackupException.Kind.FAILED,

@@ -63,6 +63,11 @@ final class ClusterPair implements Closeable {
         return at(side).servers().seeds().stream().map(HostPort::toString).toList();
     }
 
+    /// {@return the address under which a follower reports this side as the standby}
+    String place(PairRules.Side side) {
+        return seeds(side).stream().limit(ADDRESSES_MAX).collect(Collectors.joining(","));
+    }
+
     /// Makes the shards of one side name the other cluster as their partner, unless they do already.
     void name(PairRules.Side side, ClusterReport cluster, ClusterReport partner)
             throws IOException {
@@ -74,10 +79,8 @@ final class ClusterPair implements Closeable {
         for (MemberRules.Note note : notes) {
             try (var open = new Resources()) {
                 ShardLink shard = ShardLink.open(at(side).servers(), note.shard().address(), open);
-                Pairing role = note.shard().pairing();
-                if (shard.report().pairing().equals(role)) {
-                    shard.link().call("STANDBY", "PAIR", role.encode(), note.kind(), note.text());
-                    var _ = shard.awaitReplicas();
+                if (shard.report().pairing().equals(note.shard().pairing())) {
+                    shard.note(note.kind(), note.text());
                 }
             }
         }
@@ -136,8 +139,6 @@ final class ClusterPair implements Closeable {
             return false;
         }
         long untilMs = status.appliedMs();
-        String address =
-                seeds(standby).stream().limit(ADDRESSES_MAX).collect(Collectors.joining(","));
         ClusterWatch source = at(standby.opposite());
         for (NodeReport shard : source.report().owners()) {
             if (shard.feed().serves() && shard.pairing().role() == Pairing.Role.ACTIVE) {
@@ -146,7 +147,7 @@ final class ClusterPair implements Closeable {
                     "PAIR",
                     shard.pairing().encode(),
                     untilMs,
-                    FollowerNote.encode(address)
+                    FollowerNote.encode(place(standby))
                 };
                 // An earlier release refuses it, and so does a shard that takes no writes now.
                 Object _ = source.servers().ask(shard.address(), link -> link.attempt(command));

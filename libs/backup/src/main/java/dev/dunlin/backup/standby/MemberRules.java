@@ -93,8 +93,7 @@ final class MemberRules {
         if (role.isInPair()
                 || !cluster.isWhole()
                 || PairRules.roleOf(other).role() != Pairing.Role.ACTIVE
-                || cluster.owners().stream()
-                        .anyMatch(shard -> answerOf(shard) == PartnerAnswer.ENDED)) {
+                || hasAnswer(cluster, PartnerAnswer.ENDED)) {
             return false;
         }
         // Without a known partner, an earlier release may have ended the pair, and left no note.
@@ -119,10 +118,16 @@ final class MemberRules {
         if (!own.isWhole() || !PairRules.roleOf(own).equals(Pairing.NONE)) {
             return List.of();
         }
+        PartnerAnswer heard = answerFrom(other, enrolls, overdue);
+        // A new shard of a cluster that is in use does not wait for the other cluster.
+        boolean inUse =
+                heard.isSilence()
+                        && hasAnswer(own, PartnerAnswer.CLEAR)
+                        && !hasAnswer(own, PartnerAnswer.HAS_DATA);
         PartnerAnswer answer =
-                own.owners().stream().anyMatch(shard -> answerOf(shard) == PartnerAnswer.ENDED)
+                hasAnswer(own, PartnerAnswer.ENDED)
                         ? PartnerAnswer.ENDED
-                        : answerFrom(other, enrolls, overdue);
+                        : inUse ? PartnerAnswer.CLEAR : heard;
         return own.owners().stream()
                 .filter(shard -> shard.feed().member().asksPartner())
                 .filter(shard -> answerOf(shard).then(answer) != answerOf(shard))
@@ -146,6 +151,10 @@ final class MemberRules {
             return enrolls ? PartnerAnswer.NOT_ASKED : PartnerAnswer.CLEAR;
         }
         return overdue ? PartnerAnswer.UNREACHED : PartnerAnswer.NOT_ASKED;
+    }
+
+    static boolean hasAnswer(ClusterReport cluster, PartnerAnswer answer) {
+        return cluster.owners().stream().anyMatch(shard -> answerOf(shard) == answer);
     }
 
     private static PartnerAnswer answerOf(NodeReport shard) {

@@ -7,6 +7,7 @@ import dev.dunlin.backup.feed.NodeReport;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.feed.PartnerAnswer;
 import dev.dunlin.base.feed.StandbyPosition;
 import java.util.Comparator;
 import java.util.List;
@@ -106,7 +107,8 @@ public final class PairRules {
                                 outdated(Side.OTHER, other, own),
                                 fences(Side.OWN, own, options.ownSeeds(), claims, other),
                                 fences(Side.OTHER, other, options.otherSeeds(), false, own),
-                                emptiedOfStandby(own))
+                                emptiedOfStandby(own),
+                                emptiedOfActive(own, other))
                         .flatMap(changes -> changes)
                         .toList();
         if (!stops.isEmpty()) {
@@ -191,7 +193,20 @@ public final class PairRules {
                 : Stream.empty();
     }
 
-    private static Stream<NodeReport> withoutRole(ClusterReport cluster) {
+    /// A new or emptied shard of an active cluster must not wait for the standby.
+    private static Stream<RoleChange> emptiedOfActive(ClusterReport own, ClusterReport other) {
+        Pairing role = roleOf(own);
+        return role.role() == Pairing.Role.ACTIVE
+                        && own.isWhole()
+                        && MemberRules.asksPartner(own)
+                        && !MemberRules.hasAnswer(own, PartnerAnswer.ENDED)
+                        && !MemberRules.isReplacedBy(own, role, other)
+                ? withoutRole(own)
+                        .map(shard -> new RoleChange(Side.OWN, shard, role, StandbyPosition.NONE))
+                : Stream.empty();
+    }
+
+    static Stream<NodeReport> withoutRole(ClusterReport cluster) {
         return cluster.owners().stream().filter(shard -> shard.pairing().equals(Pairing.NONE));
     }
 

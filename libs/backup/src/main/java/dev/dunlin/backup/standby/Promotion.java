@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The changes of role that need only one cluster: `clusterctl standby promote` and `standby end`.
+/// The changes of role that need only one cluster: `clusterctl standby promote`, `activate` and `end`.
 ///
 /// Thread: the caller's.
 public final class Promotion {
@@ -39,7 +39,7 @@ public final class Promotion {
                 throw new BackupException(
                         BackupException.Kind.PRECONDITION,
                         "this cluster is not a standby",
-                        "name the standby with --seed or --dir");
+                        "name the standby with --seed or --dir; a new cluster that waits for its partner needs clusterctl standby activate");
             }
             if (role.equals(Pairing.FENCED)) {
                 throw new BackupException(
@@ -63,6 +63,46 @@ public final class Promotion {
                     ShardLink.each(shards, shard -> shard.change(promoted, StandbyPosition.NONE));
             ShardLink.requireAllSlots(shards);
             return PairStatus.of(ClusterReport.of(after, null));
+        }
+    }
+
+    /// Lets the shards without a role accept writes. Unlike after [#end], an active partner still fences them.
+    ///
+    /// @param approval throws to prevent it
+    public static void activate(Servers servers, Runnable approval, Progress progress)
+            throws IOException {
+        try (var cluster = new ClusterWatch(servers);
+                var open = new Resources()) {
+            requireUnopposed(cluster.awaitWhole(progress));
+            approval.run();
+            ClusterReport report = cluster.awaitWhole(progress);
+            requireUnopposed(report);
+            Pairing role = PairRules.roleOf(report);
+            for (NodeReport primary : PairRules.withoutRole(report).toList()) {
+                ShardLink shard = ShardLink.open(cluster.servers(), primary.address(), open);
+                requireUnopposed(ClusterReport.of(List.of(shard.report()), null));
+                if (role.isInPair()) {
+                    var _ = shard.change(role, StandbyPosition.NONE);
+                } else if (!shard.report().pairing().isInPair()) {
+                    shard.note("ANSWER", PartnerAnswer.CLEAR.encode());
+                }
+            }
+        }
+    }
+
+    private static void requireUnopposed(ClusterReport cluster) throws BackupException {
+        Pairing role = PairRules.roleOf(cluster);
+        if (role.isInPair() && role.refusesWrites()) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "this cluster has the role " + role.role().word(),
+                    "clusterctl standby promote makes it active without the other");
+        }
+        if (role.equals(Pairing.FENCED) || MemberRules.hasAnswer(cluster, PartnerAnswer.HAS_DATA)) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "the other cluster has answered, and has the data",
+                    "clusterctl standby rejoin makes this one the standby; clusterctl standby end makes it independent");
         }
     }
 

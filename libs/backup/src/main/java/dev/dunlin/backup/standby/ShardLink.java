@@ -76,6 +76,14 @@ final class ShardLink {
         return report;
     }
 
+    /// Stores a note with the shard's present role, and waits until the replicas have it.
+    ///
+    /// @param kind the word of `STANDBY PAIR`
+    void note(String kind, String text) throws IOException {
+        link.call("STANDBY", "PAIR", report.pairing().encode(), kind, text);
+        var _ = awaitReplicas();
+    }
+
     /// Changes the role, and waits until that would survive a failover.
     NodeReport change(Pairing next, StandbyPosition position) throws IOException {
         beginChange(next, position, true);

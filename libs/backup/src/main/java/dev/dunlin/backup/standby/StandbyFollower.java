@@ -58,6 +58,7 @@ public final class StandbyFollower {
     private final Progress progress;
     private final Notices notices;
     private final String id = Ids.random(new SecureRandom());
+    private final CloneRules clones = new CloneRules();
 
     private @Nullable StandbySession session;
     private @Nullable Task<List<ConfigItem>> users;
@@ -142,7 +143,12 @@ public final class StandbyFollower {
                 .filter(cluster -> !cluster.isWhole())
                 .flatMap(cluster -> Stream.ofNullable(cluster.problem()))
                 .forEach(notices::warn);
-        PairRules.Decision decision = decide(clusters, mine, theirs);
+        PairRules.Decision decision =
+                clones.review(
+                        decide(clusters, mine, theirs),
+                        mine,
+                        theirs,
+                        clusters.place(PairRules.Side.OWN));
         noteMembers(clusters, decision, mine, theirs);
         switch (decision) {
             case PairRules.Decision.Follow follow ->

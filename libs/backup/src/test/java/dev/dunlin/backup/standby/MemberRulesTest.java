@@ -4,6 +4,7 @@ package dev.dunlin.backup.standby;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.backup.feed.ClusterReport;
+import dev.dunlin.backup.feed.Cursor;
 import dev.dunlin.backup.feed.NodeReport;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.cluster.HostPort;
@@ -11,6 +12,7 @@ import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FeedState;
+import dev.dunlin.base.feed.FollowerNote;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.Partner;
 import dev.dunlin.base.feed.PartnerAnswer;
@@ -63,8 +65,17 @@ class MemberRulesTest {
                                             PartnerAnswer.parse(word)
                                                     .orElse(PartnerAnswer.NOT_ASKED)));
         }
+        if (number(words, "reported") > 0) {
+            var note =
+                    new FollowerNote(
+                            words.contains("elsewhere") ? "there:1" : "here:1",
+                            number(words, "reported"));
+            state = state.noting(state.notes().withStandby(note));
+        }
+        String cursor = Cursor.ofSwitchover(pairing, number(words, "has")).encode();
         var part =
-                new StandbyPosition.Part(slots, words.contains("keys") ? 1 : 0, SlotSet.EMPTY, "");
+                new StandbyPosition.Part(
+                        slots, words.contains("keys") ? 1 : 0, SlotSet.EMPTY, cursor);
         var member =
                 ids[0].equals("?")
                         ? FeedReport.Member.UNAWARE
@@ -72,7 +83,8 @@ class MemberRulesTest {
                                 true,
                                 ids[0].repeat(40),
                                 words.contains("asks"),
-                                !words.contains("keys"));
+                                !words.contains("keys"),
+                                !words.contains("local"));
         return new NodeReport(
                 new HostPort("127.0.0.1", 1 + slots.next(0)),
                 new FeedReport(
@@ -84,17 +96,30 @@ class MemberRulesTest {
                         0,
                         0,
                         0,
-                        1,
+                        number(words, "now"),
                         new FeedReport.Shape(false, 1, true, false, 0, 0, false),
                         member),
                 0);
+    }
+
+    /// {@return the time of a word such as `now=60`, which is in seconds}
+    private static long number(List<String> words, String name) {
+        return words.stream()
+                .filter(word -> word.startsWith(name + "="))
+                .mapToLong(word -> 1000 * Long.parseLong(word.substring(name.length() + 1)))
+                .sum();
     }
 
     private static List<String> seeds(String text) {
         return List.of(text.contains("same-address") ? "known:1" : "new:1");
     }
 
-    private static String decide(String own, String other) {
+    private static String decide(String own, String other) throws BackupException {
+        return decide(new CloneRules(), own, other);
+    }
+
+    private static String decide(CloneRules clones, String own, String other)
+            throws BackupException {
         var options =
                 new PairRules.Options(
                         !own.contains("--active"),
@@ -102,7 +127,8 @@ class MemberRulesTest {
                         "new",
                         seeds(own),
                         seeds(other));
-        return switch (PairRules.decide(cluster(own), cluster(other), options)) {
+        PairRules.Decision decision = PairRules.decide(cluster(own), cluster(other), options);
+        return switch (clones.review(decision, cluster(own), cluster(other), "here:1")) {
             case PairRules.Decision.Follow _ -> "follow";
             case PairRules.Decision.Enroll _ -> "enroll";
             case PairRules.Decision.AdoptSource _ -> "adopt";
@@ -155,6 +181,14 @@ class MemberRulesTest {
                     w fenced --active             | e>w active,1,false      | wait NOTHING
                     w>e active,2,true             | e>w demoted,2,true/-    | OTHER demoted
                     w>e standby,1,false/-         | e down                  | OWN standby
+                    e>w active,1,false/- asks     | w down                  | OWN active
+                    e>w active,1,false/- asks     | w>e active,2,true       | OWN demoted
+                    e>w active,1,false/- asks ended | w down                | wait REPAIR
+                    # A clone of the standby
+                    w>e active,2,true has=60      | e>w active,1,false reported=58 now=61 | OTHER demoted
+                    w>e active,2,true has=30      | e>w active,1,false reported=58 now=99 | wait REPAIR
+                    w>e active,2,true has=60      | e>w active,1,false local              | wait REPAIR
+                    e>w active,1,false local reported=58 | w>e active,2,true has=30       | OWN demoted
                     # standby end, also by an earlier release
                     w>e active,2,true             | e -/- ended             | wait REPAIR
                     e - ended keys --active       | w>e active,2,true       | wait REPAIR
@@ -169,12 +203,13 @@ class MemberRulesTest {
                     ? active,2,true               | e>w active,1,false      | OTHER demoted
                     """)
     void givenTwoClusters_whenAFollowerDecides_thenOnlyAMemberStopsOrFollowsAnother(
-            String own, String other, String expected) {
+            String own, String other, String expected) throws BackupException {
         assertThat(decide(own, other)).isEqualTo(expected);
     }
 
     @Test
-    void givenTwoActiveMembers_whenBothFollowersDecide_thenTheyDemoteTheSameOne() {
+    void givenTwoActiveMembers_whenBothFollowersDecide_thenTheyDemoteTheSameOne()
+            throws BackupException {
         List<String> generations = List.of("2,false", "2,true", "3,false", "3,true");
         for (String ofEast : generations) {
             for (String ofWest : generations) {
@@ -241,5 +276,20 @@ class MemberRulesTest {
             String own, String active, String role, boolean replaces) throws BackupException {
         assertThat(RejoinRules.stoppedRole(cluster(own), cluster(active)).encode()).isEqualTo(role);
         assertThat(RejoinRules.replacesMember(cluster(own), cluster(active))).isEqualTo(replaces);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"has=30, reported=50", "has=50, reported=50 elsewhere"})
+    void givenAReportOfAnotherStandby_whenPromoted_thenItDemotesOnlyAfterTheReportsHaveEnded(
+            String has, String reported) throws BackupException {
+        var clones = new CloneRules();
+        String east = "e>w active,1,false ";
+        String promoted = "w>e active,2,true has=60";
+        assertThat(decide(clones, "w>e standby,1,false " + has, east + reported + " now=51"))
+                .isEqualTo("follow");
+
+        assertThat(decide(clones, promoted, east + "reported=59 now=61")).isEqualTo("wait REPAIR");
+        assertThat(decide(clones, promoted, east + "reported=59 now=80"))
+                .isEqualTo("OTHER demoted");
     }
 }

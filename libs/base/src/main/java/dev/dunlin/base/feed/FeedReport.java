@@ -57,8 +57,14 @@ public record FeedReport(
     /// @param clusterId empty until the cluster has drawn it
     /// @param asksPartner `standby-ask-partner`
     /// @param empty whether the node is known to have no keys
-    public record Member(boolean aware, String clusterId, boolean asksPartner, boolean empty) {
-        public static final Member UNAWARE = new Member(false, "", false, false);
+    /// @param remoteDemotion `standby-remote-demotion`
+    public record Member(
+            boolean aware,
+            String clusterId,
+            boolean asksPartner,
+            boolean empty,
+            boolean remoteDemotion) {
+        public static final Member UNAWARE = new Member(false, "", false, false, true);
 
         public Member {
             if (!clusterId.isEmpty() && !Ids.valid(clusterId)) {
@@ -69,11 +75,21 @@ public record FeedReport(
         private static Member of(Fields fields) {
             return fields.optional("cluster")
                     .map(id ->
-                            new Member(true, id, fields.flag("asks-partner"), fields.flag("empty")))
+                            new Member(
+                                    true,
+                                    id,
+                                    fields.flag("asks-partner"),
+                                    fields.flag("empty"),
+                                    fields.optional("remote-demotion")
+                                            .map(Boolean::parseBoolean)
+                                            .orElse(true)))
                     .orElse(UNAWARE);
         }
 
         private Fields addTo(Fields fields) {
+            if (!remoteDemotion) {
+                fields.add("remote-demotion", false);
+            }
             return aware
                     ? fields.add("cluster", clusterId)
                             .add("asks-partner", asksPartner)

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 public enum PartnerAnswer {
     NOT_ASKED("not-asked"),
     UNREACHED("unreached"),
-    /// The other cluster does not stand in the way.
+    /// The other cluster does not stand in the way, by its own answer or by an operator's word.
     CLEAR("clear"),
     /// The other cluster has the data of a pair, and this one has not.
     HAS_DATA("has-data"),
@@ -26,6 +26,11 @@ public enum PartnerAnswer {
         return this == ENDED || next == NOT_ASKED || (next == UNREACHED && this != NOT_ASKED)
                 ? this
                 : next;
+    }
+
+    /// {@return whether nothing is known about the other cluster}
+    public boolean isSilence() {
+        return this == NOT_ASKED || this == UNREACHED;
     }
 
     /// {@return empty for another word, which may be that of a later release}

@@ -78,7 +78,7 @@ class FeedFormatsTest {
                         2,
                         1100,
                         new FeedReport.Shape(false, 16, true, false, 2, 1, true),
-                        new FeedReport.Member(true, "a".repeat(40), true, false));
+                        new FeedReport.Member(true, "a".repeat(40), true, false, true));
 
         assertThat(POSITION.encode()).isEqualTo(golden("position"));
         assertThat(report.encode()).isEqualTo(golden("report"));

@@ -94,7 +94,9 @@ public final class FeedCommands {
         ChangeFeed feed = ctx.services().changeFeed();
         CommandException.check(feed.serves(), NOT_SERVING);
         RespError refusal = ctx.runner().writeRefusal();
-        if (refusal != null && !refusal.equals(RespError.STANDBY)) {
+        if (refusal != null
+                && !refusal.equals(RespError.STANDBY)
+                && !refusal.equals(RespError.NO_ROLE)) {
             throw new CommandException(refusal);
         }
         feed.refresh();
@@ -149,8 +151,9 @@ public final class FeedCommands {
         return new FeedReport.Member(
                 true,
                 identity == null ? "" : identity.id(),
-                ctx.services().settings().get(Directives.STANDBY_ASK_PARTNER),
-                ctx.keyspace().isEmpty());
+                ChangeFeed.asksPartner(ctx.services().settings()),
+                ctx.keyspace().isEmpty(),
+                ctx.services().settings().get(Directives.STANDBY_REMOTE_DEMOTION));
     }
 
     private static void on(CommandContext ctx, Args args, ReplyWriter reply) {

@@ -84,7 +84,8 @@ public final class SentinelCommands {
     static @Nullable Listed listed(CommandContext ctx) {
         SentinelView view = view(ctx);
         NodeView primary = view == null ? null : view.primary();
-        boolean standby = ctx.keyspace().feed().refusesWrites();
+        boolean standby =
+                ctx.keyspace().feed().refusesWrites() || ctx.services().changeFeed().awaitsRole();
         return standby || view == null || primary == null ? null : new Listed(view, primary);
     }
 

@@ -96,4 +96,33 @@ class DemotionTest {
         Await.until("it is reset", () -> line(replica, "CLUSTER RESET HARD").equals("+OK"));
         assertThat(line(replica, "INFO cluster")).contains("answer:not-asked");
     }
+
+    @Test
+    void givenARequiredRole_whenAShardHasNone_thenItRefusesWritesUnlessItWasInUse(@TempDir Path dir)
+            throws Exception {
+        shard.form(dir, 60_000, _ -> List.of());
+        shard.nodes.forEach(node -> line(node, "CONFIG SET standby-require-role yes"));
+        Node primary = shard.nodes.getFirst();
+        assertThat(line(primary, "SET a 1")).startsWith("-READONLY This shard has no role");
+        assertThat(
+                        after(primary.port(), "GET", "a")
+                                .call("EVAL", "return redis.call('INCR', 'a')", "1", "a"))
+                .contains("no role");
+        assertThat(shard.sentinel(1, "MASTER")).contains("No such master");
+
+        for (String command :
+                List.of(
+                        "CONFIG SET standby-require-role no",
+                        "SET a 1",
+                        "CONFIG SET standby-require-role yes",
+                        "SET a 2")) {
+            assertThat(line(primary, command)).isEqualTo("+OK");
+        }
+        Await.until(
+                "the replica knows that it is in use",
+                () -> line(shard.nodes.get(1), "CHANGEFEED STATE").contains("answer=clear"));
+
+        assertThat(line(primary, "FLUSHALL")).isEqualTo("+OK");
+        assertThat(line(primary, "SET a 3")).isEqualTo("+OK");
+    }
 }
