@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.archive;
 
+import dev.dunlin.backup.log.ChangedKeys;
 import dev.dunlin.backup.feed.Change;
 import dev.dunlin.backup.feed.Write;
 import dev.dunlin.backup.load.KeyPattern;
@@ -58,8 +59,10 @@ public final class WriteSearch {
 
     private void accept(long timeMs, String command, Write write) {
         KeyPattern pattern = query.keys;
+        List<byte[]> changed =
+                write instanceof Write.OnKeys ? ChangedKeys.of(write.words()) : List.of();
         List<byte[]> keys =
-                ChangedKeys.of(write).stream()
+                changed.stream()
                         .filter(key -> pattern == null || pattern.matches(key))
                         .toList();
         if (pattern != null

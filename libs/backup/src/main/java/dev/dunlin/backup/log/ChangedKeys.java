@@ -1,21 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.backup.archive;
+package dev.dunlin.backup.log;
 
-import dev.dunlin.backup.feed.Write;
-import dev.dunlin.backup.log.CommandText;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /// Finds the keys that a logged command changes, without a server to ask. Pure.
-final class ChangedKeys {
+public final class ChangedKeys {
     private ChangedKeys() {}
 
-    /// {@return the keys; none for a command on whole slots}
-    static List<byte[]> of(Write write) {
-        List<byte[]> words = write.words();
-        return write instanceof Write.OnSlots
-                ? List.of()
-                : positions(words).filter(at -> at < words.size()).mapToObj(words::get).toList();
+    /// {@return the keys of a command of [LoggedCommand#KEYS]}
+    public static List<byte[]> of(List<byte[]> words) {
+        return positions(words).filter(at -> at < words.size()).mapToObj(words::get).toList();
     }
 
     private static IntStream positions(List<byte[]> words) {
