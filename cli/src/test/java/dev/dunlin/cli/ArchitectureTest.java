@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.dunlin.backup.load.Approval;
 
 @AnalyzeClasses(packages = "dev.dunlin.cli", importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
@@ -37,6 +38,15 @@ class ArchitectureTest {
                     .because(
                             "clusterctl works with any control plane of the same API; --seed has its"
                                     + " own entry");
+
+    @ArchTest
+    static final ArchRule ONE_PREVIEW =
+            noClasses()
+                    .that()
+                    .doNotHaveFullyQualifiedName("dev.dunlin.cli.data.Preview")
+                    .should()
+                    .implement(Approval.class)
+                    .because("no command may write keys without showing what they change");
 
     @ArchTest
     static final ArchRule NO_SLEEP =

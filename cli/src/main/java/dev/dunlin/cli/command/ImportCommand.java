@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.load.Cutover;
 import dev.dunlin.backup.load.FileInput;
 import dev.dunlin.backup.load.LiveImport;
@@ -18,13 +19,17 @@ import dev.dunlin.cli.command.transfer.TargetOptions;
 import dev.dunlin.cli.data.CheckReport;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.ImportCheck;
+import dev.dunlin.cli.data.LoadSource;
+import dev.dunlin.cli.data.Preview;
 import dev.dunlin.cli.data.Results;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -174,8 +179,23 @@ final class ImportCommand implements Callable<Integer> {
             load.releaseTimes();
             return Results.timesReleased();
         }
-        LoadCounts tally = source.address != null ? fromServer(load, run) : load.run(open(run));
-        return Results.loaded("Import", sources(), target.dryRun, tally, run.seconds());
+        Servers from = source.address == null ? null : sourceServers(run);
+        Preview preview = target.preview(describe(from, run), session, cluster, run);
+        LoadCounts tally =
+                from != null ? fromServer(from, load, preview, run) : load.run(open(run), preview);
+        return preview.addTo(
+                Results.loaded("Import", sources(), target.dryRun, tally, run.seconds()));
+    }
+
+    private LoadSource describe(@Nullable Servers from, DataRun run) throws IOException {
+        String name = String.join(", ", sources());
+        return from == null
+                ? LoadSource.ofFiles(name)
+                : new LoadSource(
+                        source.follows() ? LoadSource.Kind.FOLLOWED_SERVER : LoadSource.Kind.SERVER,
+                        name,
+                        from.withRetries(run.progress(), () -> ClusterTag.of(from)),
+                        Optional.of(Instant.now()));
     }
 
     private List<FileInput> open(DataRun run) throws IOException {
@@ -196,10 +216,11 @@ final class ImportCommand implements Callable<Integer> {
         return cluster.servers(sources(), login, run);
     }
 
-    private LoadCounts fromServer(Load load, DataRun run) throws IOException {
+    private LoadCounts fromServer(Servers from, Load load, Preview preview, DataRun run)
+            throws IOException {
         var live =
                 new LiveImport(
-                        sourceServers(run), load, session.environment().scratch(), run.progress());
+                        from, load, preview, session.environment().scratch(), run.progress());
         if (source.scan) {
             return live.scan();
         }

@@ -12,6 +12,7 @@ import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.store.Store;
+import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.command.options.PlaceOptions;
@@ -21,6 +22,8 @@ import dev.dunlin.cli.command.transfer.DataOptions;
 import dev.dunlin.cli.command.transfer.RestoreConfigurationOptions;
 import dev.dunlin.cli.command.transfer.TargetOptions;
 import dev.dunlin.cli.data.DataRun;
+import dev.dunlin.cli.data.LoadSource;
+import dev.dunlin.cli.data.Preview;
 import dev.dunlin.cli.data.Results;
 import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.Plan;
@@ -28,6 +31,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -40,6 +44,7 @@ import picocli.CommandLine.Option;
         description = "Check a backup, then write it into a cluster of any size.",
         footer = {
             "",
+            "It first shows which keys it adds, overwrites and deletes.",
             "Slots that are replaced answer LOADING until they are complete. With --merge,",
             "clients keep working. They never see an archive's log being replayed.",
             "",
@@ -51,8 +56,8 @@ import picocli.CommandLine.Option;
             "  clusterctl restore backups/20260301T020000.123Z --flush",
             "  clusterctl restore backups --with-config --except olduser",
             "  clusterctl restore archive --to-time 2026-03-01T10:15:00Z --flush",
-            "  clusterctl restore archive --to-time TIME --match 'order:*' --merge",
-            "  clusterctl restore archive --to-time latest --slots 0-5460",
+            "  clusterctl restore archive --to-time TIME --match 'order:*' --only-missing",
+            "  clusterctl restore archive --to-time TIME --slots 0-5460 --dry-run",
             "  clusterctl restore s3://bucket/shop --seed 10.0.0.5:6379"
         })
 final class RestoreCommand implements Callable<Integer> {
@@ -82,6 +87,12 @@ final class RestoreCommand implements Callable<Integer> {
                     "Replace only the keys of these slots, such as 0-99,5461, and no functions. The other slots keep serving.")
     @Nullable String slots;
 
+    @Option(
+            names = "--only-missing",
+            description =
+                    "Add only the keys that the target lacks, and no functions. Nothing is overwritten or deleted.")
+    boolean onlyMissing;
+
     @Mixin ReplayOptions replay = new ReplayOptions();
 
     @Mixin TargetOptions target = new TargetOptions();
@@ -100,6 +111,10 @@ final class RestoreCommand implements Callable<Integer> {
     public Integer call() {
         configuration.requireValid(target);
         replay.requireValid();
+        if (onlyMissing && configuration.only) {
+            throw CliException.usage(
+                    "--only-config writes no data, so it excludes --only-missing", "leave one out");
+        }
         return new DataRun(session.terminal()).run(cluster.output, this::work);
     }
 
@@ -112,6 +127,7 @@ final class RestoreCommand implements Callable<Integer> {
                         cluster,
                         match == null ? null : new KeyPattern(match),
                         chosen,
+                        onlyMissing,
                         run);
         Store store = place.store(session.environment(), run);
         if (time != null && !configuration.only) {
@@ -130,12 +146,11 @@ final class RestoreCommand implements Callable<Integer> {
         StoredBackup backup = point == null ? new Catalog(store).chosenWhole() : point.backup();
         run.progress()
                 .note("reading " + backup.address() + " (" + Words.bytes(backup.bytes()) + ")");
-        ClusterTag own = ClusterTag.of(cluster.servers(session, run));
-        if (own.isKnown()) {
-            run.progress().note("the target is the cluster " + own.label());
+        if (configuration.isWanted()) {
+            // The plan for settings and users comes before the preview.
+            backup.otherClusterWarning(ClusterTag.of(cluster.servers(session, run)))
+                    .ifPresent(warning -> run.progress().note("warning: " + warning));
         }
-        backup.otherClusterWarning(own)
-                .ifPresent(warning -> run.progress().note("warning: " + warning));
         if (point == null && !configuration.only) {
             noteNewerLog(store, backup, run);
         }
@@ -206,19 +221,27 @@ final class RestoreCommand implements Callable<Integer> {
     private Results.Result data(
             Load load, StoredBackup backup, @Nullable PointInTime point, DataRun run)
             throws IOException {
+        Preview preview =
+                target.preview(
+                        LoadSource.of(backup, Optional.ofNullable(point).map(PointInTime::time)),
+                        session,
+                        cluster,
+                        run);
         LoadCounts tally =
                 load.restore(
                         backup.inputs(),
                         point == null ? List.of() : List.of(point),
-                        node.staging(session.environment(), replay.memoryMb, run));
-        return Results.loaded(
-                "Restore",
-                point == null
-                        ? List.of(backup.address())
-                        : List.of(backup.address(), "the log up to " + point.time()),
-                target.dryRun,
-                tally,
-                run.seconds());
+                        node.staging(session.environment(), replay.memoryMb, run),
+                        preview);
+        return preview.addTo(
+                Results.loaded(
+                        "Restore",
+                        point == null
+                                ? List.of(backup.address())
+                                : List.of(backup.address(), "the log up to " + point.time()),
+                        target.dryRun,
+                        tally,
+                        run.seconds()));
     }
 
     private Plan restore(byte[] content, StoredBackup backup, DataRun run) {

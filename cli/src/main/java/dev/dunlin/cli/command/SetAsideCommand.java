@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import dev.dunlin.backup.load.KeyChanges;
 import dev.dunlin.backup.load.KeyPattern;
-import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.backup.load.LoadOptions;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Servers;
@@ -16,6 +16,8 @@ import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.transfer.DataOptions;
 import dev.dunlin.cli.data.DataRun;
+import dev.dunlin.cli.data.LoadSource;
+import dev.dunlin.cli.data.Preview;
 import dev.dunlin.cli.data.Results;
 import dev.dunlin.cli.data.SetAsideResults;
 import dev.dunlin.cli.output.Words;
@@ -24,8 +26,10 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -156,7 +160,7 @@ final class SetAsideCommand implements Callable<Integer> {
         if (holder == null) {
             return file == null
                     ? SetAsideResults.list(CopySearch.run(servers))
-                    : merge(servers, resolve(file), file.toString(), run);
+                    : merge(servers, resolve(file), LoadSource.ofFiles(file.toString()), run);
         }
         var source = new CopyHolder(servers, holder, run.progress());
         if (verb == Verb.list) {
@@ -184,10 +188,7 @@ final class SetAsideCommand implements Callable<Integer> {
                     "send it CLUSTER RESET HARD, then delete the copy that this makes");
         }
         if (!dryRun) {
-            confirm(
-                    "Delete " + SetAsideResults.text(copy) + " for good",
-                    "nothing was changed",
-                    run);
+            confirm("Delete " + SetAsideResults.text(copy) + " for good", run);
             run.stateNow("the copy may be deleted in part");
             source.delete(copy);
         }
@@ -218,56 +219,77 @@ final class SetAsideCommand implements Callable<Integer> {
     private Results.Result merge(Servers servers, CopyHolder source, ListedCopy wanted, DataRun run)
             throws IOException {
         if (wanted.isMemory() && dryRun) {
-            return SetAsideResults.done(
-                    "SetAsideMerge", "Would set", wanted, " aside, and merge that copy", true);
+            Preview preview = preview(describe(source, wanted), servers, run);
+            preview.show(KeyChanges.UNKNOWN);
+            return preview.addTo(
+                    SetAsideResults.done(
+                            "SetAsideMerge",
+                            "Would set",
+                            wanted,
+                            " aside, and merge that copy",
+                            true));
         }
         run.stateNow("no key was written");
         ListedCopy copy = wanted.isMemory() ? source.saveMemory() : wanted;
         Path fetched = CopyMerge.temporaryDirectory(session.environment().scratch(), run.open());
         source.fetch(copy, fetched);
-        return merge(servers, fetched, Words.printable(copy.name()) + " of " + copy.node(), run);
+        return merge(servers, fetched, describe(source, copy), run);
     }
 
-    private Results.Result merge(Servers servers, Path files, String source, DataRun run)
+    private static LoadSource describe(CopyHolder holder, ListedCopy copy) throws IOException {
+        return new LoadSource(
+                LoadSource.Kind.SET_ASIDE,
+                Words.printable(copy.name()) + " of " + copy.node(),
+                holder.cluster(),
+                copy.dataMs() > 0
+                        ? Optional.of(Instant.ofEpochMilli(copy.dataMs()))
+                        : Optional.empty());
+    }
+
+    private Preview preview(LoadSource source, Servers target, DataRun run) throws IOException {
+        return new Preview(
+                source,
+                target,
+                dryRun,
+                new Preview.Question(
+                        session.terminal(),
+                        Preview.Rule.BEFORE_ANY_WRITE,
+                        yes,
+                        "no key was written"),
+                run);
+    }
+
+    private Results.Result merge(Servers servers, Path files, LoadSource source, DataRun run)
             throws IOException {
         // A pattern also leaves the functions of the copy out.
+        LoadOptions options =
+                LoadOptions.ofAll(
+                                replace ? LoadOptions.Existing.MERGE : LoadOptions.Existing.KEEP,
+                                skipMemoryCheck)
+                        .withKeys(new KeyPattern(Objects.requireNonNullElse(match, "*")));
         var merge =
                 new CopyMerge(
                         servers,
                         files,
-                        LoadOptions.ofAll(
-                                        replace
-                                                ? LoadOptions.Existing.MERGE
-                                                : LoadOptions.Existing.KEEP,
-                                        skipMemoryCheck)
-                                .withKeys(new KeyPattern(Objects.requireNonNullElse(match, "*"))),
+                        dryRun ? options.asDryRun() : options,
                         node.staging(session.environment(), null, run),
                         run.open(),
                         run.progress());
-        if (dryRun || !yes) {
-            LoadCounts planned = merge.check();
-            if (dryRun || planned.keys().sum() == 0) {
-                return SetAsideResults.merged(source, planned, dryRun);
-            }
-            String keys = Words.count(planned.keys().sum(), "key");
-            confirm(
-                    replace
-                            ? "Write " + keys + ", and replace those that exist"
-                            : "Add " + keys + ", including any that were deleted on purpose since",
-                    "no key was written",
-                    run);
-        }
-        run.stateNow("some keys may have been written; the same command writes the rest");
-        return SetAsideResults.merged(source, merge.write(), false);
+        run.stateNow(() ->
+                merge.hasBegun()
+                        ? "some keys may have been written; the same command writes the rest"
+                        : "no key was written");
+        Preview preview = preview(source, servers, run);
+        return preview.addTo(SetAsideResults.merged(source.name(), merge.run(preview), dryRun));
     }
 
-    private void confirm(String action, String state, DataRun run) {
+    private void confirm(String action, DataRun run) {
         var terminal = session.terminal();
         if (!yes && !(terminal.interactive() && confirmed(action + "?", run))) {
             throw new CliException(
                     ExitCode.NEEDS_APPROVAL,
                     "confirmation is needed: " + action,
-                    state,
+                    "nothing was changed",
                     "the same with --yes");
         }
     }

@@ -50,7 +50,8 @@ public record CheckReport(
         long mostBytes = data.memoryBytes() + data.logBytes();
         long shardsMin = Math.max(1, Math.ceilDiv(data.memoryBytes(), NODE_BYTES_MAX));
         List<String> changes = changesForShards(data);
-        text.append("\nMemory:          about ")
+        var sizes = new StringBuilder();
+        sizes.append("\nMemory:          about ")
                 .append(Words.bytes(data.memoryBytes()))
                 .append(" for ")
                 .append(Words.count(data.keys(), "key"))
@@ -72,9 +73,16 @@ public record CheckReport(
                 .append("\nSeveral shards:  ")
                 .append(changes.isEmpty() ? "fit" : "fit if")
                 .append('\n');
-        changes.forEach(change -> text.append("  - ").append(Words.printable(change)).append('\n'));
+        changes.forEach(
+                change -> sizes.append("  - ").append(Words.printable(change)).append('\n'));
+        text.append(
+                data.complete()
+                        ? sizes
+                        : "\nMemory:          unknown, because the data was not read to its end\n");
         status.putAll(
                 Document.map(
+                        "complete",
+                        data.complete(),
                         "keys",
                         data.keys(),
                         "memoryBytes",
@@ -84,7 +92,7 @@ public record CheckReport(
                         "databases",
                         List.copyOf(data.databases()),
                         "fitsOneShard",
-                        shardsMin == 1,
+                        data.complete() && shardsMin == 1,
                         "shardsMin",
                         shardsMin,
                         "conditionsForSeveralShards",

@@ -118,6 +118,11 @@ class ImportScanTest {
 
         assertThat(scan(0, source.address(), "--check"))
                 .contains("refuses MODULE LIST (ERR), CONFIG GET", "2 keys");
+        assertThat(
+                        target.clusterctl(
+                                5, "import", "--check", "--from", source.address(), "--wait", 0))
+                .contains("unknown, because")
+                .doesNotContain("0 keys", "fits");
     }
 
     @Test

@@ -46,8 +46,8 @@ public record ClusterTag(String id, String name) {
         return NONE;
     }
 
-    /// A single server refuses the command.
-    private static ClusterTag read(Link link) throws IOException {
+    /// {@return the identity that one node names} A single server refuses the command.
+    public static ClusterTag read(Link link) throws IOException {
         Object reply = link.attempt("CLUSTER", "INFO");
         if (reply instanceof Link.Refusal) {
             return NONE;
@@ -55,6 +55,19 @@ public record ClusterTag(String id, String name) {
         return ClusterIdentity.of(Info.parse(reply.toString()))
                 .map(found -> new ClusterTag(found.id(), found.name()))
                 .orElse(NONE);
+    }
+
+    /// {@return the end of a warning, if data of this cluster is not known to be that of `target`} Data without an identity may be of any cluster.
+    public Optional<String> mismatch(ClusterTag target) {
+        if (!isKnown() || id.equals(target.id)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                target.isKnown()
+                        ? "is of another cluster, " + label() + "; this one is " + target.label()
+                        : "is of the cluster "
+                                + label()
+                                + "; the target has no id, and may be another one");
     }
 
     public boolean isKnown() {

@@ -182,23 +182,7 @@ public final class StoredBackup {
 
     /// {@return what a plan must say if this backup is not one of `target`} A backup without an identity may be of any cluster.
     public Optional<String> otherClusterWarning(ClusterTag target) throws IOException {
-        ClusterTag own = cluster();
-        if (!own.isKnown() || own.id().equals(target.id())) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                target.isKnown()
-                        ? "the backup "
-                                + name()
-                                + " is of another cluster, "
-                                + own.label()
-                                + "; this one is "
-                                + target.label()
-                        : "the backup "
-                                + name()
-                                + " is of the cluster "
-                                + own.label()
-                                + "; the target has no id, and may be another one");
+        return cluster().mismatch(target).map(text -> "the backup " + name() + " " + text);
     }
 
     public long shards() {

@@ -14,6 +14,8 @@ import dev.dunlin.cli.ClusterLabel;
 import dev.dunlin.cli.command.options.ChangeOptions;
 import dev.dunlin.cli.command.view.PlanView;
 import dev.dunlin.cli.data.DataRun;
+import dev.dunlin.cli.data.LoadSource;
+import dev.dunlin.cli.data.Preview;
 import dev.dunlin.cli.data.Results;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Words;
@@ -78,12 +80,20 @@ public record BackupRecovery(
         String source =
                 backup.address() + logEnd.map(time -> " and the log up to " + time).orElse("");
         run.progress().note("reading " + source);
-        LoadCounts found = load.check(backup.inputs(), log);
+        var preview =
+                new Preview(
+                        LoadSource.of(backup, logEnd),
+                        ClusterLabel.tag(plan.getCluster()),
+                        servers.name(),
+                        change.dryRun,
+                        null,
+                        run);
+        LoadCounts found = load.check(backup.inputs(), log, preview);
         Plan shown =
                 plan.toBuilder()
                         .addSteps(
                                 "load "
-                                        + Words.count(found.keys().sum(), "key")
+                                        + preview.keysAfter()
                                         + " of the slots "
                                         + load.slotsText()
                                         + " from "
@@ -112,9 +122,10 @@ public record BackupRecovery(
                                                         + ": the keys that a migration has brought are newer, and stay; keys that clients have deleted since it began come back"))
                         .build();
         if (change.dryRun) {
-            return new Results.Result(
-                    PlanView.render(shown, 0),
-                    document(Document.of(shown), backup, logEnd, load, found));
+            return preview.addTo(
+                    new Results.Result(
+                            PlanView.render(shown, 0),
+                            document(Document.of(shown), backup, logEnd, load, found)));
         }
         Workflow ended =
                 run.ask(() -> {
@@ -129,9 +140,10 @@ public record BackupRecovery(
         load.release();
         String loaded =
                 Results.loaded("Restore", List.of(source), false, written, run.seconds()).text();
-        return new Results.Result(
-                loaded + "The slots " + load.slotsText() + " are served again\n",
-                document(Document.of(ended), backup, logEnd, load, written));
+        return preview.addTo(
+                new Results.Result(
+                        loaded + "The slots " + load.slotsText() + " are served again\n",
+                        document(Document.of(ended), backup, logEnd, load, written)));
     }
 
     private static String loss(StoredBackup backup) {

@@ -6,13 +6,11 @@ import dev.dunlin.backup.load.KeyPattern;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.LoadOptions;
 import dev.dunlin.cli.CliException;
-import dev.dunlin.cli.ClusterLabel;
-import dev.dunlin.cli.ExitCode;
-import dev.dunlin.cli.Terminal;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.data.DataRun;
+import dev.dunlin.cli.data.LoadSource;
+import dev.dunlin.cli.data.Preview;
 import dev.dunlin.cli.data.Results;
-import dev.dunlin.cli.output.Words;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -65,27 +63,39 @@ public final class TargetOptions {
     public String stateBefore = "nothing was changed";
 
     public Load load(Session session, DataOptions cluster, DataRun run) throws IOException {
-        return load(session, cluster, null, ChosenSlots.ALL, run);
+        return load(session, cluster, null, ChosenSlots.ALL, false, run);
     }
 
     /// @param keys the only ones to take; null for all
     /// @param slots the only ones to change; if that is not all, and all their keys are taken, they are replaced without `--flush`
+    /// @param onlyMissing whether the target's keys stay as they are
     public Load load(
             Session session,
             DataOptions cluster,
             @Nullable KeyPattern keys,
             ChosenSlots slots,
+            boolean onlyMissing,
             DataRun run)
             throws IOException {
         if (flush && merge) {
             throw CliException.usage("--flush and --merge are mutually exclusive", "leave one out");
         }
+        if (onlyMissing && (flush || merge)) {
+            throw CliException.usage(
+                    "--only-missing excludes --flush and --merge", "leave one out");
+        }
         if (database != null && database < 0) {
             throw CliException.usage("databases are numbered from 0", "--database 0");
         }
         var existing = merge ? LoadOptions.Existing.MERGE : LoadOptions.Existing.REFUSE;
+        if (onlyMissing) {
+            existing = LoadOptions.Existing.KEEP;
+        }
         boolean replaces =
-                !merge && keys == null && database == null && !slots.equals(ChosenSlots.ALL);
+                existing == LoadOptions.Existing.REFUSE
+                        && keys == null
+                        && database == null
+                        && !slots.equals(ChosenSlots.ALL);
         var options =
                 new LoadOptions(
                         flush || replaces ? LoadOptions.Existing.FLUSH : existing,
@@ -95,13 +105,7 @@ public final class TargetOptions {
                         skipModules,
                         skipMemoryCheck,
                         dryRun,
-                        acceptsNewerVersions(),
-                        count ->
-                                approve(
-                                        session.terminal(),
-                                        run,
-                                        cluster.label(session, run),
-                                        count));
+                        acceptsNewerVersions());
         var load = new Load(cluster.servers(session, run), options, run.progress());
         run.stateNow(() -> Results.stateOf(load, stateBefore));
         return load;
@@ -115,16 +119,14 @@ public final class TargetOptions {
         return "relaxed".equals(versionCheck);
     }
 
-    private void approve(Terminal terminal, DataRun run, ClusterLabel target, long keys) {
-        String toDelete = Words.count(keys, "key") + " of the target";
-        if (!yes
-                && !(terminal.interactive()
-                        && run.ask(() -> terminal.confirm(target, "Delete " + toDelete + "?")))) {
-            throw new CliException(
-                    ExitCode.NEEDS_APPROVAL,
-                    "confirmation is needed to delete " + toDelete,
-                    stateBefore,
-                    "the same with --yes");
-        }
+    public Preview preview(LoadSource source, Session session, DataOptions cluster, DataRun run)
+            throws IOException {
+        return new Preview(
+                source,
+                cluster.servers(session, run),
+                dryRun,
+                new Preview.Question(
+                        session.terminal(), Preview.Rule.BEFORE_A_LOSS, yes, stateBefore),
+                run);
     }
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.archive;
 
-import dev.dunlin.backup.log.ChangedKeys;
 import dev.dunlin.backup.feed.Change;
 import dev.dunlin.backup.feed.Write;
 import dev.dunlin.backup.load.KeyPattern;
+import dev.dunlin.backup.log.ChangedKeys;
 import dev.dunlin.backup.log.CommandText;
 import java.util.Comparator;
 import java.util.List;
@@ -62,9 +62,7 @@ public final class WriteSearch {
         List<byte[]> changed =
                 write instanceof Write.OnKeys ? ChangedKeys.of(write.words()) : List.of();
         List<byte[]> keys =
-                changed.stream()
-                        .filter(key -> pattern == null || pattern.matches(key))
-                        .toList();
+                changed.stream().filter(key -> pattern == null || pattern.matches(key)).toList();
         if (pattern != null
                 && keys.isEmpty()
                 && !(write instanceof Write.OnSlots whole && whole.clears())) {

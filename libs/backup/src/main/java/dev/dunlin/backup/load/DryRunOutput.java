@@ -23,10 +23,17 @@ final class DryRunOutput implements Output {
     private final List<Footprint> footprints;
     private final LoadedLibraries libraries = new LoadedLibraries();
     private final ExistingKeys existing;
+    private final LoadOptions options;
+    private final KeySample sample;
+    private final KeyCount.Counter keys = new KeyCount.Counter();
+    private long savedMs;
     private long sourceBytes = Long.MAX_VALUE;
 
-    DryRunOutput(Target target) {
-        this.target = target;
+    /// @param sample is shared by all inputs
+    DryRunOutput(Pass trial, KeySample sample) {
+        this.target = trial.target();
+        this.options = trial.options();
+        this.sample = sample;
         this.existing = new ExistingKeys(target);
         this.footprints = target.shards().stream().map(_ -> new Footprint()).toList();
     }
@@ -41,7 +48,9 @@ final class DryRunOutput implements Output {
         double all = footprints.stream().mapToLong(Footprint::snapshotBytes).sum();
         return (long)
                 (footprint(shard).snapshotBytes()
-                        * existing.missingShare()
+                        * (options.existing() == LoadOptions.Existing.KEEP
+                                ? existing.missingShare()
+                                : 1)
                         * Math.clamp(sourceBytes / all, ESTIMATE_SHARE_MIN, 1));
     }
 
@@ -58,14 +67,38 @@ final class DryRunOutput implements Output {
         return libraries;
     }
 
-    /// {@return how many of the keys that are written only if absent exist now}
-    long existingKeys() throws IOException {
-        return existing.count();
+    /// {@return the keys of the snapshot}
+    KeyCount keys() {
+        return keys.total();
+    }
+
+    /// {@return which of them the target has} Only a merge asks for that.
+    ExistingKeys existing() {
+        return existing;
+    }
+
+    /// {@return the Unix time of the snapshot; 0 if it has none}
+    long savedMs() {
+        return savedMs;
+    }
+
+    /// Call it at the end of the input.
+    void finish() throws IOException {
+        existing.finish();
     }
 
     @Override
-    public void ifAbsent(int database, int slot, byte[] key) throws IOException {
-        existing.add(database, slot, key);
+    public void key(int database, int slot, byte[] key) throws IOException {
+        keys.add(database, key);
+        sample.add(database, key);
+        if (options.merges()) {
+            existing.add(database, slot, key);
+        }
+    }
+
+    @Override
+    public void sourceTime(long unixMs) {
+        savedMs = unixMs;
     }
 
     @Override
@@ -84,12 +117,17 @@ final class DryRunOutput implements Output {
     @Override
     public void rebuild(int database, int slot, List<byte[]> command) throws IOException {
         slots.add(slot);
-        sendToAll(database, command);
+        require(database, command);
         footprint(target.owner(slot)).addRebuilding(command);
     }
 
     @Override
     public void sendToAll(int database, List<byte[]> command) throws IOException {
+        require(database, command);
+        sample.apply(database, command);
+    }
+
+    private void require(int database, List<byte[]> command) throws IOException {
         if (databases.add(database)) {
             target.requireDatabase(database);
         }
@@ -104,5 +142,6 @@ final class DryRunOutput implements Output {
     public void clear(SlotSet cleared, int database) {
         // It needs no memory, and no command that a target may lack.
         slots.addAll(cleared);
+        sample.flush(cleared, database);
     }
 }

@@ -19,11 +19,12 @@ final class ExistingKeys {
     private record Place(int shard, int database) {}
 
     private final Target target;
+    private final KeyCount.Counter found = new KeyCount.Counter();
+    private final KeyCount.Counter missing = new KeyCount.Counter();
     private final Map<Place, List<byte[]>> waiting = new HashMap<>();
     private int waitingKeys;
     private long waitingBytes;
-    private long asked;
-    private long found;
+    private boolean refused;
 
     ExistingKeys(Target target) {
         this.target = target;
@@ -32,49 +33,54 @@ final class ExistingKeys {
     void add(int database, int slot, byte[] key) throws IOException {
         waiting.computeIfAbsent(new Place(target.owner(slot), database), _ -> new ArrayList<>())
                 .add(key);
-        asked++;
+
         waitingBytes += key.length;
         if (++waitingKeys >= KEYS_AT_ONCE || waitingBytes >= BYTES_AT_ONCE) {
-            count();
+            finish();
         }
     }
 
-    /// {@return how many of the keys exist}
-    long count() throws IOException {
+    /// Asks for the keys that are still waiting.
+    void finish() throws IOException {
         for (var batch : waiting.entrySet()) {
             int database = batch.getKey().database();
             target.requireDatabase(database);
-            found +=
-                    target.servers()
-                            .ask(
-                                    target.shards().get(batch.getKey().shard()).address(),
-                                    link -> count(link, database, batch.getValue()));
+
+            target.servers()
+                    .ask(
+                            target.shards().get(batch.getKey().shard()).address(),
+                            link -> count(link, database, batch.getValue()));
         }
         waiting.clear();
         waitingKeys = 0;
         waitingBytes = 0;
-        return found;
     }
 
-    private static long count(Link link, int database, List<byte[]> keys) throws IOException {
-        link.call("SELECT", database);
+    private Link count(Link link, int database, List<byte[]> keys) throws IOException {
+        refused |= link.attempt("SELECT", database) instanceof Link.Refusal && database != 0;
         for (byte[] key : keys) {
             link.send(ValueCommands.words("EXISTS", key));
         }
         link.flush();
-        long existing = 0;
-        for (int i = 0; i < keys.size(); i++) {
+        for (byte[] key : keys) {
             Object reply = link.reply();
-            if (reply instanceof Link.Refusal refusal) {
-                throw link.error("EXISTS", refusal);
-            }
-            existing += reply.equals("1") ? 1 : 0;
+            refused |= reply instanceof Link.Refusal;
+            (reply.equals("1") ? found : missing).add(database, key);
         }
-        return existing;
+        return link;
     }
 
-    /// {@return the share of the keys that the target lacks, as of the last [#count]}
+    KeyCount found() {
+        return refused ? KeyCount.UNKNOWN : found.total();
+    }
+
+    KeyCount missing() {
+        return refused ? KeyCount.UNKNOWN : missing.total();
+    }
+
+    /// {@return the share of the keys that the target lacks, as of the last [#finish]}
     double missingShare() {
-        return asked == 0 ? 1 : 1 - (double) found / asked;
+        long existing = found().count();
+        return existing == 0 ? 1 : (double) missing().count() / (existing + missing().count());
     }
 }

@@ -37,14 +37,17 @@ public final class LiveImport {
 
     private final Servers source;
     private final Load load;
+    private final Approval approval;
     private final Path scratch;
     private final Progress progress;
     private final List<Future<?>> running = new CopyOnWriteArrayList<>();
 
     /// @param scratch the folder for temporary files
-    public LiveImport(Servers source, Load load, Path scratch, Progress progress) {
+    public LiveImport(
+            Servers source, Load load, Approval approval, Path scratch, Progress progress) {
         this.source = source;
         this.load = load;
+        this.approval = approval;
         this.scratch = scratch;
         this.progress = progress;
     }
@@ -53,7 +56,7 @@ public final class LiveImport {
     public LoadCounts copy() throws IOException {
         requireApart(load.target());
         try (var open = new Resources()) {
-            return load.run(ServerInput.download(source, scratch, open, progress));
+            return load.run(ServerInput.download(source, scratch, open, progress), approval);
         }
     }
 
@@ -70,7 +73,7 @@ public final class LiveImport {
                     doubts.isEmpty()
                             ? "the source has counted no write during the scan; later writes are not copied"
                             : "warning: " + doubts.getFirst() + ", so " + ScanRules.MAY_MISS);
-            return load.run(inputs);
+            return load.run(inputs, approval);
         }
     }
 
@@ -97,7 +100,7 @@ public final class LiveImport {
                                     start(threads, () -> input.receiveWrites(source, progress));
                                     start(threads, input::acknowledge);
                                 });
-                Pass trial = load.check(target, inputs);
+                Pass trial = load.check(target, inputs, approval).approved();
                 pause(Duration.ZERO);
                 pass = load.prepare(trial, true);
                 var phase = load.begin("writing", inputs);

@@ -55,12 +55,13 @@ public final class Load {
     }
 
     /// Imports the inputs, in view of the target's clients. {@return what was written, or would be in a dry run}
-    public LoadCounts run(List<? extends Input> inputs) throws IOException {
-        Pass trial = check(target(), inputs);
+    public LoadCounts run(List<? extends Input> inputs, Approval approval) throws IOException {
+        Checked data = check(target(), inputs, approval);
+        Pass trial = data.trial();
         if (options.dryRun()) {
             return trial.tally();
         }
-        Pass pass = prepare(trial, trial.tally().commands().sum() > 0);
+        Pass pass = prepare(data.approved(), trial.tally().commands().sum() > 0);
         write(pass, inputs);
         confirm(pass);
         releaseTimes(pass);
@@ -71,7 +72,10 @@ public final class Load {
     ///
     /// @param log none, or one that the backup precedes
     public LoadCounts restore(
-            List<? extends Input> backup, List<? extends Input> log, Staging staging)
+            List<? extends Input> backup,
+            List<? extends Input> log,
+            Staging staging,
+            Approval approval)
             throws IOException {
         Target target = target();
         Hold hold = options.merges() ? null : new Hold(target, progress);
@@ -80,11 +84,13 @@ public final class Load {
         if (hold != null) {
             announce(hold, target);
         }
-        Checked data = check(target, backup, log, hold != null && hold.hidesLog(), staging);
+        Checked data =
+                check(target, backup, log, hold != null && hold.hidesLog(), staging, approval);
         if (options.dryRun()) {
             return data.trial().tally();
         }
-        Pass pass = holds ? prepareHeld(data.trial()) : prepare(data.trial(), false);
+        Pass trial = data.approved();
+        Pass pass = holds ? prepareHeld(trial) : prepare(trial, false);
         write(pass, data);
         confirm(pass);
         if (holds) {
@@ -105,8 +111,19 @@ public final class Load {
         }
     }
 
-    /// What a restore or a recovery writes, once it has passed the check.
-    record Checked(List<? extends Input> snapshots, List<? extends Input> log, Pass trial) {}
+    /// What a load writes, once it has passed the check and its changes were shown.
+    record Checked(
+            List<? extends Input> snapshots,
+            List<? extends Input> log,
+            Pass trial,
+            KeyChanges changes,
+            Approval approval) {
+        /// {@return the trial} Throws unless the user agrees.
+        Pass approved() {
+            approval.require(changes);
+            return trial;
+        }
+    }
 
     /// Checks a backup with its log. If the target cannot replay the log by itself and unseen, a temporary node does.
     ///
@@ -116,7 +133,8 @@ public final class Load {
             List<? extends Input> backup,
             List<? extends Input> log,
             boolean hidden,
-            Staging staging)
+            Staging staging,
+            Approval approval)
             throws IOException {
         List<? extends Input> needed =
                 backup.stream().filter(input -> !target.taken(input.slots()).isEmpty()).toList();
@@ -124,12 +142,12 @@ public final class Load {
             if (!log.isEmpty()) {
                 requireOwnReplay(target, hidden);
             }
-            return new Checked(needed, log, check(target, needed, log));
+            return check(target, needed, log, approval);
         } catch (NeedsStaging e) {
             progress.note("the log is replayed in a temporary node, because " + e.getMessage());
             List<Input> result =
                     List.of(staging.of(backup, log, target.taken(SlotSet.ALL), options.keys()));
-            return new Checked(result, List.of(), check(target, result, List.of()));
+            return check(target, result, List.of(), approval);
         }
     }
 
@@ -217,12 +235,17 @@ public final class Load {
     }
 
     /// Reads all inputs to their end without writing.
-    Pass check(Target target, List<? extends Input> inputs) throws IOException {
+    Checked check(Target target, List<? extends Input> inputs, Approval approval)
+            throws IOException {
         Hold.requireNone(target, SlotSet.EMPTY);
-        return check(target, inputs, List.of());
+        return check(target, inputs, List.of(), approval);
     }
 
-    private Pass check(Target target, List<? extends Input> inputs, List<? extends Input> log)
+    private Checked check(
+            Target target,
+            List<? extends Input> inputs,
+            List<? extends Input> log,
+            Approval approval)
             throws IOException {
         List<Input> all = Stream.<Input>concat(inputs.stream(), log.stream()).toList();
         var trial =
@@ -241,16 +264,20 @@ public final class Load {
                                                 "warning: a value is repaired: "
                                                         + repair.message())));
         var phase = begin("checking", all);
+        var sample = new KeySample(KeySample.KEYS_MAX);
         List<DryRunOutput> dryRuns =
                 Parallel.map(
                         all,
                         INPUTS_AT_ONCE,
                         input -> {
-                            var dryRun = new DryRunOutput(target);
+                            var dryRun = new DryRunOutput(trial, sample);
                             input.read(new Replay(trial, input, dryRun), phase);
-                            long existing = dryRun.existingKeys();
-                            trial.tally().keys().add(-existing);
-                            trial.tally().kept().add(existing);
+                            dryRun.finish();
+                            if (options.existing() == LoadOptions.Existing.KEEP) {
+                                long existing = dryRun.existing().found().count();
+                                trial.tally().keys().add(-existing);
+                                trial.tally().kept().add(existing);
+                            }
                             return dryRun;
                         });
         trial.tally().omissions().all().forEach(omission -> warnOfOmission(omission.text()));
@@ -281,7 +308,11 @@ public final class Load {
         LoadedLibraries.conflicts(inputs, dryRuns.stream().map(DryRunOutput::libraries).toList())
                 .forEach(progress::note);
         fullCache = new MemoryCheck(target, options, progress).run(dryRuns);
-        return trial;
+        KeyChanges changes =
+                new KeyComparison(trial, sample, dryRuns, progress)
+                        .run(all.stream().anyMatch(Input::repeatsKeys));
+        approval.show(changes);
+        return new Checked(inputs, log, trial, changes, approval);
     }
 
     private void warnOfOmission(String what) {
@@ -295,7 +326,6 @@ public final class Load {
         if (withLog) {
             ExpiryRestorer.check(target);
         }
-        approve(target);
         state = withLog ? State.PARTIAL_TIMES_HELD : State.PARTIAL;
         return begin(trial, target, withLog ? Pass.Log.VISIBLE : Pass.Log.NONE);
     }
@@ -303,7 +333,6 @@ public final class Load {
     /// Same as [#prepare], and holds the slots first.
     private Pass prepareHeld(Pass trial) throws IOException {
         Target open = target();
-        approve(open);
         Hold.requireNone(open, options.slots().set());
         var hold = new Hold(open, progress);
         long serial = hold.take(options.slots().set());
@@ -326,13 +355,6 @@ public final class Load {
         }
         state = State.PARTIAL_SLOTS_HELD;
         return begin(trial, target, trial.log());
-    }
-
-    private void approve(Target target) throws IOException {
-        long toDelete = options.existing() == LoadOptions.Existing.FLUSH ? target.keys() : 0;
-        if (toDelete > 0) {
-            options.approveFlush().accept(toDelete);
-        }
     }
 
     private Pass begin(Pass trial, Target target, Pass.Log log) throws IOException {

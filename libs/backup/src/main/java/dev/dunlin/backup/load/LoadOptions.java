@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// What the user has chosen for a restore or an import.
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 /// @param skipMemoryCheck whether data that seems too large for the target gets a warning instead
 ///     of a refusal
 /// @param newerVersions whether RDB versions that are newer than all known ones are tried, whatever the target says
-/// @param approveFlush is told how many keys are about to be deleted, and throws to prevent it
 public record LoadOptions(
         Existing existing,
         @Nullable Integer database,
@@ -23,33 +21,16 @@ public record LoadOptions(
         boolean skipModules,
         boolean skipMemoryCheck,
         boolean dryRun,
-        boolean newerVersions,
-        LongConsumer approveFlush) {
-    /// {@return options that take everything, and ask nothing}
+        boolean newerVersions) {
+    /// {@return options that take everything}
     public static LoadOptions ofAll(Existing existing, boolean skipMemoryCheck) {
         return new LoadOptions(
-                existing,
-                null,
-                null,
-                ChosenSlots.ALL,
-                false,
-                skipMemoryCheck,
-                false,
-                false,
-                _ -> {});
+                existing, null, null, ChosenSlots.ALL, false, skipMemoryCheck, false, false);
     }
 
     public LoadOptions asDryRun() {
         return new LoadOptions(
-                existing,
-                database,
-                keys,
-                slots,
-                skipModules,
-                skipMemoryCheck,
-                true,
-                newerVersions,
-                approveFlush);
+                existing, database, keys, slots, skipModules, skipMemoryCheck, true, newerVersions);
     }
 
     /// {@return the same options for these keys only, and without functions}
@@ -62,8 +43,7 @@ public record LoadOptions(
                 skipModules,
                 skipMemoryCheck,
                 dryRun,
-                newerVersions,
-                approveFlush);
+                newerVersions);
     }
 
     /// {@return whether the target's keys stay, so that its clients keep working}

@@ -47,8 +47,11 @@ interface Output {
         sendTogether(writes);
     }
 
-    /// Reports a key that is about to be written only if it does not exist.
-    default void ifAbsent(int database, int slot, byte[] key) throws IOException {}
+    /// Reports a key of a snapshot that is about to be written, and has not expired.
+    default void key(int database, int slot, byte[] key) throws IOException {}
+
+    /// Reports the Unix time at which the snapshot was saved.
+    default void sourceTime(long savedMs) {}
 
     /// Reports how much memory the snapshot's server used for it.
     default void sourceMemory(long bytes) {}

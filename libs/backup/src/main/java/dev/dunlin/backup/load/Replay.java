@@ -94,6 +94,9 @@ public final class Replay {
                 case RdbRecord.Aux(String name, String value)
                         when name.equals("used-mem") && value.matches("[1-9]\\d{0,17}") ->
                         out.sourceMemory(Long.parseLong(value));
+                case RdbRecord.Aux(String name, String value)
+                        when name.equals("ctime") && value.matches("\\d{1,10}") ->
+                        out.sourceTime(Long.parseLong(value) * 1000);
                 case RdbRecord.Aux(String name, String _) when name.equals("valkey-ver") ->
                         log.ofValkey();
                 // Before 7.0, the log may call these scripts with EVALSHA.
@@ -128,14 +131,13 @@ public final class Replay {
                     .add("keys of the module type " + module, CommandText.shown(key));
             return;
         }
-        if (expires
-                && pass.log() == Pass.Log.NONE
-                && entry.expireAtMs() < System.currentTimeMillis()) {
+        boolean expired = expires && entry.expireAtMs() < System.currentTimeMillis();
+        if (expired && pass.log() == Pass.Log.NONE) {
             pass.tally().expired().increment();
             return;
         }
-        if (pass.options().existing() == LoadOptions.Existing.KEEP) {
-            out.ifAbsent(database, slot, key);
+        if (!expired) {
+            out.key(database, slot, key);
         }
         keys.select(database, slot);
         KeyWriter.Value value =

@@ -83,14 +83,17 @@ public final class SlotLoad {
     ///
     /// @param log none, or one that all inputs precede
     /// @return what would be written
-    public LoadCounts check(List<Input> inputs, List<? extends Input> log) throws IOException {
-        return checked(inputs, log).trial().tally();
+    public LoadCounts check(List<Input> inputs, List<? extends Input> log, Approval approval)
+            throws IOException {
+        return checked(inputs, log, approval).trial().tally();
     }
 
-    private Load.Checked checked(List<Input> inputs, List<? extends Input> log) throws IOException {
+    private Load.Checked checked(List<Input> inputs, List<? extends Input> log, Approval approval)
+            throws IOException {
         kept = kept.union(migratedTo(planned));
         var target = new Target(servers, planned, new Target.Scope(hold.slots(), kept, 0, false));
-        Load.Checked result = load.check(target, inputs, log, log.isEmpty() || hidesLog(), staging);
+        Load.Checked result =
+                load.check(target, inputs, log, log.isEmpty() || hidesLog(), staging, approval);
         checked = result;
         return result;
     }
@@ -125,12 +128,12 @@ public final class SlotLoad {
     public LoadCounts write(List<Input> inputs, List<? extends Input> log) throws IOException {
         List<Shard> shards = servers.withRetries(progress, this::owners);
         SlotSet migrated = migratedTo(shards);
-        Load.Checked data = checked;
-        if (data == null || !kept.containsAll(migrated)) {
+        Load.Checked data = Objects.requireNonNull(checked, "the check comes first");
+        if (!kept.containsAll(migrated)) {
             kept = kept.union(migrated);
-            data = checked(inputs, log);
+            data = checked(inputs, log, data.approval());
         }
-        Pass trial = data.trial();
+        Pass trial = data.approved();
         var target =
                 new Target(
                         servers,

@@ -23,7 +23,9 @@ import java.util.TreeSet;
 public final class Survey {
     /// @param crossSlotWrites commands and transactions of append-only files with keys in several slots
     /// @param multiKeyCommands those that a running server has been asked for
+    /// @param complete whether all data was read. If not, the numbers are those of a part
     public record Facts(
+            boolean complete,
             long keys,
             long memoryBytes,
             long logBytes,
@@ -44,6 +46,7 @@ public final class Survey {
     private final SortedSet<String> multiKeyCommands = new TreeSet<>();
     private final SortedSet<String> missingCommands = new TreeSet<>();
     private final SortedSet<String> indexes = new TreeSet<>();
+    private boolean complete = true;
 
     /// @param node a standalone Dunlin node; nothing is written to it
     public Survey(Servers node, boolean newerVersions, Progress progress) throws IOException {
@@ -58,8 +61,7 @@ public final class Survey {
                         true,
                         true,
                         true,
-                        newerVersions,
-                        _ -> {});
+                        newerVersions);
         this.pass = new Pass(target, options, true, Pass.Log.NONE, null, new LoadCounts(_ -> {}));
     }
 
@@ -67,7 +69,7 @@ public final class Survey {
     public void read(List<? extends Input> inputs) throws IOException {
         var phase = progress.begin("checking", inputs.stream().mapToLong(Input::bytes).sum());
         for (Input input : inputs) {
-            var dryRun = new DryRunOutput(target);
+            var dryRun = new DryRunOutput(pass, new KeySample(1));
             dryRuns.add(dryRun);
             try {
                 input.read(new Replay(pass, input, dryRun), phase);
@@ -125,6 +127,7 @@ public final class Survey {
     }
 
     private void note(BackupException e) {
+        complete = false;
         obstacles.add("the data was not read to its end: " + e.getMessage() + "; " + e.next());
     }
 
@@ -158,6 +161,7 @@ public final class Survey {
         SortedSet<Integer> databases = new TreeSet<>();
         dryRuns.forEach(dryRun -> databases.addAll(dryRun.databases()));
         return new Facts(
+                complete,
                 pass.tally().keys().sum(),
                 dryRuns.stream().mapToLong(dryRun -> dryRun.footprint(0).snapshotBytes()).sum(),
                 dryRuns.stream().mapToLong(dryRun -> dryRun.footprint(0).logBytes()).sum(),

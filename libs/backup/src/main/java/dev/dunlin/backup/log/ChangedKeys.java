@@ -18,8 +18,9 @@ public final class ChangedKeys {
             case "DEL", "UNLINK" -> IntStream.range(1, words.size());
             case "MSET", "MSETNX" -> IntStream.range(0, words.size() / 2).map(pair -> 1 + 2 * pair);
             case "JSON.MSET" -> IntStream.range(0, words.size() / 3).map(triple -> 1 + 3 * triple);
-            case "MSETEX" -> IntStream.range(0, count(words)).map(pair -> 2 + 2 * pair);
-            case "LMPOP", "ZMPOP" -> IntStream.range(2, 2 + count(words));
+            case "MSETEX" -> IntStream.range(0, count(words, 1)).map(pair -> 2 + 2 * pair);
+            case "LMPOP", "ZMPOP" -> IntStream.range(2, 2 + count(words, 1));
+            case "EVAL", "EVALSHA", "FCALL" -> IntStream.range(3, 3 + count(words, 2));
             case "RENAME", "RENAMENX", "LMOVE", "LMOVEM", "RPOPLPUSH", "SMOVE" ->
                     IntStream.of(1, 2);
             case "COPY", "BITOP", "XGROUP", "PFDEBUG" -> IntStream.of(2);
@@ -32,7 +33,7 @@ public final class ChangedKeys {
         };
     }
 
-    private static int count(List<byte[]> words) {
-        return Integer.parseInt(CommandText.word(words, 1));
+    private static int count(List<byte[]> words, int at) {
+        return Math.min(words.size(), Integer.parseInt(CommandText.word(words, at)));
     }
 }

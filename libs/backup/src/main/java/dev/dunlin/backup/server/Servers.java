@@ -83,6 +83,11 @@ public final class Servers implements Closeable {
         return new Servers(this, limit);
     }
 
+    /// {@return the first address that the user has given}
+    public String name() {
+        return seeds.getFirst().toString();
+    }
+
     public List<HostPort> seeds() {
         return Stream.concat(knownNodes.stream(), seeds.stream()).distinct().toList();
     }

@@ -3,6 +3,7 @@ package dev.dunlin.backup.setaside;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
@@ -47,6 +48,11 @@ public final class CopyHolder {
 
     public List<ListedCopy> copies() throws IOException {
         return servers.ask(address, NodeAnswer::of).copies();
+    }
+
+    /// {@return the cluster that the node is in now}
+    public ClusterTag cluster() throws IOException {
+        return servers.ask(address, ClusterTag::read);
     }
 
     public ListedCopy find(String name) throws IOException {

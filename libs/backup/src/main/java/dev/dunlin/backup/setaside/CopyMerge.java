@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.setaside;
 
+import dev.dunlin.backup.load.Approval;
 import dev.dunlin.backup.load.FileInput;
 import dev.dunlin.backup.load.Input;
 import dev.dunlin.backup.load.Load;
@@ -21,9 +22,7 @@ import java.util.stream.Stream;
 ///
 /// Thread: the caller's.
 public final class CopyMerge {
-    private final Servers servers;
-    private final LoadOptions options;
-    private final Progress progress;
+    private final Load load;
     private final List<Input> inputs;
 
     /// @param files a dump file, an append-only file, or the directory of either
@@ -35,9 +34,7 @@ public final class CopyMerge {
             Resources open,
             Progress progress)
             throws IOException {
-        this.servers = servers;
-        this.progress = progress;
-        this.options = options;
+        load = new Load(servers, options, progress);
         Path source = onlyFileIn(files);
         try {
             Input input = new FileInput(source, open, progress);
@@ -83,16 +80,16 @@ public final class CopyMerge {
                         "fetch the copy with --to DIRECTORY; for an AOF, run dunlin-node check-aof --fix on its manifest, then clusterctl set-aside merge --file DIRECTORY");
     }
 
-    /// {@return what [#write] would do now} It changes nothing.
-    public LoadCounts check() throws IOException {
+    /// {@return what was written, or would be in a dry run}
+    public LoadCounts run(Approval approval) throws IOException {
         try {
-            return new Load(servers, options.asDryRun(), progress).run(inputs);
+            return load.run(inputs, approval);
         } catch (BackupException e) {
             throw explained(e);
         }
     }
 
-    public LoadCounts write() throws IOException {
-        return new Load(servers, options, progress).run(inputs);
+    public boolean hasBegun() {
+        return load.state() != Load.State.UNCHANGED;
     }
 }

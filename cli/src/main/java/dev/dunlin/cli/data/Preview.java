@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.data;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.dunlin.backup.ClusterTag;
+import dev.dunlin.backup.load.Approval;
+import dev.dunlin.backup.load.KeyChanges;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.ClusterLabel;
+import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.Terminal;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Shows what a load would change, and asks. Every command that writes keys uses it (ADR 97).
+///
+/// Thread: the command's.
+public final class Preview implements Approval {
+    /// When a command without `--yes` needs an answer.
+    public enum Rule {
+        /// If values may be lost. Without a terminal, only a load that deletes the target's keys first is refused.
+        BEFORE_A_LOSS,
+        /// If any key may be written, also without a terminal.
+        BEFORE_ANY_WRITE
+    }
+
+    /// @param stateBefore what a refusal leaves behind
+    public record Question(Terminal terminal, Rule rule, boolean yes, String stateBefore) {}
+
+    private final LoadSource source;
+    private final ClusterTag target;
+    private final String address;
+    private final boolean dryRun;
+    private final @Nullable Question question;
+    private final DataRun run;
+    private @Nullable PreviewView shown;
+
+    public Preview(
+            LoadSource source, Servers target, boolean dryRun, Question question, DataRun run)
+            throws IOException {
+        this(
+                source,
+                target.withRetries(run.progress(), () -> ClusterTag.of(target)),
+                target.name(),
+                dryRun,
+                question,
+                run);
+    }
+
+    /// @param address that of a node of the target
+    /// @param question null if the command asks for a whole plan, which also says what becomes of the replaced data
+    public Preview(
+            LoadSource source,
+            ClusterTag target,
+            String address,
+            boolean dryRun,
+            @Nullable Question question,
+            DataRun run) {
+        this.source = source;
+        this.target = target;
+        this.address = address;
+        this.dryRun = dryRun;
+        this.question = question;
+        this.run = run;
+    }
+
+    @Override
+    public void show(KeyChanges changes) {
+        var view =
+                new PreviewView(source, target, address, changes, question != null, Instant.now());
+        shown = view;
+        if (!dryRun) {
+            view.text().lines().forEach(run.progress()::note);
+        }
+    }
+
+    @Override
+    public void require(KeyChanges changes) {
+        if (question == null || question.yes) {
+            return;
+        }
+        Terminal terminal = question.terminal;
+        boolean needed =
+                switch (question.rule) {
+                    case BEFORE_A_LOSS ->
+                            changes.replaces()
+                                    ? !changes.before().isNone()
+                                    : terminal.interactive() && mayOverwrite(changes);
+                    case BEFORE_ANY_WRITE ->
+                            changes.mayLoseValues() || !changes.keys().added().isNone();
+                };
+        if (!needed) {
+            return;
+        }
+        String action = requireNonNull(shown).action();
+        if (!terminal.interactive()
+                || !run.ask(
+                        () -> terminal.confirm(ClusterLabel.of(target, address), action + "?"))) {
+            throw new CliException(
+                    ExitCode.NEEDS_APPROVAL,
+                    "confirmation is needed: " + action,
+                    question.stateBefore,
+                    "the same with --yes");
+        }
+    }
+
+    private boolean mayOverwrite(KeyChanges changes) {
+        return changes.mayLoseValues()
+                || (source.kind() == LoadSource.Kind.FOLLOWED_SERVER && !changes.before().isNone());
+    }
+
+    /// {@return how many keys the slots have after the load, in words}
+    public String keysAfter() {
+        return PreviewView.number(requireNonNull(shown).changes().after());
+    }
+
+    /// {@return the result with the preview in its document} That of a dry run has it in its text too.
+    public Results.Result addTo(Results.Result result) {
+        PreviewView view = requireNonNull(shown);
+        var document = new LinkedHashMap<>(result.document());
+        document.put("preview", view.document());
+        return new Results.Result((dryRun ? view.text() + "\n" : "") + result.text(), document);
+    }
+}
