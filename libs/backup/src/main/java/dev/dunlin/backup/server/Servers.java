@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster or a single server, and the credentials and connections for it.
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread: any. Requests share one connection to each server, and are sent one at a time.
 public final class Servers implements Closeable {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(250);
+    private static final int HANDSHAKES_MAX = 3;
 
     /// Something that needs a stable cluster.
     @FunctionalInterface
@@ -117,7 +119,7 @@ public final class Servers implements Closeable {
 
     /// {@return a new connection, which the caller closes}
     public Link connect(HostPort address) throws IOException {
-        var link = new Link(address, credentials.tls(), silenceMax);
+        Link link = open(address);
         try {
             logIn(link);
             reached.set(true);
@@ -125,6 +127,28 @@ public final class Servers implements Closeable {
         } catch (IOException e) {
             link.close();
             throw e;
+        }
+    }
+
+    /// A node ends a TLS handshake after 10 s, and the first one of a JVM with little CPU can take longer.
+    private Link open(HostPort address) throws IOException {
+        for (int tries = 1; ; tries++) {
+            SSLContext tls = credentials.tls();
+            var link = new Link(address, tls, silenceMax);
+            try {
+                if (tls != null) {
+                    // With TLS 1.3, only a reply shows that the server has completed the handshake.
+                    link.attempt("PING");
+                }
+                return link;
+            } catch (IOException e) {
+                link.close();
+                if (tries == HANDSHAKES_MAX
+                        || link.wire().hasTimedOut()
+                        || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+            }
         }
     }
 

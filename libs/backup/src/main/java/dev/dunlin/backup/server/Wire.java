@@ -34,6 +34,7 @@ final class Wire implements Closeable {
     private final OutputStream out;
     private final ByteBuffer received = ByteBuffer.allocate(BUFFER_BYTES).limit(0);
     private final ByteBuffer unsent = ByteBuffer.allocate(BUFFER_BYTES);
+    private volatile boolean timedOut;
 
     /// Nodes are reached by address. As between nodes, the CA of a certificate is verified, but not
     /// its names.
@@ -153,7 +154,15 @@ final class Wire implements Closeable {
         }
     }
 
+    /// {@return whether a read or a write has waited for too long}
+    boolean hasTimedOut() {
+        return timedOut;
+    }
+
     private BackupException lost(IOException cause) {
+        if (cause instanceof SocketTimeoutException) {
+            timedOut = true;
+        }
         return new BackupException(
                 BackupException.Kind.LOST,
                 "the connection to " + address + " has failed: " + cause.getMessage(),
