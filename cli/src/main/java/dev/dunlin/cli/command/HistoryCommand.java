@@ -3,6 +3,7 @@ package dev.dunlin.cli.command;
 
 import dev.dunlin.backup.archive.ArchiveHistory;
 import dev.dunlin.backup.archive.RestoreTime;
+import dev.dunlin.backup.archive.WriteFilter;
 import dev.dunlin.backup.archive.WriteSearch;
 import dev.dunlin.backup.load.KeyPattern;
 import dev.dunlin.cli.CliException;
@@ -16,20 +17,23 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// `clusterctl history`.
 @Command(
         name = "history",
         description = {
             "Find writes in the log of an archive.",
-            "It prints their times, and the command that restores their keys."
+            "It prints their times, and the command that undoes them."
                     + " Commands appear as they were replicated:"
                     + " a script as its writes, and an expiry as DEL or UNLINK."
         },
@@ -44,6 +48,8 @@ final class HistoryCommand implements Callable<Integer> {
     private static final int LIMIT_MAX = 10_000;
 
     private final Session session;
+
+    @Spec @Nullable CommandSpec spec;
 
     @Mixin PlaceOptions place = new PlaceOptions();
 
@@ -96,6 +102,17 @@ final class HistoryCommand implements Callable<Integer> {
         return new DataRun(session.terminal()).run(format.output, this::work);
     }
 
+    private List<String> placeArguments() {
+        List<String> words = new ArrayList<>(List.of(place.place));
+        for (OptionSpec option :
+                Objects.requireNonNull(spec).commandLine().getParseResult().matchedOptions()) {
+            if (option.longestName().startsWith("--s3-")) {
+                words.add(option.longestName() + "=" + option.originalStringValues().getLast());
+            }
+        }
+        return words;
+    }
+
     private Results.Result work(DataRun run) throws IOException {
         Instant first = since == null ? null : RestoreTime.parse(since);
         Instant last = until == null ? null : RestoreTime.parse(until);
@@ -105,15 +122,14 @@ final class HistoryCommand implements Callable<Integer> {
         var search =
                 new WriteSearch(
                         new WriteSearch.Query(
-                                key == null ? null : new KeyPattern(key),
-                                commands.stream()
-                                        .map(name -> name.toUpperCase(Locale.ROOT))
-                                        .collect(Collectors.toSet()),
+                                new WriteFilter(
+                                        key == null ? null : new KeyPattern(key),
+                                        Set.copyOf(commands)),
                                 values,
                                 limit));
         var history = new ArchiveHistory(place.store(session.environment(), run), run.progress());
         Instant searchedSince = history.search(first, last, search);
-        return new HistoryResult(place.place, key, values, history::canRestore)
+        return new HistoryResult(placeArguments(), key, commands, values, history::canRestore)
                 .of(search, searchedSince);
     }
 }

@@ -21,6 +21,7 @@ import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.transfer.DataOptions;
 import dev.dunlin.cli.command.transfer.RestoreConfigurationOptions;
 import dev.dunlin.cli.command.transfer.TargetOptions;
+import dev.dunlin.cli.command.transfer.UndoOptions;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.LoadSource;
 import dev.dunlin.cli.data.Preview;
@@ -93,6 +94,8 @@ final class RestoreCommand implements Callable<Integer> {
                     "Add only the keys that the target lacks, and no functions. Nothing is overwritten or deleted.")
     boolean onlyMissing;
 
+    @Mixin UndoOptions undone = new UndoOptions();
+
     @Mixin ReplayOptions replay = new ReplayOptions();
 
     @Mixin TargetOptions target = new TargetOptions();
@@ -121,11 +124,13 @@ final class RestoreCommand implements Callable<Integer> {
     private Results.Result work(DataRun run) throws IOException {
         Instant instant = time == null || time.equals("latest") ? null : RestoreTime.parse(time);
         ChosenSlots chosen = slots == null ? ChosenSlots.ALL : ChosenSlots.parse(slots);
+        PointInTime.Undo undo = undone.undo(instant, match, target, onlyMissing);
+        KeyPattern keys = match == null ? null : new KeyPattern(match);
         Load load =
                 target.load(
                         session,
                         cluster,
-                        match == null ? null : new KeyPattern(match),
+                        undo == null ? keys : undo.writes().keys(),
                         chosen,
                         onlyMissing,
                         run);
@@ -140,6 +145,7 @@ final class RestoreCommand implements Callable<Integer> {
                         : PointInTime.open(
                                 store,
                                 instant,
+                                undo,
                                 session.environment().scratch(),
                                 run.open(),
                                 run.progress());
@@ -221,6 +227,11 @@ final class RestoreCommand implements Callable<Integer> {
     private Results.Result data(
             Load load, StoredBackup backup, @Nullable PointInTime point, DataRun run)
             throws IOException {
+        if (point != null && point.undoesWrites()) {
+            run.progress()
+                    .note(
+                            "note: each key is restored as it was just before its first undone write, which may be after --to-time");
+        }
         Preview preview =
                 target.preview(
                         LoadSource.of(backup, Optional.ofNullable(point).map(PointInTime::time)),

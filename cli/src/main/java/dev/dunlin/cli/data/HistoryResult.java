@@ -5,29 +5,39 @@ import dev.dunlin.backup.archive.WriteSearch;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
+import dev.dunlin.cli.remedy.ShellWords;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What `clusterctl history` prints.
 ///
+/// @param place the arguments that name the archive
 /// @param pattern that of the keys; null for all
+/// @param commands those that were searched for; none for all
 /// @param values whether the words are all arguments, or only keys
 /// @param restorable whether the archive has a time
 public record HistoryResult(
-        String place, @Nullable String pattern, boolean values, Predicate<Instant> restorable) {
+        List<String> place,
+        @Nullable String pattern,
+        List<String> commands,
+        boolean values,
+        Predicate<Instant> restorable) {
     public Results.Result of(WriteSearch search, Instant since) {
         List<WriteSearch.Found> found = search.found();
+        WriteSearch.Summary all = search.summary();
         Map<String, Object> document =
                 new LinkedHashMap<>(
-                        Document.list("History", found.stream().map(this::item).toList()));
+                        Document.list(
+                                "History", found.stream().map(write -> item(write, all)).toList()));
         document.put("since", since.toString());
         document.put("matches", search.matches());
+        document.put("undoArguments", undo(all.firstMs(), all));
         if (found.isEmpty()) {
             return new Results.Result("No write since " + since + " matches\n", document);
         }
@@ -46,11 +56,10 @@ public record HistoryResult(
                         + (search.matches() > found.size()
                                 ? "; these are the newest, and --until shows earlier ones"
                                 : "");
-        return new Results.Result(
-                table.render() + "\n" + count + "\n" + advice(found.getFirst()), document);
+        return new Results.Result(table.render() + "\n" + count + "\n" + advice(all), document);
     }
 
-    private Map<String, Object> item(WriteSearch.Found write) {
+    private Map<String, Object> item(WriteSearch.Found write, WriteSearch.Summary all) {
         return Document.map(
                 "time",
                 Instant.ofEpochMilli(write.timeMs()).toString(),
@@ -63,41 +72,68 @@ public record HistoryResult(
                 values ? "arguments" : "keys",
                 write.words(),
                 "restoreArguments",
-                restoreBefore(write));
+                pattern == null ? rollback(write.timeMs()) : undo(write.timeMs(), all));
+    }
+
+    /// {@return the command that undoes the matches from a time on}
+    private List<String> undo(long firstMs, WriteSearch.Summary all) {
+        if (!all.changesKeys()) {
+            return List.of();
+        }
+        List<String> options =
+                new ArrayList<>(
+                        List.of("--undo-until", Instant.ofEpochMilli(all.lastMs()).toString()));
+        if (!commands.isEmpty()) {
+            options.add("--undo-command=" + String.join(",", commands));
+        }
+        if (pattern != null) {
+            options.add("--match=" + pattern);
+        }
+        options.add(all.onlyDeletes() ? "--only-missing" : "--merge");
+        return restoreBefore(firstMs, options);
+    }
+
+    private List<String> rollback(long firstMs) {
+        return restoreBefore(firstMs, List.of("--flush"));
     }
 
     /// {@return no words if the archive lacks that time}
-    private List<String> restoreBefore(WriteSearch.Found write) {
-        Instant before = Instant.ofEpochMilli(write.timeMs() - 1);
+    private List<String> restoreBefore(long timeMs, List<String> options) {
+        Instant before = Instant.ofEpochMilli(timeMs - 1);
         if (!restorable.test(before)) {
             return List.of();
         }
-        List<String> words =
-                new ArrayList<>(
-                        List.of("clusterctl", "restore", place, "--to-time", before.toString()));
-        words.addAll(
-                pattern == null ? List.of("--flush") : List.of("--match=" + pattern, "--merge"));
-        words.add("--dry-run");
-        return words;
+        return Stream.of(
+                        List.of("clusterctl", "restore"),
+                        place,
+                        List.of("--to-time", before.toString()),
+                        options,
+                        List.of("--dry-run"))
+                .flatMap(List::stream)
+                .toList();
     }
 
-    private String advice(WriteSearch.Found first) {
-        List<String> restore = restoreBefore(first);
-        if (restore.isEmpty()) {
-            return "The time before the first row cannot be restored; clusterctl backup PLACE --list shows those that can\n";
+    private String advice(WriteSearch.Summary all) {
+        List<String> rollback = rollback(all.firstMs());
+        if (rollback.isEmpty()) {
+            return "The time before the first match cannot be restored; a later --since leaves that match out\n";
         }
-        return "To go back to just before the first row, add your cluster's --seed to:\n  "
-                + restore.stream().map(HistoryResult::quoted).collect(Collectors.joining(" "))
-                + "\n"
-                + (pattern == null
-                        ? "That loses every later write, to all keys. Stop the clients first.\n"
-                        : "That loses every later write to the keys that matched then. Keys that were created later stay.\n")
-                + "Keys that have expired since do not come back.\n";
-    }
-
-    private static String quoted(String word) {
-        return word.matches("[\\w./=:,+-]+")
-                ? word
-                : "'" + Words.printable(word).replace("'", "'\\''") + "'";
+        var text = new StringBuilder();
+        if (all.changesKeys()) {
+            text.append("To undo all matching writes, and change no other key:\n  ")
+                    .append(ShellWords.line(undo(all.firstMs(), all)))
+                    .append(
+                            all.onlyDeletes()
+                                    ? "\nA key that exists again stays as it is; --merge instead of --only-missing overwrites it.\n"
+                                    : "\nThat loses the later writes to their keys, and deletes the keys that they have created.\n");
+        }
+        if (pattern == null) {
+            text.append("To take all data back to just before the first match:\n  ")
+                    .append(ShellWords.line(rollback))
+                    .append(
+                            "\nThat loses every later write, to all keys. Stop the clients first.\n");
+        }
+        return text
+                + "Keys that have expired since do not come back. Without --context or --seed, the target is the local cluster.\n";
     }
 }

@@ -4,6 +4,7 @@ package dev.dunlin.cli.data;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.management.OperatingSystemMXBean;
+import dev.dunlin.backup.load.Staging;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.server.Servers;
@@ -27,9 +28,6 @@ import java.util.stream.Stream;
 public final class ScratchNode implements Closeable {
     private static final Duration START_MAX = Duration.ofMinutes(2);
     private static final Duration POLL_PERIOD = Duration.ofMillis(100);
-
-    /// The most that a cluster can have.
-    private static final int DATABASES = 1024;
 
     /// What the node needs besides its data. The other half of the memory is for clusterctl.
     private static final long PROCESS_BYTES = 256 << 20;
@@ -78,7 +76,7 @@ public final class ScratchNode implements Closeable {
                             "bind 127.0.0.1",
                             "port " + port,
                             "save \"\"",
-                            "databases " + DATABASES,
+                            "databases " + Staging.DATABASES,
                             "repl-diskless-sync-delay 0",
                             "repl-backlog-size 16kb",
                             "maxmemory " + memoryBytes,

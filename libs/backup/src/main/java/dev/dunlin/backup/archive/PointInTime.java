@@ -3,6 +3,7 @@ package dev.dunlin.backup.archive;
 
 import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.StoredBackup;
+import dev.dunlin.backup.feed.Change;
 import dev.dunlin.backup.feed.Cursor;
 import dev.dunlin.backup.feed.FeedRules;
 import dev.dunlin.backup.feed.Write;
@@ -10,6 +11,7 @@ import dev.dunlin.backup.load.Input;
 import dev.dunlin.backup.load.LogReplay;
 import dev.dunlin.backup.load.Replay;
 import dev.dunlin.backup.load.SlotLoad;
+import dev.dunlin.backup.log.ChangedKeys;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
@@ -39,7 +41,11 @@ import org.jspecify.annotations.Nullable;
 public final class PointInTime implements Input, Closeable {
     private static final int INTERVALS_SHOWN_MAX = 3;
 
+    /// Asks for only the keys of some later writes, each as it was just before the first of them.
+    public record Undo(WriteFilter writes, Instant until) {}
+
     private final ArchiveLog log;
+    private final @Nullable Undo undo;
     private final ArchiveIndex.Base base;
     private final StoredBackup backup;
     private final RestorePoint point;
@@ -50,7 +56,9 @@ public final class PointInTime implements Input, Closeable {
 
     private List<SlotOrigin> origins = List.of();
 
-    private PointInTime(Store store, RestorePoint point, Path scratch) throws IOException {
+    private PointInTime(Store store, RestorePoint point, @Nullable Undo undo, Path scratch)
+            throws IOException {
+        this.undo = undo;
         this.log = new ArchiveLog(store);
         this.base = point.base();
         this.backup = new Catalog(store).named(base.name());
@@ -65,6 +73,18 @@ public final class PointInTime implements Input, Closeable {
     public static PointInTime open(
             Store store, @Nullable Instant time, Path scratch, Resources open, Progress progress)
             throws IOException {
+        return open(store, time, null, scratch, open, progress);
+    }
+
+    /// Same, but for an undo of writes after that time, if one is given.
+    public static PointInTime open(
+            Store store,
+            @Nullable Instant time,
+            @Nullable Undo undo,
+            Path scratch,
+            Resources open,
+            Progress progress)
+            throws IOException {
         ArchiveIndex index = new ArchiveLog(store).requireIndex(progress);
         RestorePoint point =
                 (time == null
@@ -74,7 +94,10 @@ public final class PointInTime implements Input, Closeable {
                                 notCovered(
                                         Objects.requireNonNullElseGet(time, Instant::now),
                                         index.restorable()));
-        return open.add(new PointInTime(store, point, scratch))
+        if (undo != null) {
+            point = new RestorePoint(point.base(), point.timeMs(), undo.until.toEpochMilli());
+        }
+        return open.add(new PointInTime(store, point, undo, scratch))
                 .download(index.sequence(), progress);
     }
 
@@ -90,7 +113,7 @@ public final class PointInTime implements Input, Closeable {
                 return Optional.empty();
             }
             return Optional.of(
-                    open.add(new PointInTime(store, point, scratch))
+                    open.add(new PointInTime(store, point, null, scratch))
                             .download(index.sequence(), progress));
         } catch (BackupException e) {
             if (e.kind() != BackupException.Kind.DAMAGED) {
@@ -172,7 +195,8 @@ public final class PointInTime implements Input, Closeable {
                                     .add(Math.max(0, untilMs - base.fromMs() - phase.done().sum()));
                             return untilMs <= point.lastMarkMs();
                         });
-        if (wantsMore && point.lastMarkMs() != RestorePoint.WHOLE_LOG) {
+        // An undo may end with the last write of the log.
+        if (wantsMore && undo == null && point.lastMarkMs() != RestorePoint.WHOLE_LOG) {
             throw log.damaged(newest, "has changed while it was read");
         }
         return this;
@@ -202,6 +226,11 @@ public final class PointInTime implements Input, Closeable {
     }
 
     @Override
+    public boolean undoesWrites() {
+        return undo != null;
+    }
+
+    @Override
     public List<SlotOrigin> origins() {
         return origins;
     }
@@ -217,7 +246,7 @@ public final class PointInTime implements Input, Closeable {
                             change -> {
                                 if (change.timeMs() <= point.lastMarkMs()
                                         && !base.contains(sequence, change)) {
-                                    replay(change.writes(), replay.log());
+                                    replay(change, replay.log());
                                 }
                             });
             phase.addBytes(object.length);
@@ -226,15 +255,29 @@ public final class PointInTime implements Input, Closeable {
     }
 
     /// No client sees the replay, so transactions need not stay whole on the way.
-    private static void replay(List<Write> writes, LogReplay log) throws IOException {
-        for (Write write : writes) {
+    private void replay(Change change, LogReplay log) throws IOException {
+        for (Write write : change.writes()) {
+            boolean undone = change.timeMs() > point.timeMs() && saveForUndo(write, log);
             log.select(write.database());
             if (write instanceof Write.OnSlots onSlots && onSlots.clears()) {
-                log.clear(onSlots.slots(), onSlots.clearsAllDatabases());
+                log.clear(onSlots.slots(), onSlots.clearsAllDatabases(), undone);
             } else {
                 log.accept(write.words());
             }
         }
+    }
+
+    /// {@return whether the write is to be undone}
+    private boolean saveForUndo(Write write, LogReplay log) throws IOException {
+        if (undo == null || !undo.writes.matches(write)) {
+            return false;
+        }
+        for (byte[] key : undo.writes.keysOf(write)) {
+            for (int database : ChangedKeys.databases(write.database(), write.words())) {
+                log.saveForUndo(database, key);
+            }
+        }
+        return true;
     }
 
     @Override

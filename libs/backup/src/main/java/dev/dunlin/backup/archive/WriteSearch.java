@@ -3,8 +3,6 @@ package dev.dunlin.backup.archive;
 
 import dev.dunlin.backup.feed.Change;
 import dev.dunlin.backup.feed.Write;
-import dev.dunlin.backup.load.KeyPattern;
-import dev.dunlin.backup.log.ChangedKeys;
 import dev.dunlin.backup.log.CommandText;
 import java.util.Comparator;
 import java.util.List;
@@ -12,22 +10,19 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Collects the newest writes of a log that match a query. Its memory does not depend on the length of the log or of a command.
 ///
 /// Pure. Thread: one.
 public final class WriteSearch {
+    private static final Set<String> DELETIONS = Set.of("DEL", "UNLINK", "FLUSHALL", "FLUSHDB");
     private static final int WORDS_MAX = 16;
     private static final int WORD_BYTES_MAX = 256;
     private static final Comparator<Found> BY_TIME =
             Comparator.comparingLong(Found::timeMs).thenComparingLong(Found::number);
 
-    /// @param keys null for all. FLUSHALL and FLUSHDB match every pattern
-    /// @param commands names in upper case; none for all
     /// @param values whether to keep all arguments, or only the keys
-    public record Query(
-            @Nullable KeyPattern keys, Set<String> commands, boolean values, int limit) {}
+    public record Query(WriteFilter filter, boolean values, int limit) {}
 
     /// @param number its place among all matches, in the order of the log
     /// @param timeMs the write was at this Unix time, or less than a step of the log later
@@ -40,9 +35,19 @@ public final class WriteSearch {
             String command,
             List<String> words) {}
 
+    /// What is true of all matches, also of those beyond the limit. The times are those of [Found].
+    ///
+    /// @param changesKeys false if there are only commands such as FUNCTION and SWAPDB
+    /// @param onlyDeletes whether each of them deletes whole keys
+    public record Summary(long firstMs, long lastMs, boolean changesKeys, boolean onlyDeletes) {}
+
     private final Query query;
     private final Queue<Found> newest = new PriorityQueue<>(BY_TIME);
     private long matches;
+    private long firstMs = Long.MAX_VALUE;
+    private long lastMs;
+    private boolean changesKeys;
+    private boolean onlyDeletes = true;
 
     public WriteSearch(Query query) {
         this.query = query;
@@ -50,24 +55,18 @@ public final class WriteSearch {
 
     void accept(Change change) {
         for (Write write : change.writes()) {
-            String command = CommandText.name(write.words());
-            if (query.commands.isEmpty() || query.commands.contains(command)) {
-                accept(change.timeMs(), command, write);
+            if (query.filter.matches(write)) {
+                accept(change.timeMs(), CommandText.name(write.words()), write);
             }
         }
     }
 
     private void accept(long timeMs, String command, Write write) {
-        KeyPattern pattern = query.keys;
-        List<byte[]> changed =
-                write instanceof Write.OnKeys ? ChangedKeys.of(write.words()) : List.of();
-        List<byte[]> keys =
-                changed.stream().filter(key -> pattern == null || pattern.matches(key)).toList();
-        if (pattern != null
-                && keys.isEmpty()
-                && !(write instanceof Write.OnSlots whole && whole.clears())) {
-            return;
-        }
+        List<byte[]> keys = query.filter.keysOf(write);
+        firstMs = Math.min(firstMs, timeMs);
+        lastMs = Math.max(lastMs, timeMs);
+        changesKeys |= !keys.isEmpty() || DELETIONS.contains(command);
+        onlyDeletes &= DELETIONS.contains(command);
         String slots =
                 switch (write) {
                     case Write.OnKeys onKeys -> Integer.toString(onKeys.slot());
@@ -90,6 +89,10 @@ public final class WriteSearch {
                                 ? Stream.of("(" + (words.size() - WORDS_MAX) + " more)")
                                 : Stream.empty())
                 .toList();
+    }
+
+    public Summary summary() {
+        return new Summary(firstMs, lastMs, changesKeys, onlyDeletes);
     }
 
     public long matches() {

@@ -23,6 +23,7 @@ final class DryRunOutput implements Output {
     private final List<Footprint> footprints;
     private final LoadedLibraries libraries = new LoadedLibraries();
     private final ExistingKeys existing;
+    private final ExistingKeys deleted;
     private final LoadOptions options;
     private final KeySample sample;
     private final KeyCount.Counter keys = new KeyCount.Counter();
@@ -35,6 +36,7 @@ final class DryRunOutput implements Output {
         this.options = trial.options();
         this.sample = sample;
         this.existing = new ExistingKeys(target);
+        this.deleted = new ExistingKeys(target);
         this.footprints = target.shards().stream().map(_ -> new Footprint()).toList();
     }
 
@@ -85,6 +87,17 @@ final class DryRunOutput implements Output {
     /// Call it at the end of the input.
     void finish() throws IOException {
         existing.finish();
+        deleted.finish();
+    }
+
+    /// {@return the keys of the target that an undo deletes}
+    KeyCount deleted() {
+        return deleted.found();
+    }
+
+    @Override
+    public void delete(int database, int slot, byte[] key) throws IOException {
+        deleted.add(database, slot, key);
     }
 
     @Override

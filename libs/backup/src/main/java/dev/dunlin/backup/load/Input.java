@@ -21,6 +21,11 @@ public interface Input {
         return false;
     }
 
+    /// {@return whether it is a log that names writes to undo, with [LogReplay#saveForUndo]} Only a merge can take its result.
+    default boolean undoesWrites() {
+        return false;
+    }
+
     /// Passes everything to `replay`, and counts the bytes in `phase`.
     void read(Replay replay, Progress.Phase phase) throws IOException;
 

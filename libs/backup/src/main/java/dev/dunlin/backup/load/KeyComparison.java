@@ -60,7 +60,8 @@ record KeyComparison(Pass trial, KeySample sample, List<DryRunOutput> dryRuns, P
         found = found.estimatedIf(repeatsKeys && found.count() > 0);
         return trial.options().existing() == LoadOptions.Existing.KEEP
                 ? new KeyChanges.Difference(missing, KeyCount.NONE, KeyCount.NONE, found)
-                : new KeyChanges.Difference(missing, found, KeyCount.NONE, KeyCount.NONE);
+                : new KeyChanges.Difference(
+                        missing, found, sum(DryRunOutput::deleted), KeyCount.NONE);
     }
 
     private KeyChanges.Difference scanned(KeyCount before) throws IOException {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /// Decides what becomes of each command of an append-only file or a replication stream.
 ///
@@ -40,6 +41,7 @@ public final class LogReplay {
     private final Transaction transaction;
     private int database;
     private boolean ofValkey;
+    private @Nullable EarlierValues earlier;
 
     // Of the present command. It does not count if all its keys are in slots that are not loaded.
     private int keysTaken;
@@ -60,6 +62,17 @@ public final class LogReplay {
     /// Says that Valkey has written the log.
     void ofValkey() {
         ofValkey = true;
+    }
+
+    void savingIn(@Nullable EarlierValues values) {
+        earlier = values;
+    }
+
+    /// Says that the next write changes this key, and is to be undone.
+    public void saveForUndo(int ofDatabase, byte[] key) throws IOException {
+        if (earlier != null && input.slots().contains(Slot.ofKey(key))) {
+            earlier.save(ofDatabase, key);
+        }
     }
 
     void beginTransaction() {
@@ -85,8 +98,11 @@ public final class LogReplay {
     /// Deletes the keys of some slots, as FLUSHALL or FLUSHDB on their shard did.
     ///
     /// @param all whether in all databases, or only in the selected one
-    public void clear(SlotSet slots, boolean all) throws IOException {
-        if (all || database != Pass.LEFT_OUT) {
+    /// @param undone whether this flush is to be undone
+    public void clear(SlotSet slots, boolean all, boolean undone) throws IOException {
+        if (earlier != null) {
+            earlier.flush(slots, all ? Output.ALL_DATABASES : database, undone);
+        } else if (all || database != Pass.LEFT_OUT) {
             pass.tally().commands().increment();
             transaction.flush();
             out.clear(slots, all ? Output.ALL_DATABASES : database);

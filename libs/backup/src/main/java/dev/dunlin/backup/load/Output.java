@@ -2,6 +2,7 @@
 package dev.dunlin.backup.load;
 
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.formats.rdb.ValueCommands;
 import dev.dunlin.formats.replication.RequestLimit;
 import java.io.IOException;
 import java.util.List;
@@ -45,6 +46,10 @@ interface Output {
     /// Has one shard run logged commands as a replica would. They take effect together. See [Target#appliesLogs].
     default void apply(List<Write> writes) throws IOException {
         sendTogether(writes);
+    }
+
+    default void delete(int database, int slot, byte[] key) throws IOException {
+        send(database, slot, ValueCommands.words("UNLINK", key));
     }
 
     /// Reports a key of a snapshot that is about to be written, and has not expired.

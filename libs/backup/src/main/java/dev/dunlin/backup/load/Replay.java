@@ -162,6 +162,17 @@ public final class Replay {
         pass.tally().keys().increment();
     }
 
+    /// Takes a key that must not exist afterwards. Only a merge that overwrites deletes it.
+    void delete(int ofSource, byte[] key) throws IOException {
+        int slot = Slot.ofKey(key);
+        int database = pass.database(ofSource);
+        if (!pass.keepsExisting(slot)
+                && pass.target().takesKeys(slot)
+                && database != Pass.LEFT_OUT) {
+            out.delete(database, slot, key);
+        }
+    }
+
     /// {@return the name of the value's type, if it belongs to a module that the target lacks}
     private @Nullable String missingModule(RdbValue value) throws IOException {
         if (value instanceof RdbValue.Json && !pass.target().hasCommand("JSON.SET")) {

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The result of a replay in a temporary node. It is made in parts, each of which fits into that node.
@@ -36,6 +37,9 @@ final class StagedInput implements Input, Closeable {
     private final long memoryBytes;
     private final Resources files = new Resources();
     private @Nullable Input last;
+
+    /// The keys of the last part that undone writes have created.
+    private Set<EarlierValues.Key> created = Set.of();
 
     /// @param inputs in the order of their replay
     StagedInput(
@@ -87,6 +91,9 @@ final class StagedInput implements Input, Closeable {
         for (int part = 0; part < parts.size(); part++) {
             Input result = parts.size() == 1 && last != null ? last : stage(part);
             result.read(replay, quiet.phase());
+            for (EarlierValues.Key key : created) {
+                replay.delete(key.database(), key.bytes());
+            }
             phase.addBytes(bytes() / parts.size());
         }
     }
@@ -142,16 +149,25 @@ final class StagedInput implements Input, Closeable {
         node.flush();
         SlotSet wanted = slotsOf(parts.get(part));
         try (var out = new Pipelines(node)) {
+            created = Set.of();
+            EarlierValues earlier =
+                    inputs.getLast().undoesWrites()
+                            ? new EarlierValues(node, out, parts.get(part).size() > 1)
+                            : null;
             for (Input input : inputs) {
                 // The first part has the functions of all shards.
                 if (part == 0 || input.slots().intersects(wanted)) {
-                    input.read(
+                    var replay =
                             new Replay(
-                                    pass, new Within(input, input.slots().intersect(wanted)), out),
-                            quiet.phase());
+                                    pass, new Within(input, input.slots().intersect(wanted)), out);
+                    replay.log().savingIn(earlier);
+                    input.read(replay, quiet.phase());
                 }
             }
             out.drain();
+            if (earlier != null) {
+                created = earlier.finish();
+            }
             return true;
         } catch (BackupException e) {
             if (!e.next().equals(Link.MORE_MEMORY)) {

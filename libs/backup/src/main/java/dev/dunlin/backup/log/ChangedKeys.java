@@ -13,6 +13,20 @@ public final class ChangedKeys {
         return positions(words).filter(at -> at < words.size()).mapToObj(words::get).toList();
     }
 
+    /// {@return the databases in which a command changes these keys}
+    public static List<Integer> databases(int selected, List<byte[]> words) {
+        return switch (CommandText.name(words)) {
+            case "MOVE" -> List.of(selected, Integer.parseInt(CommandText.word(words, 2)));
+            case "COPY" ->
+                    List.of(
+                            IntStream.range(4, words.size())
+                                    .filter(at -> CommandText.word(words, at - 1).equals("DB"))
+                                    .map(at -> Integer.parseInt(CommandText.word(words, at)))
+                                    .reduce(selected, (_, last) -> last));
+            default -> List.of(selected);
+        };
+    }
+
     private static IntStream positions(List<byte[]> words) {
         return switch (CommandText.name(words)) {
             case "DEL", "UNLINK" -> IntStream.range(1, words.size());

@@ -45,7 +45,9 @@ class WriteSearchTest {
     void givenAPattern_whenACommandChangesSuchAKey_thenItIsFoundWithoutItsValues(
             String command, int count) {
         var search =
-                new WriteSearch(new WriteSearch.Query(new KeyPattern("k*"), Set.of(), false, 10));
+                new WriteSearch(
+                        new WriteSearch.Query(
+                                new WriteFilter(new KeyPattern("k*"), Set.of()), false, 10));
 
         search.accept(change(1, command));
 
@@ -57,7 +59,9 @@ class WriteSearchTest {
 
     @Test
     void givenShardsWhoseLogsInterleave_whenLimited_thenTheNewestComeInOrderAsEscapedText() {
-        var search = new WriteSearch(new WriteSearch.Query(null, Set.of("SET"), true, 2));
+        var search =
+                new WriteSearch(
+                        new WriteSearch.Query(new WriteFilter(null, Set.of("SET")), true, 2));
 
         search.accept(change(30, "SET c \u001b\"\n"));
         search.accept(change(20, "SET b " + "x".repeat(1000)));
@@ -65,6 +69,7 @@ class WriteSearchTest {
         search.accept(change(40, "DEL a"));
 
         assertThat(search.matches()).isEqualTo(3);
+        assertThat(search.summary()).isEqualTo(new WriteSearch.Summary(10, 30, true, false));
         assertThat(search.found())
                 .map(write -> write.words().getLast())
                 .containsExactly('"' + "x".repeat(256) + "\"...", "\"\\x1b\\\"\\x0a\"");

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.command.transfer;
+
+import dev.dunlin.backup.archive.PointInTime;
+import dev.dunlin.backup.archive.RestoreTime;
+import dev.dunlin.backup.archive.WriteFilter;
+import dev.dunlin.backup.load.KeyPattern;
+import dev.dunlin.cli.CliException;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options of `restore` that `history` prints, to undo the writes that it has found.
+public final class UndoOptions {
+    @Option(
+            names = "--undo-until",
+            paramLabel = "TIME",
+            description =
+                    "Restore only the keys of the writes from --to-time to this time,"
+                            + " each as it was before the first of them. The command history prints both times.")
+    @Nullable String until;
+
+    @Option(
+            names = "--undo-command",
+            paramLabel = "NAME",
+            split = ",",
+            description = "With --undo-until: undo only these commands.")
+    List<String> commands = new ArrayList<>();
+
+    /// {@return null unless an undo is wanted}
+    ///
+    /// @param since that of `--to-time`
+    /// @param match the pattern of the keys; null for all
+    public PointInTime.@Nullable Undo undo(
+            @Nullable Instant since,
+            @Nullable String match,
+            TargetOptions target,
+            boolean onlyMissing)
+            throws IOException {
+        if (until == null && commands.isEmpty()) {
+            return null;
+        }
+        Instant end = until == null ? null : RestoreTime.parse(until);
+        if (since == null || end == null || !end.isAfter(since) || !(target.merge || onlyMissing)) {
+            throw CliException.usage(
+                    "an undo needs --to-time TIME, a later --undo-until TIME, and --merge or --only-missing",
+                    "clusterctl history PLACE prints the whole command");
+        }
+        // A pattern also leaves the functions out.
+        return new PointInTime.Undo(
+                new WriteFilter(
+                        new KeyPattern(Objects.requireNonNullElse(match, "*")),
+                        Set.copyOf(commands)),
+                end);
+    }
+}

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.archive;
+
+import dev.dunlin.backup.feed.Write;
+import dev.dunlin.backup.load.KeyPattern;
+import dev.dunlin.backup.log.ChangedKeys;
+import dev.dunlin.backup.log.CommandText;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses writes of a log. A search and its undo use the same one, so they agree. Pure.
+///
+/// @param keys null for all. FLUSHALL and FLUSHDB match every pattern
+/// @param commands their names; none for all
+public record WriteFilter(@Nullable KeyPattern keys, Set<String> commands) {
+    public WriteFilter {
+        commands =
+                commands.stream()
+                        .map(name -> name.toUpperCase(Locale.ROOT))
+                        .collect(Collectors.toUnmodifiableSet());
+    }
+
+    boolean matches(Write write) {
+        return (commands.isEmpty() || commands.contains(CommandText.name(write.words())))
+                && (keys == null
+                        || (write instanceof Write.OnSlots whole && whole.clears())
+                        || !keysOf(write).isEmpty());
+    }
+
+    /// {@return those of the keys that a write changes which match the pattern}
+    List<byte[]> keysOf(Write write) {
+        return write instanceof Write.OnSlots
+                ? List.of()
+                : ChangedKeys.of(write.words()).stream()
+                        .filter(key -> keys == null || keys.matches(key))
+                        .toList();
+    }
+}
