@@ -229,7 +229,11 @@ public final class Inventory {
                 survivor != null
                         && survivor.state() == Copy.State.RESTARTED
                         && !shard.durability().inSync().isEmpty();
-        return new ShardCopies(shard, survivor, complete, all);
+        boolean damaged =
+                shard.durability().nodes().stream()
+                        .map(snapshot::infoOf)
+                        .anyMatch(CopyAge::awaitsRepair);
+        return new ShardCopies(shard, survivor, complete, damaged, all);
     }
 
     private boolean hasServedItsData(ClusterNode primary) {
@@ -263,7 +267,7 @@ public final class Inventory {
                 state,
                 node.name(),
                 "",
-                age.timeMs(),
+                CopyAge.awaitsRepair(info) ? 0 : age.timeMs(),
                 state == Copy.State.LOADING ? -1 : Info.keys(info));
     }
 

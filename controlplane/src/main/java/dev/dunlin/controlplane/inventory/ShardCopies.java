@@ -15,8 +15,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param survivor the data of the nodes that answer, as that of the newest; null if none answers
 /// @param complete whether that node has restarted as a member of the in-sync set, so that its files have every acknowledged write
+/// @param damaged whether a node that answers could not load its files
 public record ShardCopies(
-        Survivors.Shard shard, @Nullable Copy survivor, boolean complete, List<Copy> all) {
+        Survivors.Shard shard,
+        @Nullable Copy survivor,
+        boolean complete,
+        boolean damaged,
+        List<Copy> all) {
     /// An idle replica hears from its primary every 10 s, and clocks differ. So a running node is older than another copy only beyond this.
     private static final long MARGIN_MS = 15_000;
 
@@ -50,13 +55,15 @@ public record ShardCopies(
         if (!hasOnlyFiles() || of(Copy.Kind.NODE).anyMatch(node -> node.keys() > 0)) {
             return false;
         }
-        return lastSize()
-                .map(size -> size.keys() != 0)
-                .orElse(
-                        !shard.primary().equals(shard.best())
-                                || all.stream()
-                                        .anyMatch(copy ->
-                                                copy.kind() != Copy.Kind.NODE && copy.keys() != 0));
+        return damaged
+                || lastSize()
+                        .map(size -> size.keys() != 0)
+                        .orElse(
+                                !shard.primary().equals(shard.best())
+                                        || all.stream()
+                                                .anyMatch(copy ->
+                                                        copy.kind() != Copy.Kind.NODE
+                                                                && copy.keys() != 0));
     }
 
     public boolean hasNoCopy() {

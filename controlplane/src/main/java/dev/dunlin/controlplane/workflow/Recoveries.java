@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.workflow;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.workflow.plan.NodeProbe;
@@ -74,6 +75,13 @@ public record Recoveries(Changes changes) {
             throw new Refused(
                     Refused.Code.STALE_PLAN,
                     "another node has stopped answering",
+                    "clusterctl check");
+        }
+        if (plan.stepsOf(Step.SetAside.class).stream()
+                .anyMatch(step -> step.reason().equals(SetAsideCopy.DAMAGED))) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    "the last copy of a shard is damaged, and only an operator may give it up",
                     "clusterctl check");
         }
         return plan;

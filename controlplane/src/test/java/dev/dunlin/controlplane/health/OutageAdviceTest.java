@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.ClusterNodesParser;
 import dev.dunlin.base.cluster.CopyAge;
+import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.cluster.SetAsideCopy;
@@ -20,6 +21,7 @@ import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Recover;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.plan.Step;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -373,5 +375,44 @@ class OutageAdviceTest {
         lose(5);
 
         assertThat(check()).map(Finding::check).contains(Check.MAJORITY_AT_RISK);
+    }
+
+    @Test
+    void givenOnlyADamagedReplica_whenRecovered_thenItsFilesAreSetAsideBeforeItLeads()
+            throws Refused {
+        restartFourWithFilesOf(90_000);
+        infoOfFour = new HashMap<>(infoOfFour);
+        infoOfFour.putAll(Map.of("db0", "keys=0", "file_awaiting_repair", "1"));
+        assertThat(refusal(Recover.Missing.BACKUP)).hasMessageContaining("its release would exit");
+
+        infoOfFour.put(DataLineage.FIELD, "");
+
+        assertThat(refusal(Recover.Missing.REFUSE)).hasMessageContaining("damaged");
+        for (Plan plan : List.of(planFromBackup(), plan(Recover.Missing.EMPTY))) {
+            assertThat(plan.steps())
+                    .map(Step::text)
+                    .containsSubsequence(
+                            "set the damaged files of 192.0.2.4:6379 aside",
+                            "make 192.0.2.4:6379 the primary of its shard, without an election");
+        }
+    }
+
+    @Test
+    void givenALostNodeWithoutAnAddress_whenRecovered_thenTheStepsCallItByItsId() throws Refused {
+        lose(1);
+        var nodes = new ArrayList<>(view(0));
+        nodes.set(
+                0,
+                ClusterNodesParser.parse(
+                                id(1) + " :0@0 master,fail,noaddr - 0 0 1 disconnected 0-5460")
+                        .getFirst());
+
+        Plan plan =
+                Recover.plan(
+                        new ClusterSnapshot(new Topology(nodes), snapshot().reports()),
+                        Plan.Kind.RECOVER,
+                        new Recover.Request(Recover.Missing.REFUSE, List.of(), null));
+
+        assertThat(plan.steps().getFirst().text()).isEqualTo("declare " + id(1) + " lost for good");
     }
 }

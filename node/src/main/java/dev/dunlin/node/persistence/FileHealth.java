@@ -23,7 +23,7 @@ public final class FileHealth {
         findings++;
     }
 
-    /// The data set of the primary was loaded.
+    /// The data set of the primary was loaded, or a recovery has set the damaged files aside.
     public void repaired() {
         damage = null;
         failedWrites = 0;

@@ -50,7 +50,7 @@ public record FullSyncGuard(
                     if (Files.exists(dump) && DumpVerifier.isDamaged(dump)) {
                         store.link(FileKeeper.DAMAGED, List.of(dump), null);
                     }
-                    return () -> onDone.accept(null);
+                    return () -> setAside.awaitCopy(onDone);
                 },
                 onDone::accept);
     }

@@ -151,6 +151,10 @@ public final class SetAside implements SetAsideCopies {
     void save(String reason, Done onDone) {
         if (attempt != null) {
             attempt.waiting.add(onDone);
+        } else if (reason.equals(SetAsideCopy.DAMAGED) && progress.files().damage() != null) {
+            attempt = new Attempt(reason);
+            attempt.waiting.add(onDone);
+            giveUpRepair();
         } else if (lacksCopy() && !isOff(reason)) {
             var begun = new Attempt(reason);
             begun.waiting.add(onDone);
@@ -166,6 +170,35 @@ public final class SetAside implements SetAsideCopies {
             files.ended(null);
             onDone.accept(null);
         }
+    }
+
+    /// Takes all data files away, so that the node is like one that has restarted empty, and may lead.
+    private void giveUpRepair() {
+        boolean appendOnly = settings.get(Directives.APPEND_ONLY);
+        files.run(
+                store -> {
+                    // The dump goes first. After a crash in between, it would be loaded in place of
+                    // the newer files.
+                    if (Files.exists(store.dump())) {
+                        if (DumpVerifier.isDamaged(store.dump())) {
+                            store.link(SetAsideCopy.DAMAGED, List.of(store.dump()), null);
+                        } else {
+                            UnloadedDump.keep(store.dump(), store);
+                        }
+                        store.disk().delete(store.dump());
+                        store.disk().syncDirectory(store.home());
+                    }
+                    if (appendOnly && !store.appendOnly().isEmpty()) {
+                        store.appendOnly().moveAside(store, SetAsideCopy.DAMAGED);
+                    }
+                    return () -> {
+                        LOG.warn(
+                                "this node no longer waits for a repair, and goes on without data");
+                        progress.files().repaired();
+                        end(null);
+                    };
+                },
+                this::end);
     }
 
     private boolean isOff(String reason) {

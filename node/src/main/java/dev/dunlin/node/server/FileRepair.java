@@ -12,6 +12,7 @@ import org.slf4j.LoggerFactory;
 /// A cluster node whose files are damaged joins without data, and waits for a full sync from another node of its shard (ADR 48).
 ///
 /// It never leads. It stops if the shard has no other copy, or if the cluster makes it the primary. Its files are unchanged then.
+/// A recovery ends the wait before it promotes the node, with SETASIDE SAVE.
 ///
 /// Thread: owned by the node's loop.
 final class FileRepair {

@@ -48,6 +48,7 @@ public final class AcceptLoss {
         List<String> warnings = new ArrayList<>();
         List<Step> steps =
                 new ArrayList<>(DataChoice.setAsideOthers(survivors, shard, node, warnings));
+        steps.addAll(DataChoice.setAsideDamaged(survivors, node, warnings));
         steps.add(new Step.AcceptLoss(SlotChanges.member(node)));
         return plan(
                         snapshot,

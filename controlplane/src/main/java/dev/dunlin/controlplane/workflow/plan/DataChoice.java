@@ -2,6 +2,8 @@
 package dev.dunlin.controlplane.workflow.plan;
 
 import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.CopyAge;
+import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.SetAsideCopy;
@@ -40,6 +42,7 @@ final class DataChoice {
     /// Chooses between the data of `leader` and the backup.
     void choose(ShardCopies found, ClusterNode leader) throws Refused {
         ShardDurability shard = found.shard().durability();
+        steps.addAll(setAsideDamaged(survivors, leader, warnings));
         if (hold.waiting().containsAll(found.slots())) {
             // An earlier attempt has chosen the backup, and the nodes have a part of it.
             return;
@@ -82,7 +85,9 @@ final class DataChoice {
                                     ? ""
                                     : ", because "
                                             + survivor.place()
-                                            + " has restarted without keys")
+                                            + (found.damaged()
+                                                    ? " has restarted without keys, and files of the shard are damaged"
+                                                    : " has restarted without keys"))
                             + "; start a node that is down if you can, load a backup with --from PLACE, or give their keys up with --accept-data-loss",
                     "clusterctl recover "
                             + source.map(copy -> "--from " + copy.place())
@@ -159,6 +164,29 @@ final class DataChoice {
 
     private void warn(ShardCopies found, String text) {
         warnings.add("slots " + found.slots() + ": " + text);
+    }
+
+    /// {@return the step without which a leader with damaged files would exit; or no step}
+    static List<Step> setAsideDamaged(
+            Survivors survivors, ClusterNode leader, List<String> warnings) throws Refused {
+        Map<String, String> info = survivors.snapshot().infoOf(leader);
+        if (!CopyAge.awaitsRepair(info)) {
+            return List.of();
+        }
+        // Both came with the same release.
+        if (!info.containsKey(DataLineage.FIELD)) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    "the files of "
+                            + leader.name()
+                            + " are damaged, and its release would exit if it were promoted",
+                    "stop that node and keep its files, then clusterctl check");
+        }
+        warnings.add(
+                "the files of "
+                        + leader.name()
+                        + " are damaged, and it is not known which writes they have; it sets them aside, and starts without keys");
+        return List.of(new Step.SetAside(SlotChanges.member(leader), SetAsideCopy.DAMAGED));
     }
 
     /// {@return the steps that keep the data of the shard's other nodes, unless the leader has all of it} They will copy the leader's.

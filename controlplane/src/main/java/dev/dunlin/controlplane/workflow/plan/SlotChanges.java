@@ -113,7 +113,7 @@ public final class SlotChanges {
         HostPort address = node.address();
         if (address == null) {
             String host = node.hostname() == null ? node.id().value() : node.hostname();
-            address = new HostPort(host, 1);
+            address = new HostPort(host, Step.Member.NO_PORT);
         }
         return new Step.Member(node.id(), address, node.busPort());
     }

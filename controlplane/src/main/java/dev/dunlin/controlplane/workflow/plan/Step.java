@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.controlplane.topology.Durability;
@@ -53,13 +54,21 @@ public sealed interface Step {
     /// A node, by its id and its address.
     ///
     /// @param busPort port of its cluster bus
-    record Member(NodeId id, HostPort address, int busPort) {}
+    record Member(NodeId id, HostPort address, int busPort) {
+        /// Stands for the port of a member that has lost its address. The host is then its hostname or its id.
+        static final int NO_PORT = 1;
+
+        /// {@return how texts call it}
+        public String name() {
+            return address.port() == NO_PORT ? address.host() : address.toString();
+        }
+    }
 
     /// Gives slots that nobody owns to a node that stands alone, or to the primary of a new lossless shard.
     record AssignSlots(Member node, SlotSet slots) implements Step {
         @Override
         public String text() {
-            return "assign slots " + slots + " to " + node.address();
+            return "assign slots " + slots + " to " + node.name();
         }
     }
 
@@ -68,7 +77,7 @@ public sealed interface Step {
     record SetEpoch(Member node, long epoch) implements Step {
         @Override
         public String text() {
-            return "set config epoch " + epoch + " at " + node.address();
+            return "set config epoch " + epoch + " at " + node.name();
         }
     }
 
@@ -81,8 +90,8 @@ public sealed interface Step {
 
         @Override
         public String text() {
-            var names = nodes.stream().map(node -> node.address().toString()).toList();
-            return "introduce " + String.join(", ", names) + " to " + peer.address();
+            var names = nodes.stream().map(Member::name).toList();
+            return "introduce " + String.join(", ", names) + " to " + peer.name();
         }
     }
 
@@ -90,7 +99,7 @@ public sealed interface Step {
     record AttachReplica(Member replica, Member primary) implements Step {
         @Override
         public String text() {
-            return "make " + replica.address() + " a replica of " + primary.address();
+            return "make " + replica.name() + " a replica of " + primary.name();
         }
     }
 
@@ -103,7 +112,7 @@ public sealed interface Step {
 
         @Override
         public String text() {
-            var names = replicas.stream().map(node -> node.address().toString()).toList();
+            var names = replicas.stream().map(Member::name).toList();
             return "wait until " + String.join(", ", names) + " caught up";
         }
     }
@@ -140,12 +149,12 @@ public sealed interface Step {
         @Override
         public String text() {
             return "delete what "
-                    + holder.address()
+                    + holder.name()
                     + " has left of "
                     + slots.count()
                     + (slots.count() == 1 ? " slot" : " slots")
                     + " of "
-                    + owner.address();
+                    + owner.name();
         }
     }
 
@@ -168,8 +177,7 @@ public sealed interface Step {
         @Override
         public String text() {
             return "wait until no client asks "
-                    + String.join(
-                            ", ", nodes.stream().map(node -> node.address().toString()).toList())
+                    + String.join(", ", nodes.stream().map(Member::name).toList())
                     + " any more";
         }
     }
@@ -186,7 +194,7 @@ public sealed interface Step {
 
         @Override
         public String text() {
-            return "forget " + node.address() + " on all other nodes and reset it";
+            return "forget " + node.name() + " on all other nodes and reset it";
         }
     }
 
@@ -203,9 +211,9 @@ public sealed interface Step {
         @Override
         public String text() {
             return "promote "
-                    + replica.address()
+                    + replica.name()
                     + " in place of "
-                    + primary.address()
+                    + primary.name()
                     + (force ? " by force" : "");
         }
     }
@@ -219,7 +227,7 @@ public sealed interface Step {
             return "set appendonly yes"
                     + (appendfsync.isEmpty() ? "" : " and appendfsync " + appendfsync)
                     + " at "
-                    + node.address();
+                    + node.name();
         }
     }
 
@@ -245,7 +253,7 @@ public sealed interface Step {
     record AcceptLoss(Member node) implements Step {
         @Override
         public String text() {
-            return "make " + node.address() + " the primary and the only member of its in-sync set";
+            return "make " + node.name() + " the primary and the only member of its in-sync set";
         }
     }
 
@@ -258,8 +266,7 @@ public sealed interface Step {
         @Override
         public String text() {
             return "declare "
-                    + String.join(
-                            ", ", nodes.stream().map(node -> node.address().toString()).toList())
+                    + String.join(", ", nodes.stream().map(Member::name).toList())
                     + " lost for good";
         }
     }
@@ -270,7 +277,11 @@ public sealed interface Step {
     record SetAside(Member node, String reason) implements Step {
         @Override
         public String text() {
-            return "set the data of " + node.address() + " aside";
+            return (reason.equals(SetAsideCopy.DAMAGED)
+                            ? "set the damaged files of "
+                            : "set the data of ")
+                    + node.name()
+                    + " aside";
         }
     }
 
@@ -278,7 +289,7 @@ public sealed interface Step {
     record TakeOver(Member replica) implements Step {
         @Override
         public String text() {
-            return "make " + replica.address() + " the primary of its shard, without an election";
+            return "make " + replica.name() + " the primary of its shard, without an election";
         }
     }
 
@@ -286,7 +297,7 @@ public sealed interface Step {
     record TakeLostSlots(Member node, SlotSet slots) implements Step {
         @Override
         public String text() {
-            return "give the slots " + slots + " to " + node.address() + ", without their keys";
+            return "give the slots " + slots + " to " + node.name() + ", without their keys";
         }
     }
 
@@ -325,7 +336,7 @@ public sealed interface Step {
 
         @Override
         public String text() {
-            return "copy from the primaries to " + node.address() + ": " + expected;
+            return "copy from the primaries to " + node.name() + ": " + expected;
         }
     }
 
@@ -386,7 +397,7 @@ public sealed interface Step {
         @Override
         public String text() {
             return "restart "
-                    + node.address()
+                    + node.name()
                     + (asPrimary ? ", whose slots are not served meanwhile" : "");
         }
     }
@@ -429,8 +440,7 @@ public sealed interface Step {
             return "set "
                     + NAME
                     + (allowed ? " yes at " : " no at ")
-                    + String.join(
-                            ", ", nodes.stream().map(node -> node.address().toString()).toList());
+                    + String.join(", ", nodes.stream().map(Member::name).toList());
         }
     }
 }

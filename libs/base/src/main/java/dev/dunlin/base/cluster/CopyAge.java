@@ -11,6 +11,11 @@ public record CopyAge(long timeMs, boolean fromFiles) {
     public static final String TIME_FIELD = "data_time_ms";
     public static final String FROM_FILES_FIELD = "data_from_files";
 
+    /// {@return whether the node with this INFO has no data, because its files are damaged}
+    public static boolean awaitsRepair(Map<String, String> info) {
+        return Info.number(info, "file_awaiting_repair", 0) > 0;
+    }
+
     /// {@return the age that a node's INFO reports} Other servers and earlier releases tell only whether a replica has ever had a link.
     public static CopyAge of(Map<String, String> info) {
         return new CopyAge(

@@ -36,6 +36,9 @@ public record SetAsideCopy(
     /// The reason for data that a recovery replaces.
     public static final String RECOVERY = "recovery";
 
+    /// The reason for damaged files. With it, SETASIDE SAVE makes a node that waits for a repair go on without data.
+    public static final String DAMAGED = "damaged";
+
     /// INFO has one field for each copy: this text and a number.
     public static final String FIELD_PREFIX = "set_aside_";
 

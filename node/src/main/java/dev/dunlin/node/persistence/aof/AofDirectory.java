@@ -55,7 +55,7 @@ public record AofDirectory(Disk disk, Path path, String prefix) {
                 .toList();
     }
 
-    boolean isEmpty() throws IOException {
+    public boolean isEmpty() throws IOException {
         return ownNames().isEmpty() && MARKS.stream().map(this::mark).noneMatch(disk::exists);
     }
 
@@ -81,7 +81,7 @@ public record AofDirectory(Disk disk, Path path, String prefix) {
     }
 
     /// Sets this node's files aside, so that none is left here.
-    void moveAside(FileKeeper keeper, String reason) throws IOException {
+    public void moveAside(FileKeeper keeper, String reason) throws IOException {
         List<Path> own = allOwnFiles();
         if (own.size() == disk.names(path).size() && !Files.isSymbolicLink(path)) {
             keeper.move(reason, path);

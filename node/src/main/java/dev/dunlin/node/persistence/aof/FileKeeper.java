@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.aof;
 
+import dev.dunlin.base.cluster.SetAsideCopy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread: any that may wait for the disk.
 public interface FileKeeper {
     /// The reason for files that are not as they were written.
-    String DAMAGED = "damaged";
+    String DAMAGED = SetAsideCopy.DAMAGED;
 
     /// The reason for files to which somebody has added bytes, or from which some were removed.
     String EDITED = "edited";

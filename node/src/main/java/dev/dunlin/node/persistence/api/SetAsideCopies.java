@@ -11,7 +11,7 @@ public interface SetAsideCopies {
     /// The most that [#read] returns.
     int READ_BYTES_MAX = 1 << 20;
 
-    /// Begins to set the data in memory aside, unless it is empty, has a copy, or one is being written.
+    /// Begins to set the data in memory aside, unless it is empty, has a copy, or one is being written. See also [dev.dunlin.base.cluster.SetAsideCopy#DAMAGED].
     void save(String reason);
 
     /// {@return whether the node was declared lost, and has data of which it keeps no copy yet}

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.feed.LogPosition;
+import dev.dunlin.node.server.FileDamage;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
@@ -28,6 +29,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Data that may be the only copy is set aside before anything replaces it.
 @ExpectedErrors({"not started", "the files are damaged"})
@@ -339,5 +342,44 @@ class SetAsideTest {
         assertThat(KeptCopies.await(replica, home, "damaged").resolve("dump.rdb"))
                 .content(ISO_8859_1)
                 .contains("ardor");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"yes", "no"})
+    void givenADamagedReplicaWithoutAPrimary_whenItsFilesAreSetAside_thenItMayLead(
+            String appendOnly) throws Exception {
+        String[] ofReplica = member("appendonly " + appendOnly);
+        Path home = dir.resolve("replica");
+        Node primary = start(dir.resolve("primary"), (Object[]) member());
+        Node replica = start(home, (Object[]) ofReplica);
+        lead(primary, replica);
+        TestNodes.awaitRewritten(replica);
+        ask(replica, "SAVE");
+        replica.close();
+        primary.close();
+        for (Path file :
+                FileDamage.filesIn(
+                        appendOnly.equals("yes") ? home.resolve("appendonlydir") : home)) {
+            if (Files.readString(file, ISO_8859_1).contains("order")) {
+                replace(file, "order", "ardor");
+            }
+        }
+        Node damaged = start(home, ofReplica, "cluster-node-timeout 1000");
+        save(damaged);
+        assertThat(info(damaged, "file_awaiting_repair")).isEqualTo("1");
+
+        line(damaged, "SETASIDE SAVE damaged");
+        TestNodes.awaitInfo(damaged, "set_aside_in_progress", "0");
+
+        assertThat(info(damaged, "file_awaiting_repair")).isEqualTo("0");
+        assertThat(line(damaged, "CLUSTER FAILOVER TAKEOVER")).isEqualTo("+OK");
+        Await.until("it serves", () -> line(damaged, "SET new 1").equals("+OK"));
+        assertThat(copies(damaged))
+                .map(SetAsideCopy::reason)
+                .containsExactlyInAnyOrderElementsOf(
+                        appendOnly.equals("yes")
+                                ? List.of("damaged", "not-loaded")
+                                : List.of("damaged"));
+        assertThat(info(damaged, "promotion_loss")).isEqualTo("possible");
     }
 }
