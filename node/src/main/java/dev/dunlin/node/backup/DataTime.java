@@ -6,6 +6,7 @@ import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.replication.StoredTime;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /// Keeps this node's [CopyAge].
 ///
-/// After a start, the data is as old as its files. But a start or a save also changes the files of a node that gets no writes. So while the data
-/// ages, its time is kept in `nodes.conf.data-time`.
+/// After a start, the data is as old as its files say. That can be too new for files of earlier releases, and for a node that has logged marks
+/// while it did not serve. So while the data ages, its time is also kept in `nodes.conf.data-time`.
 ///
 /// Thread: owned by the node's loop.
 public final class DataTime {
@@ -29,6 +30,17 @@ public final class DataTime {
     private final Path file;
     private long timeMs;
     private boolean fromFiles = true;
+
+    /// The replication offset at the last tick, and when it last changed.
+    private long offset;
+
+    private long changedMs;
+
+    /// How old the data was at the last tick if it follows the shard's writes; otherwise -1.
+    private long lagMs = -1;
+
+    /// What the file said at the start.
+    private long limitMs = Long.MAX_VALUE;
 
     /// What the file says, or will say; 0 without one.
     private long storedMs;
@@ -44,7 +56,8 @@ public final class DataTime {
             timeMs = filesMs(settings);
             if (Files.exists(file)) {
                 storedMs = -1;
-                timeMs = Math.min(timeMs, Long.parseLong(Files.readString(file).strip()));
+                limitMs = Long.parseLong(Files.readString(file).strip());
+                timeMs = Math.min(timeMs, limitMs);
             }
         } catch (IOException | UncheckedIOException | NumberFormatException e) {
             LOG.warn(
@@ -76,6 +89,27 @@ public final class DataTime {
                         .lastModified();
     }
 
+    /// The files were loaded at the start.
+    public void loaded(StoredTime stored, long loadedOffset) {
+        if (timeMs > 0) {
+            timeMs = Math.min(stored.timeMs(timeMs), limitMs);
+        }
+        offset = loadedOffset;
+    }
+
+    /// The files are damaged, so the node has no data.
+    public void notLoaded() {
+        timeMs = 0;
+    }
+
+    /// {@return the time for a file with the present data} That is never before its last change, even if the cluster was down then.
+    public long toStore(long presentOffset, long unixMs) {
+        if (presentOffset != offset || timeMs == 0) {
+            return unixMs;
+        }
+        return Math.max(changedMs, lagMs < 0 ? timeMs : unixMs - lagMs);
+    }
+
     public CopyAge age() {
         return new CopyAge(timeMs, fromFiles);
     }
@@ -92,6 +126,11 @@ public final class DataTime {
             timeMs = view.isPrimary() ? unixMs : unixMs - (steadyMs - status.sinceMs());
             fromFiles = false;
         }
+        if (status.offset() != offset) {
+            offset = status.offset();
+            changedMs = unixMs;
+        }
+        lagMs = current ? Math.max(0, unixMs - timeMs) : -1;
         long wantedMs = current ? 0 : timeMs;
         if (wantedMs == storedMs) {
             return;

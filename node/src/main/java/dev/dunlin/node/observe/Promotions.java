@@ -43,12 +43,6 @@ public final class Promotions {
     private long durationMs;
     private Loss loss = Loss.POSSIBLE;
     private long dataMs;
-    private long presentDataMs = -1;
-
-    /// Notes up to which Unix time the node has its shard's writes. Called at each tick.
-    public void observeData(long timeMs) {
-        presentDataMs = timeMs;
-    }
 
     /// Notes a CLUSTER FAILOVER.
     public void requested(Cause kind, long steadyMs) {
@@ -61,9 +55,15 @@ public final class Promotions {
     /// @param primaryFailed whether the cluster counts the former primary as failed
     /// @param contactMs when the former primary was last heard; negative if never
     /// @param byRecord what follows from the record of the shard
+    /// @param dataMs the Unix time up to which it has its shard's writes
     /// @return why it has
     public Cause promoted(
-            NodeId former, boolean primaryFailed, long contactMs, Loss byRecord, long steadyMs) {
+            NodeId former,
+            boolean primaryFailed,
+            long contactMs,
+            Loss byRecord,
+            long dataMs,
+            long steadyMs) {
         Cause wanted =
                 requested != null && steadyMs - requestedMs <= REQUEST_LASTS_MS
                         ? requested
@@ -73,7 +73,7 @@ public final class Promotions {
         long sinceMs = cause == Cause.FAILURE || primaryFailed ? contactMs : requestedMs;
         durationMs = sinceMs < 0 ? -1 : steadyMs - sinceMs;
         loss = cause == Cause.PLANNED && byRecord == Loss.POSSIBLE ? Loss.NONE : byRecord;
-        dataMs = presentDataMs;
+        this.dataMs = dataMs;
         replaced = former.value();
         promotedMs = steadyMs;
         requested = null;

@@ -19,9 +19,11 @@ import dev.dunlin.node.persistence.aof.DamagedFileException;
 import dev.dunlin.node.persistence.aof.HistoryTrack;
 import dev.dunlin.node.persistence.aof.LoadChecksums;
 import dev.dunlin.node.persistence.aof.NewBase;
+import dev.dunlin.node.persistence.aof.TimeTrack;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.replication.ReplicationId;
 import dev.dunlin.node.replication.SnapshotCut;
+import dev.dunlin.node.replication.StoredTime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -65,6 +67,7 @@ final class AofLoad {
                 AofFiles files,
                 long baseBytes,
                 Optional<SnapshotCut> cut,
+                StoredTime time,
                 AofChecksum checksum,
                 byte[] logEnd)
                 implements Result {}
@@ -109,6 +112,7 @@ final class AofLoad {
     /// Where the files stand in the replication history, and the database that is selected there. Used by the background thread only.
     private final HistoryTrack track = new HistoryTrack();
 
+    private final TimeTrack times = new TimeTrack();
     private int streamDb;
 
     /// Used by the background thread only.
@@ -197,11 +201,14 @@ final class AofLoad {
         int db = commands.databaseOr(streamDb);
         long failures = commands.failures();
         submit(() -> progress.files().failedWrites(failures));
+        // Redis continues a file without any mark.
+        StoredTime time = checksums.haveForeignWrites() ? StoredTime.UNKNOWN : times.time();
         if (failures > 0) {
             return new Result.Loaded(
                     files,
                     files.baseBytes(),
                     Optional.of(new SnapshotCut(ReplicationId.DIVERGED, 0, db)),
+                    time,
                     checksums.adopt(),
                     new byte[0]);
         }
@@ -210,7 +217,7 @@ final class AofLoad {
                 cut.isPresent() && commands.isFollowed()
                         ? track.logEnd().read(files.path(all.getLast()), cut.get().offset())
                         : new byte[0];
-        return new Result.Loaded(files, files.baseBytes(), cut, checksums.adopt(), logEnd);
+        return new Result.Loaded(files, files.baseBytes(), cut, time, checksums.adopt(), logEnd);
     }
 
     private void requireSynced(AofFile file, long validBytes) throws IOException {
@@ -243,7 +250,12 @@ final class AofLoad {
         }
         files.beginWith(from, NewBase.of(from, true).sum());
         return new Result.Loaded(
-                files, files.baseBytes(), track.cut(streamDb), new AofChecksum(), new byte[0]);
+                files,
+                files.baseBytes(),
+                track.cut(streamDb),
+                times.time(),
+                new AofChecksum(),
+                new byte[0]);
     }
 
     private int lastWithBytes(List<AofFile> all) throws IOException {
@@ -331,6 +343,7 @@ final class AofLoad {
         if (loader[0].isOfValkey() && checksums.areForeign()) {
             submit(commands::ofValkey);
         }
+        times.base(loader[0].time());
         loader[0]
                 .cut()
                 .ifPresent(cut -> {
@@ -344,6 +357,7 @@ final class AofLoad {
             AofFile file, FileChannel channel, long offset, long bytes, boolean last)
             throws IOException, LoadException, InterruptedException {
         track.beginFile(offset);
+        times.beginFile(bytes - offset);
         var reader =
                 new AofReader(
                         channel,
@@ -351,6 +365,7 @@ final class AofLoad {
                         bytes,
                         (at, text) -> {
                             track.annotation(at, text);
+                            times.annotation(text);
                             return true;
                         });
         ByteRange redisBytes = checksums.redisBytes(file);

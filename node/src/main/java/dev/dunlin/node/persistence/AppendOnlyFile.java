@@ -178,7 +178,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
                             previous = Previous.LOADED;
                             loading.end();
                             rewrites.tidy(begun);
-                            onDone.accept(new StartUp.Result.Ready(loaded.cut()));
+                            onDone.accept(new StartUp.Result.Ready(loaded.cut(), loaded.time()));
                         });
             } catch (IOException e) {
                 String reason = "append-only file cannot be written: " + e.getMessage();
@@ -204,7 +204,8 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
         AofLog begun =
                 AofLog.start(
                         opened,
-                        new AofLog.Source(replication.log(), replication::historyId),
+                        new AofLog.Source(
+                                replication.log(), replication::historyId, snapshots::dataMs),
                         BufferShares.ofProcess().fileBytes(),
                         policy(),
                         () -> settings.get(Directives.AOF_TIMESTAMP_ENABLED),

@@ -17,6 +17,7 @@ import dev.dunlin.store.keyspace.Keyspace;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.concurrent.Executor;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The node's cooperative snapshots. There is only one at a time, whatever it is for.
@@ -46,6 +47,7 @@ public final class Snapshots {
     private final MemoryAccount memory;
     private final DiskBudget diskBudget;
     private final Executor background;
+    private final LongUnaryOperator dataMs;
     private final Runnable onRoom;
     private final SnapshotPace aheadPace = new SnapshotPace(System.nanoTime());
     private SnapshotMemoryRules rules;
@@ -62,6 +64,7 @@ public final class Snapshots {
 
     private long transfersSeen;
 
+    /// @param dataMs gives [SnapshotForm#dataMs] for the present Unix time
     /// @param onRoom called when [#holdsWrites] may have ended
     public Snapshots(
             NodeLoop loop,
@@ -70,12 +73,14 @@ public final class Snapshots {
             MemoryAccount memory,
             DiskBudget diskBudget,
             Executor background,
+            LongUnaryOperator dataMs,
             Runnable onRoom) {
         this.loop = loop;
         this.keyspace = keyspace;
         this.settings = settings;
         this.diskBudget = diskBudget;
         this.background = background;
+        this.dataMs = dataMs;
         this.onRoom = onRoom;
         this.rules = rules(settings);
         this.memory = memory;
@@ -96,6 +101,11 @@ public final class Snapshots {
     /// Lets no further snapshot start, because the data set holds half of a script or command and the node is about to end.
     public void forbid() {
         forbidden = true;
+    }
+
+    /// {@return the time that a file stores with the present data}
+    long dataMs() {
+        return dataMs.applyAsLong(loop.unixMs());
     }
 
     /// Reserves the next snapshot. No other use gets one before it was opened for this use, or the reservation was given back.
@@ -124,7 +134,12 @@ public final class Snapshots {
         rules = rules(settings);
         var oldValues = new Spill(rules.heldBytesMax(), file, this::spilled);
         KeyspaceSnapshot opened =
-                KeyspaceSnapshot.begin(keyspace, form, loop.unixMs(), this::released, oldValues);
+                KeyspaceSnapshot.begin(
+                        keyspace,
+                        form.withDataMs(dataMs()),
+                        loop.unixMs(),
+                        this::released,
+                        oldValues);
         opened.afterOldValue(() -> limit(opened, oldValues));
         open = opened;
         spill = oldValues;

@@ -9,6 +9,7 @@ import dev.dunlin.node.persistence.aof.FileKeeper;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.replication.ReplicationHost.LoadResult;
 import dev.dunlin.node.replication.SnapshotCut;
+import dev.dunlin.node.replication.StoredTime;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.value.Values;
 import java.io.IOException;
@@ -34,7 +35,7 @@ public final class StartUp {
         /// The data set was loaded.
         ///
         /// @param cut the position in the replication history that the file contains, if any
-        record Ready(Optional<SnapshotCut> cut) implements Result {}
+        record Ready(Optional<SnapshotCut> cut, StoredTime time) implements Result {}
 
         /// The files are not as they were written. The keyspace is empty.
         record Damaged(String reason) implements Result {}
@@ -159,7 +160,7 @@ public final class StartUp {
                                     loader.keys(),
                                     loader.keysExpired(),
                                     loop.steadyMs() - startMs);
-                            onDone.accept(new Result.Ready(loader.cut()));
+                            onDone.accept(new Result.Ready(loader.cut(), loader.time()));
                         }
                         case LoadResult.Failed(String reason) ->
                                 background.execute(() -> dumpFailed(reason, onDone));

@@ -11,6 +11,7 @@ import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.clusterbus.wire.PublishBody;
+import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.args.NativeCopy;
 import dev.dunlin.node.feed.ChangeFeed;
@@ -56,6 +57,7 @@ final class ClusterOrders implements ClusterMember.Orders {
     private final SlotMigrator slotMigrator;
     private final ChangeFeed feed;
     private final FileRepair repair;
+    private final DataTime dataTime;
     private final BooleanSupplier repliesNeedLease;
     private final Runnable flush;
     private final Runnable retryHeld;
@@ -99,6 +101,7 @@ final class ClusterOrders implements ClusterMember.Orders {
             SlotMigrator slotMigrator,
             ChangeFeed feed,
             FileRepair repair,
+            DataTime dataTime,
             BooleanSupplier repliesNeedLease,
             Runnable flush,
             Runnable retryHeld,
@@ -114,6 +117,7 @@ final class ClusterOrders implements ClusterMember.Orders {
         this.slotMigrator = slotMigrator;
         this.feed = feed;
         this.repair = repair;
+        this.dataTime = dataTime;
         this.repliesNeedLease = repliesNeedLease;
         this.flush = flush;
         this.retryHeld = retryHeld;
@@ -319,6 +323,7 @@ final class ClusterOrders implements ClusterMember.Orders {
                                 former.flags().isFailed(),
                                 contactMs,
                                 lossBy(joined.bus().view()),
+                                dataTime.age().timeMs(),
                                 loop.steadyMs());
         return cause != Promotions.Cause.FORCED
                 && !lossAccepted

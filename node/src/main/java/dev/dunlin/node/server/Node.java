@@ -13,6 +13,7 @@ import dev.dunlin.node.persistence.StartUp;
 import dev.dunlin.node.persistence.aof.Disk;
 import dev.dunlin.node.persistence.aof.SystemDisk;
 import dev.dunlin.node.replication.SnapshotCut;
+import dev.dunlin.node.replication.StoredTime;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -127,11 +128,15 @@ public final class Node implements AutoCloseable {
     /// Called when the data set has been loaded, or cannot be.
     private void loaded(StartUp.Result result) {
         switch (result) {
-            case StartUp.Result.Ready(Optional<SnapshotCut> cut) -> joinInBackground(cut);
+            case StartUp.Result.Ready(Optional<SnapshotCut> cut, StoredTime time) -> {
+                parts.dataTime.loaded(time, cut.map(SnapshotCut::offset).orElse(0L));
+                joinInBackground(cut);
+            }
             case StartUp.Result.Damaged(String reason) when parts.clustered -> {
                 LOG.error(
                         "the files are damaged, so this node starts without data and needs a full sync from its shard reason=\"{}\"",
                         reason);
+                parts.dataTime.notLoaded();
                 joinInBackground(Optional.empty());
             }
             case StartUp.Result.Damaged(String reason) -> refuse(reason);

@@ -289,7 +289,15 @@ final class NodeParts {
                         keyspace::usedBytes,
                         disk::space);
         snapshots =
-                new Snapshots(loop, keyspace, settings, memory, diskBudget, background, retries);
+                new Snapshots(
+                        loop,
+                        keyspace,
+                        settings,
+                        memory,
+                        diskBudget,
+                        background,
+                        this::dataMsToStore,
+                        retries);
         setAsideFiles = new SetAsideFiles(loop, settings, disk, background, wallClock::millis);
         setAside = newSetAside();
         dataSet = newDataSet();
@@ -440,6 +448,10 @@ final class NodeParts {
                 services::cluster);
     }
 
+    private long dataMsToStore(long unixMs) {
+        return clustered ? dataTime.toStore(replication.log().offset(), unixMs) : -1;
+    }
+
     private SetAsideHost newSetAsideHost() {
         return new SetAsideHost(
                 services::cluster,
@@ -576,6 +588,7 @@ final class NodeParts {
                 slotMigrator,
                 changeFeed,
                 new FileRepair(loadProgress.files(), refuse),
+                dataTime,
                 () -> replies.needLease(),
                 dataSet::flush,
                 retries,

@@ -14,6 +14,7 @@ import dev.dunlin.formats.aof.FileSum;
 import dev.dunlin.formats.aof.ManifestException;
 import dev.dunlin.formats.aof.ManifestText;
 import dev.dunlin.node.persistence.aof.HistoryTrack;
+import dev.dunlin.node.persistence.aof.TimeTrack;
 import dev.dunlin.node.replication.SnapshotCut;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -62,7 +63,7 @@ final class AofTarget implements FuzzTarget {
                                 + "a".repeat(40)
                                 + ":7:0\r\n"
                                 + Samples.requests("SET k v")
-                                + "#SKIP:37\r\n"
+                                + "#SKIP:37\r\n#TIME:1800000000000\r\n"
                                 + sum));
         all.add(
                 Samples.bytes(
@@ -123,9 +124,11 @@ final class AofTarget implements FuzzTarget {
 
     private static Reading read(byte[] log, int blockBytes) throws IOException {
         var history = new HistoryTrack();
+        var times = new TimeTrack();
         AofReader.Annotations annotations =
                 (offset, text) -> {
                     history.annotation(offset, text);
+                    times.annotation(text);
                     return true;
                 };
         var reader =

@@ -27,14 +27,13 @@ class PromotionsTest {
             String cause,
             String durationMs) {
         var promotions = new Promotions();
-        promotions.observeData(7);
+
         if (requested != null) {
             promotions.requested(requested, requestedMs);
         }
         assertThat(promotions.fields(20_000)).isEmpty();
 
-        promotions.promoted(FORMER, primaryFailed, 17_000, Promotions.Loss.POSSIBLE, 20_000);
-        promotions.observeData(20_400);
+        promotions.promoted(FORMER, primaryFailed, 17_000, Promotions.Loss.POSSIBLE, 7, 20_000);
 
         assertThat(promotions.fields(20_500))
                 .containsEntry("promotion_cause", cause)

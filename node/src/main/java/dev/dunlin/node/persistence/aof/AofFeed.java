@@ -8,6 +8,7 @@ import dev.dunlin.node.replication.LogReader;
 import dev.dunlin.node.replication.LogReaderLimit;
 import dev.dunlin.node.replication.ReplicationId;
 import dev.dunlin.node.replication.ReplicationLog;
+import dev.dunlin.node.replication.StoredTime;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// What a turn of the loop has published becomes one batch for the [AofWriter]. It is not copied, but consists of slices of the
 /// log's memory. Each file begins with the SELECT that its first command needs. With `aof-timestamp-enabled` a line with the time
 /// precedes a batch, at most once a second. A [HistoryMark] stands wherever the offset does not follow from the bytes before.
+/// In a cluster, the file also has the lines of [TimeTrack].
 ///
 /// Thread: the node's loop. Memory: batches stay in memory until they are written. Above a limit ([#isFull]) writes must wait.
 final class AofFeed implements AutoCloseable {
@@ -34,6 +36,8 @@ final class AofFeed implements AutoCloseable {
 
     private final ReplicationLog log;
     private final Supplier<ReplicationId> history;
+    private final LongSupplier dataMs;
+    private final boolean storesTime;
     private final long heldBytesMax;
     private final AofWriter writer;
     private final BooleanSupplier timestamps;
@@ -46,6 +50,11 @@ final class AofFeed implements AutoCloseable {
     private int selectFirst;
 
     private long lastTimestampSeconds;
+
+    /// The time of the last line of [TimeTrack], and whether a new file or a mark has ended it.
+    private long storedMs;
+
+    private boolean timeIsDue = true;
 
     /// Size of the current file with everything that was passed to the writer.
     private long fileBytes;
@@ -85,6 +94,8 @@ final class AofFeed implements AutoCloseable {
             Runnable onLost) {
         this.log = source.log();
         this.history = source.history();
+        this.dataMs = source.dataMs();
+        this.storesTime = dataMs.getAsLong() >= 0;
         this.fileBytes = fileBytes;
         // A new file names nothing, and needs no line that says so.
         this.markedId = fileBytes == 0 ? ReplicationId.NONE : null;
@@ -105,6 +116,7 @@ final class AofFeed implements AutoCloseable {
         handOver();
         selectFirst = log.streamDb();
         fileBytes = 0;
+        timeIsDue = true;
         if (!ReplicationId.NONE.equals(markedId)) {
             markedId = null;
         }
@@ -115,15 +127,23 @@ final class AofFeed implements AutoCloseable {
         log.publish();
     }
 
-    /// Records the offset of the log, so that the next start knows it. The file has no PINGs and
+    /// Records the offset of the log and the time of the data, for the next start. The file has no PINGs and
     /// other records that are meant for replicas.
     void noteEnd() {
         handOver();
-        if (!reader.overrun() && !history.get().equals(ReplicationId.NONE)) {
-            List<ByteBuf> parts = new ArrayList<>(2);
+        if (reader.overrun()) {
+            return;
+        }
+        List<ByteBuf> parts = new ArrayList<>(3);
+        if (!history.get().equals(ReplicationId.NONE)) {
             addSelect(parts);
             markedId = null;
             addMark(parts, reader.offset());
+        }
+        if (storesTime) {
+            addTime(parts, Math.max(storedMs, dataMs.getAsLong()));
+        }
+        if (!parts.isEmpty()) {
             pass(parts);
         }
     }
@@ -137,13 +157,17 @@ final class AofFeed implements AutoCloseable {
         for (ByteBuf slice = reader.next(SLICE_BYTES);
                 slice != null;
                 slice = reader.next(SLICE_BYTES)) {
-            if (parts.isEmpty()) {
+            boolean first = parts.isEmpty();
+            if (first) {
                 addTimestamp(parts);
                 addSelect(parts);
             }
             long from = reader.offset() - slice.readableBytes();
             if (isMarkDue(from)) {
                 addMark(parts, from);
+            }
+            if (first && storesTime) {
+                addTime(parts, unixMs.getAsLong());
             }
             add(parts, slice);
             countedOffset = reader.offset();
@@ -185,8 +209,17 @@ final class AofFeed implements AutoCloseable {
                         ? HistoryMark.gap(offset - countedOffset)
                         : new HistoryMark(id, offset, fileBytes).line();
         add(parts, text(line));
+        timeIsDue |= !id.equals(markedId);
         markedId = id;
         countedOffset = offset;
+    }
+
+    private void addTime(List<ByteBuf> parts, long timeMs) {
+        if (timeIsDue || Math.abs(timeMs - storedMs) >= StoredTime.STEP_MS) {
+            add(parts, text(TimeTrack.line(timeMs)));
+            storedMs = timeMs;
+            timeIsDue = false;
+        }
     }
 
     private void addTimestamp(List<ByteBuf> parts) {

@@ -55,7 +55,9 @@ public final class AofLog {
     /// What is written.
     ///
     /// @param history the replication history to which the log belongs, or [ReplicationId#NONE]
-    public record Source(ReplicationLog log, Supplier<ReplicationId> history) {}
+    /// @param dataMs the Unix time up to which the data has its shard's writes; always negative outside a cluster
+    public record Source(
+            ReplicationLog log, Supplier<ReplicationId> history, LongSupplier dataMs) {}
 
     /// Is told how an operation has ended.
     @FunctionalInterface

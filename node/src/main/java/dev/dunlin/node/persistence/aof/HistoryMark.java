@@ -14,15 +14,17 @@ import java.util.regex.Pattern;
 /// @param position where the line begins in the file. When it is elsewhere, the file has been
 ///     edited, for example to undo a FLUSHALL: then the data is not that of the offset any more
 record HistoryMark(ReplicationId id, long offset, long position) {
+    static final String PREFIX = "#REPL:";
+
     private static final Pattern FORM =
-            Pattern.compile("#REPL:([0-9a-f]{40}):(\\d{1,18}):(\\d{1,18})");
+            Pattern.compile(PREFIX + "([0-9a-f]{40}):(\\d{1,18}):(\\d{1,18})");
 
     /// Begins the line that stands where the stream has `n` bytes that the file leaves out: `#SKIP:<n>`.
     private static final String GAP = "#SKIP:";
 
     /// {@return the line, with its end}
     String line() {
-        return "#REPL:" + id + ":" + offset + ":" + position + "\r\n";
+        return PREFIX + id + ":" + offset + ":" + position + "\r\n";
     }
 
     /// {@return the line for a gap, with its end} It is short, because there is one for each WAIT.

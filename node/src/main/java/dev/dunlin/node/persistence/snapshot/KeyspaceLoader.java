@@ -12,6 +12,7 @@ import dev.dunlin.formats.rdb.Unsupported;
 import dev.dunlin.formats.rdb.ValueSlice;
 import dev.dunlin.node.replication.ReplicationId;
 import dev.dunlin.node.replication.SnapshotCut;
+import dev.dunlin.node.replication.StoredTime;
 import dev.dunlin.node.type.LoadTarget;
 import dev.dunlin.node.type.RepairLog;
 import dev.dunlin.node.type.TypeMethods;
@@ -71,6 +72,7 @@ public final class KeyspaceLoader {
     private int streamDatabase;
     private long usedMemoryThen;
     private boolean ofValkey;
+    private StoredTime time = StoredTime.UNKNOWN;
     private long keys;
     private long keysExpired;
 
@@ -105,6 +107,10 @@ public final class KeyspaceLoader {
     /// {@return whether Valkey has written the file}
     public boolean isOfValkey() {
         return ofValkey;
+    }
+
+    public StoredTime time() {
+        return time;
     }
 
     /// {@return how much memory the writer of the file used, in bytes; 0 when the file does not say}
@@ -212,6 +218,8 @@ public final class KeyspaceLoader {
             case OpenSlots.NAME -> keyspace.openSlots().read(value);
             case FeedMarks.STATE, FeedMarks.POSITION -> keyspace.feed().read(name, value);
             case MigratingSlots.REDIS_TASK -> keyspace.moving().readRedisTask(value, _ -> true);
+            case "ctime" -> time = StoredTime.ofCreation(value);
+            case StoredTime.AUX -> time = StoredTime.parse(value);
             case "valkey-ver" -> ofValkey = true;
             case "used-mem" -> usedMemoryThen = Math.max(0, IntegerText.parseOr(value, -1));
             default -> {}

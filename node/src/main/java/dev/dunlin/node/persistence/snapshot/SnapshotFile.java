@@ -8,6 +8,7 @@ import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.node.config.Version;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.SnapshotCut;
+import dev.dunlin.node.replication.StoredTime;
 import dev.dunlin.store.keyspace.Keyspace;
 import dev.dunlin.store.keyspace.MigratingSlots;
 import dev.dunlin.store.keyspace.OpenSlots;
@@ -68,6 +69,9 @@ final class SnapshotFile implements AutoCloseable {
             writer.aux("repl-offset", cut.offset());
         }
         writer.aux("aof-base", form.aofBase() ? 1 : 0);
+        if (form.dataMs() >= 0) {
+            writer.aux(StoredTime.AUX, Long.toString(form.dataMs()));
+        }
         if (!moving.slots().isEmpty()) {
             writer.aux(MigratingSlots.NAME, moving.text());
         }

@@ -16,13 +16,28 @@ import org.jspecify.annotations.Nullable;
 /// @param aofBase whether the file is the base of an append-only file
 /// @param trailer what follows the end record
 /// @param functions source texts of the function libraries
+/// @param dataMs the Unix time up to which the data has its shard's writes; negative to store none
 public record SnapshotForm(
         @Nullable SnapshotCut cut,
         boolean compress,
         DataFormat format,
         boolean aofBase,
         RdbWriter.Trailer trailer,
-        List<byte[]> functions) {
+        List<byte[]> functions,
+        long dataMs) {
+    public SnapshotForm(
+            @Nullable SnapshotCut cut,
+            boolean compress,
+            DataFormat format,
+            boolean aofBase,
+            RdbWriter.Trailer trailer,
+            List<byte[]> functions) {
+        this(cut, compress, format, aofBase, trailer, functions, -1);
+    }
+
+    public SnapshotForm withDataMs(long timeMs) {
+        return new SnapshotForm(cut, compress, format, aofBase, trailer, functions, timeMs);
+    }
 
     /// The form for a replica.
     public static SnapshotForm forReplica(

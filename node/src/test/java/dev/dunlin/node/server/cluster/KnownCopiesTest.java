@@ -11,21 +11,36 @@ import dev.dunlin.base.cluster.CopyAge;
 import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.NodeView;
+import dev.dunlin.node.server.FileDamage;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Opened;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Repetition;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /// What nodes can tell a recovery about their own data, and about copies elsewhere.
 class KnownCopiesTest {
+    static final List<String> FILES =
+            Stream.concat(
+                            Stream.of("appendonly no"),
+                            Repetition.variants("appendonly yes", "aof-use-rdb-preamble no")
+                                    .stream())
+                    .toList();
+
     @TempDir private Path dir;
     @AutoClose private final Opened<AutoCloseable> open = new Opened<>();
 
@@ -36,7 +51,7 @@ class KnownCopiesTest {
         otherPort = Ports.free();
     }
 
-    private Node start(String name, int port) throws Exception {
+    private Node start(String name, int port, String... more) throws Exception {
         return open.keep(
                 TestNodes.ready(
                         dir.resolve(name),
@@ -45,7 +60,8 @@ class KnownCopiesTest {
                         "port " + port,
                         "cluster-enabled yes",
                         "cluster-node-timeout 1000",
-                        "appendonly yes"));
+                        "appendonly yes",
+                        more));
     }
 
     private static List<KnownCopy> known(Node node, KnownCopy.Kind kind) {
@@ -163,5 +179,45 @@ class KnownCopiesTest {
         }
         line(node, "CLUSTER RESET HARD");
         assertThat(known(node, KnownCopy.Kind.BACKUP)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @FieldSource("FILES")
+    void givenOldFiles_whenCopiedBackWithNewTimes_thenTheirDataIsNoNewer(String directive)
+            throws Exception {
+        Node node = start("other", otherPort, directive, "appendfsync always");
+        Node gone = start("gone", Ports.free());
+        share(node, gone);
+        long beforeMs = System.currentTimeMillis();
+        Await.until("it serves", () -> line(node, "SET {b}3 3").equals("+OK"));
+        ask(node, "SAVE");
+        Path home = dir.resolve("other");
+        // A crash leaves the AOF as it is now.
+        Map<Path, byte[]> crashed =
+                directive.equals("appendonly no")
+                        ? Map.of()
+                        : FileDamage.contents(home.resolve("appendonlydir"));
+        long afterMs = System.currentTimeMillis();
+        node.close();
+        gone.close();
+
+        for (var file : crashed.entrySet()) {
+            Files.write(file.getKey(), file.getValue());
+        }
+
+        // The second round has the files that the outdated node has written again.
+        for (int round = 1; round <= 2; round++) {
+            for (Path file : FileDamage.filesIn(home)) {
+                Files.setLastModifiedTime(file, FileTime.fromMillis(afterMs + 3_600_000));
+            }
+            Files.deleteIfExists(dir.resolve("other/nodes.conf.data-time"));
+            try (Node restarted = start("other", otherPort, directive)) {
+                assertThat(Long.parseLong(info(restarted, CopyAge.TIME_FIELD)))
+                        .isBetween(beforeMs, afterMs + round * 100L);
+                ask(restarted, "SAVE");
+                ask(restarted, "BGREWRITEAOF");
+                TestNodes.awaitRewritten(restarted);
+            }
+        }
     }
 }

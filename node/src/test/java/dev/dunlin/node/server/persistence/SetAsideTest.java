@@ -381,5 +381,6 @@ class SetAsideTest {
                                 ? List.of("damaged", "not-loaded")
                                 : List.of("damaged"));
         assertThat(info(damaged, "promotion_loss")).isEqualTo("possible");
+        assertThat(info(damaged, "promotion_data_time_ms")).isEqualTo("0");
     }
 }
