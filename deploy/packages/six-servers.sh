@@ -4,7 +4,7 @@
 # lost while the examples of docs/connecting.md write.
 : "${root:?}" "${work:?}" "${net:?}"
 examples=(python3 -B "$root/tools/clients/runner/lost_machine.py")
-clusterctl=(env DUNLIN_TOKEN_FILE=/etc/dunlin/tokens clusterctl)
+clusterctl=(env DUNLIN_CONTEXT=shop clusterctl)
 
 python3 "$root/tools/clients/runner/connecting_page.py"
 "${examples[@]}" --install

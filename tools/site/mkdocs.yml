@@ -63,6 +63,7 @@ nav:
       - docs/testing.md
   - Operate:
       - docs/production.md
+      - Contexts: docs/contexts.md
       - Identity: docs/identity.md
       - docs/settings.md
       - docs/scaling.md

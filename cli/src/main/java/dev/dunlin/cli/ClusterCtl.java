@@ -7,6 +7,8 @@ import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.Locale;
 
 /// clusterctl: starts, watches and changes clusters.
@@ -30,6 +32,18 @@ public final class ClusterCtl {
 
     /// Runs one command. {@return its exit status}
     public static int run(Terminal terminal, Environment environment, String... args) {
+        // As in kubectl, the context may come before the command.
+        int first =
+                args.length == 0
+                        ? 0
+                        : args[0].equals("--context")
+                                ? 2
+                                : args[0].startsWith("--context=") ? 1 : 0;
+        if (first > 0 && args.length > first && !args[first].startsWith("-")) {
+            String[] moved = args.clone();
+            Collections.rotate(Arrays.asList(moved).subList(0, first + 1), 1);
+            return run(terminal, environment, moved);
+        }
         if (args.length == 1 && args[0].equals("--version")) {
             return run(terminal, environment, "version");
         }

@@ -320,8 +320,10 @@ public final class Connection implements AutoCloseable {
                     ExitCode.UNREACHABLE,
                     "no control plane answers at " + name,
                     "nothing was changed by this command",
-                    "clusterctl up, or --server HOST:PORT of a running one, or --seed HOST:PORT of a"
-                            + " node");
+                    remedies.own().options().containsKey("--context")
+                            ? "start it, or run the same with --no-control-plane"
+                            : "clusterctl up, or --server HOST:PORT of a running one, or --seed HOST:PORT of a"
+                                    + " node");
         }
         if (code == Status.Code.DEADLINE_EXCEEDED) {
             return new CliException(

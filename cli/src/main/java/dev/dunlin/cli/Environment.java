@@ -3,8 +3,10 @@ package dev.dunlin.cli;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Where this run of clusterctl takes place.
@@ -26,6 +28,13 @@ public record Environment(Path workingDirectory, Path home, Map<String, String> 
         Path cwd = Path.of("").toAbsolutePath();
         return new Environment(
                 cwd, Path.of(System.getProperty("dunlin.home", cwd.toString())), System.getenv());
+    }
+
+    /// {@return the same without the variables whose names match}
+    public Environment without(String regex) {
+        var kept = new HashMap<>(variables);
+        kept.keySet().removeIf(Pattern.compile(regex).asMatchPredicate());
+        return new Environment(workingDirectory, home, kept);
     }
 
     /// {@return the variable, or an empty string}

@@ -12,6 +12,9 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.dunlin.backup.load.Approval;
+import dev.dunlin.base.secrets.NodeLogin;
+import java.nio.file.Path;
+import java.util.List;
 
 @AnalyzeClasses(packages = "dev.dunlin.cli", importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
@@ -47,6 +50,30 @@ class ArchitectureTest {
                     .should()
                     .implement(Approval.class)
                     .because("no command may write keys without showing what they change");
+
+    @ArchTest
+    static final ArchRule ONLY_THE_SESSION_CONNECTS =
+            noClasses()
+                    .that()
+                    .haveNameNotMatching(".*\\.(Session|ContextCommand|UpCommand|LocalCluster)")
+                    .should()
+                    .callMethod(Connection.class, "toServer", String.class, ClientCredentials.class)
+                    .orShould()
+                    .callMethod(
+                            Connection.class, "inProcess", List.class, Path.class, NodeLogin.class)
+                    .because(
+                            "the session checks the id of a context, and completes the advice in replies");
+
+    @ArchTest
+    static final ArchRule NOTES_GO_THROUGH_THE_TERMINAL =
+            noClasses()
+                    .that()
+                    .haveNameNotMatching(
+                            ".*\\.(Commands|ChangeFlow|UpCommand|ProgressBar|ProgressLine)")
+                    .should()
+                    .callMethod(Terminal.class, "err")
+                    .because(
+                            "Terminal.note adds the connection options to the commands that a text advises");
 
     @ArchTest
     static final ArchRule NO_SLEEP =

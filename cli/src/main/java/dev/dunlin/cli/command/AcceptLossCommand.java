@@ -15,9 +15,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `clusterctl accept-loss`.
+/// `clusterctl accept-data-loss`.
 @Command(
-        name = "accept-loss",
+        name = "accept-data-loss",
+        aliases = "accept-loss",
         description = {
             "Start a stopped lossless shard, and give up the writes it lacks.",
             "Use it only if the members or keepers that the shard waits for are gone for good. It needs the role admin, and is logged and counted."
@@ -27,8 +28,8 @@ import picocli.CommandLine.Parameters;
             "Refused (exit 4) while the shard has a working primary.",
             "",
             "Examples:",
-            "  clusterctl accept-loss 10.0.0.4:6379   promote this node, with its data",
-            "  clusterctl accept-loss 10.0.0.9:6379 --in-place-of 3f1a",
+            "  clusterctl accept-data-loss 10.0.0.4:6379   promote this node, with its data",
+            "  clusterctl accept-data-loss 10.0.0.9:6379 --in-place-of 3f1a",
             "        no node of the shard is left: an empty node starts it without data"
         })
 final class AcceptLossCommand implements Callable<Integer> {
@@ -73,7 +74,7 @@ final class AcceptLossCommand implements Callable<Integer> {
             new ChangeFlow(session, connection, common.output, change)
                     .run(
                             plan,
-                            "clusterctl accept-loss "
+                            "clusterctl accept-data-loss "
                                     + node
                                     + (lost.isEmpty() ? "" : " --in-place-of " + lost)
                                     + (olderCopy ? " --older-copy" : "")

@@ -10,7 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
@@ -21,13 +23,16 @@ import picocli.CommandLine.ParseResult;
 /// Builds the tree of commands.
 public final class Commands {
     private static final int WIDTH = 80;
+    private static final Set<String> WITHOUT_CLUSTER =
+            Set.of("clusterctl", "context", "completion", "complete-nodes", "version", "warm-up");
 
     private Commands() {}
 
     /// What `clusterctl` prints without a command.
     @Command(
             name = "clusterctl",
-            synopsisSubcommandLabel = "COMMAND",
+            customSynopsis = "clusterctl COMMAND [OPTIONS]",
+            commandListHeading = "",
             description = "Start, watch and change Redis-compatible clusters.",
             footer = {
                 "",
@@ -69,6 +74,13 @@ public final class Commands {
         // A key or an argument of a node's command may begin with @.
         root.setExpandAtFiles(args.length == 0 || !List.of("call", "locate").contains(args[0]));
         root.setUsageHelpWidth(WIDTH);
+        root.getHelpSectionMap()
+                .put(
+                        CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST,
+                        help ->
+                                CommandGroup.all(session).stream()
+                                        .map(group -> group.help(help.colorScheme(), WIDTH))
+                                        .collect(Collectors.joining()));
         root.setOverwrittenOptionsAllowed(true);
         root.setCaseInsensitiveEnumValuesAllowed(true);
         root.setOut(new PrintWriter(terminal.out(), true, StandardCharsets.UTF_8));
@@ -107,49 +119,9 @@ public final class Commands {
     }
 
     private static List<Object> all(Session session) {
-        return List.of(
-                new UpCommand(session),
-                new DownCommand(session),
-                new CreateCommand(session),
-                new NameCommand(session),
-                new StatusCommand(session),
-                new CheckCommand(session),
-                new SupportBundleCommand(session),
-                new TopCommand(session),
-                new BigKeysCommand(session),
-                new LocateCommand(session),
-                new EventsCommand(session),
-                new ConfigCommand(session),
-                new UserCommand(session),
-                new FunctionCommand(session),
-                new CallCommand(session),
-                new ScaleCommand(session),
-                new AddNodeCommand(session),
-                new RemoveNodeCommand(session),
-                new ReplaceNodeCommand(session),
-                new ReshardCommand(session),
-                new RebalanceCommand(session),
-                new UndoCommand(session),
-                new FailoverCommand(session),
-                new DrainCommand(session),
-                new UncordonCommand(session),
-                new RestartCommand(session),
-                new DurabilityCommand(session),
-                new RecoverCommand(session),
-                new AcceptLossCommand(session),
-                new SetAsideCommand(session),
-                new WorkflowCommand(session),
-                new BackupCommand(session),
-                new ArchiveCommand(session),
-                new HistoryCommand(session),
-                new RehearseCommand(session),
-                new RestoreCommand(session),
-                new ImportCommand(session),
-                new StandbyCommand(session),
-                new CompletionCommand(session),
-                new CompleteNodesCommand(session),
-                new VersionCommand(session),
-                new WarmUpCommand());
+        return CommandGroup.all(session).stream()
+                .flatMap(group -> group.commands().stream())
+                .toList();
     }
 
     private static void begin(Session session, ParseResult typed) {
@@ -163,10 +135,14 @@ public final class Commands {
         }
     }
 
+    private static boolean isCalled(Object command, String name) {
+        Command declared = command.getClass().getAnnotation(Command.class);
+        return declared.name().equals(name) || List.of(declared.aliases()).contains(name);
+    }
+
     private static Optional<CommandSpec> find(Session session, String name) {
         return all(session).stream()
-                .filter(command ->
-                        command.getClass().getAnnotation(Command.class).name().equals(name))
+                .filter(command -> isCalled(command, name))
                 .findFirst()
                 .map(command -> {
                     var line = new CommandLine(command);
@@ -190,13 +166,13 @@ public final class Commands {
 
     private static List<Object> needed(List<Object> commands, String... args) {
         if (args.length == 1 && List.of("--help", "-h").contains(args[0])) {
-            return commands.stream().map(Commands::outline).toList();
+            return List.of();
         }
         for (Object command : commands) {
-            String name = command.getClass().getAnnotation(Command.class).name();
+
             // A script for completion describes all commands.
             if (args.length > 0
-                    && args[0].equals(name)
+                    && isCalled(command, args[0])
                     && !(command instanceof CompletionCommand)) {
                 return List.of(command);
             }
@@ -204,15 +180,28 @@ public final class Commands {
         return commands;
     }
 
-    /// {@return as much of a command as the list of all commands shows}
-    private static Object outline(Object command) {
-        Command declared = command.getClass().getAnnotation(Command.class);
-        var outline =
-                CommandLine.Model.CommandSpec.create()
-                        .name(declared.name())
-                        .aliases(declared.aliases());
-        outline.usageMessage().description(declared.description()).hidden(declared.hidden());
-        return outline;
+    /// Every command gets these here, and [Session#begin] applies them.
+    private static void addContextOptions(CommandSpec command) {
+        if (WITHOUT_CLUSTER.contains(command.name())) {
+            return;
+        }
+        // These only refuse or ignore a context.
+        boolean hidden = List.of("up", "down", "create").contains(command.name());
+        command.addOption(
+                OptionSpec.builder("--context")
+                        .type(String.class)
+                        .paramLabel("NAME")
+                        .hidden(hidden)
+                        .description(
+                                "The cluster, as stored by clusterctl context. Default: $DUNLIN_CONTEXT. Ignored if an address is given.")
+                        .build());
+        if (command.findOption("--seed") != null) {
+            command.addOption(
+                    OptionSpec.builder("--no-control-plane")
+                            .hidden(command.findOption("--server") == null)
+                            .description("With a context: use its seeds, not its server.")
+                            .build());
+        }
     }
 
     /// Gives a command `--help`, and makes it list its options in the order in which they are
@@ -222,6 +211,7 @@ public final class Commands {
             // This is an alias of a command that has been configured already.
             return;
         }
+        addContextOptions(line.getCommandSpec());
         line.getCommandSpec()
                 .addOption(
                         CommandLine.Model.OptionSpec.builder("-h", "--help")

@@ -7,19 +7,22 @@ import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.options.CommonOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.view.StatusView;
+import dev.dunlin.cli.remedy.Route;
 import dev.dunlin.controlplane.v1.ListNodesRequest;
 import dev.dunlin.controlplane.v1.NodeServiceGrpc;
 import io.grpc.StatusRuntimeException;
-import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 
 /// What the scripts of `clusterctl completion` run where a command wants a node: prints the nodes
@@ -53,29 +56,26 @@ final class CompleteNodesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        // A control plane inside this process would be slow, and would lock its directory.
-        boolean ownControlPlane = words.stream().anyMatch(word -> word.startsWith("--seed"));
-        if (!ownControlPlane) {
-            try {
-                names().forEach(session.terminal().out()::println);
-                session.terminal().out().flush();
-            } catch (CliException | StatusRuntimeException | InvalidPathException _) {
-                // The line is not complete yet, or nobody answers.
-            }
+        try {
+            names().forEach(session.terminal().out()::println);
+            session.terminal().out().flush();
+        } catch (CliException | StatusRuntimeException | CommandLine.ParameterException _) {
+            // The line is not complete yet, or nobody answers.
         }
         return ExitCode.OK.status();
     }
 
     private List<String> names() {
-        var where = new CommonOptions();
-        where.server = value("--server");
-        where.directory = path("--dir");
-        where.credentials.tokenFile = path("--token-file");
-        where.credentials.tls = words.contains("--tls");
-        where.credentials.ca = path("--tls-ca");
-        where.credentials.certificate = path("--tls-cert");
-        where.credentials.key = path("--tls-key");
-        where.credentials.serverName = value("--tls-server-name");
+        CommandLine root = Commands.commandLine(session, "status");
+        CommandLine status = Objects.requireNonNull(root.getSubcommands().get("status"));
+        session.begin(
+                root.parseArgs(statusLine(status.getCommandSpec())).subcommand(),
+                _ -> Optional.empty());
+        CommonOptions where = status.<StatusCommand>getCommand().common;
+        if (where.seed != null) {
+            // A control plane inside this process would be slow, and would lock its directory.
+            return List.of();
+        }
         try (Connection connection = session.connect(where)) {
             return NodeServiceGrpc.newBlockingStub(connection.channel())
                     .withDeadlineAfter(TIMEOUT_MS, TimeUnit.MILLISECONDS)
@@ -88,9 +88,17 @@ final class CompleteNodesCommand implements Callable<Integer> {
         }
     }
 
-    private @Nullable Path path(String option) {
-        String text = value(option);
-        return text == null ? null : Path.of(text);
+    /// {@return `status` with the connection options that were typed}
+    private String[] statusLine(CommandSpec status) {
+        var options = new ArrayList<>(List.of("status"));
+        for (String option : Route.OPTIONS) {
+            boolean flag = status.findOption(option).arity().max() == 0;
+            if (!Route.NODE_LOGIN.contains(option)
+                    && (flag ? words.contains(option) : value(option) != null)) {
+                options.add(flag ? option : option + "=" + value(option));
+            }
+        }
+        return options.toArray(String[]::new);
     }
 
     /// {@return what was typed after the option or with it, null if nothing was}

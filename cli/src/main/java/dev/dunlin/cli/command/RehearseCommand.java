@@ -32,7 +32,7 @@ import picocli.CommandLine.Mixin;
         description = {
             "Test the restore of an archive, and measure how long it takes.",
             "It loads the newest restore point into a temporary node on this machine, part by part."
-                    + " It changes no data. Only with --seed or --dir, it reports the result to that cluster,"
+                    + " It changes no data. Only with a context, --seed or --dir, it reports the result to that cluster,"
                     + " and clusterctl check shows it."
         },
         footer = {
@@ -73,7 +73,7 @@ final class RehearseCommand implements Callable<Integer> {
                 cluster.isNamed() ? Optional.of(cluster.servers(session, run)) : Optional.empty();
         Optional<RehearsalReport> report =
                 servers.map(nodes -> new RehearsalReport(nodes, run.progress()));
-        ClusterTag owner = servers.map(RehearseCommand::identity).orElse(ClusterTag.NONE);
+        ClusterTag owner = servers.isPresent() ? identity(servers.get()) : ClusterTag.NONE;
         long beganNs = System.nanoTime();
         try {
             Rehearsal rehearsal = rehearse(owner, run);
@@ -89,10 +89,14 @@ final class RehearseCommand implements Callable<Integer> {
         }
     }
 
-    private static ClusterTag identity(Servers servers) {
+    private static ClusterTag identity(Servers servers) throws IOException {
         try {
             return ClusterTag.of(servers);
-        } catch (IOException _) {
+        } catch (IOException e) {
+            if (BackupException.of(e).kind() == BackupException.Kind.PRECONDITION) {
+                // The context leads to another cluster.
+                throw e;
+            }
             // The archive can be rehearsed without its cluster. The report warns if no node takes
             // it.
             return ClusterTag.NONE;

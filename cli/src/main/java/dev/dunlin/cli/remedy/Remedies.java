@@ -44,7 +44,7 @@ public record Remedies(
     /// After words such as "another", the name stands for a process that runs already.
     private static final Pattern QUOTED_OR_COMMAND =
             Pattern.compile(
-                    "\"(?:[^\"\\\\\\n]|\\\\.)*+\"|(?<![^\\s(`])(?<!\\b(?:another|by|of|running|wait for|that|if) )clusterctl ([a-z][a-z-]*+)");
+                    "\"(?:[^\"\\\\\\n]|\\\\.)*+\"|(?<![^\\s(`])(?<!\\b(?:another|by|of|running|wait for|that|if) )clusterctl ([a-z][a-z-]*+)(?! will )");
 
     private static final Set<String> VERBS_WITH_PARTNER =
             Set.of("follow", "status", "switchover", "rejoin");

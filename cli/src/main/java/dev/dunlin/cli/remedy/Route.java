@@ -78,12 +78,19 @@ public record Route(Map<String, String> options, boolean direct) {
         return options.containsKey("--server") && !direct;
     }
 
+    public List<String> arguments() {
+        return words(options, UnaryOperator.identity());
+    }
+
     /// {@return the arguments that take `command` along this route}
     ///
     /// @param usesNodes whether it connects to the nodes itself
     /// @param seeds asked if the command needs nodes, and the route has only a control plane
     List<String> arguments(CommandSpec command, boolean usesNodes, Supplier<String> seeds) {
         var chosen = new HashMap<>(options);
+        if (direct) {
+            SERVER_LOGIN.forEach(chosen::remove);
+        }
         if (command.name().equals("create")) {
             chosen.keySet().retainAll(NODE_LOGIN);
         } else if (command.findOption("--seed") == null && command.findOption("--dir") != null) {

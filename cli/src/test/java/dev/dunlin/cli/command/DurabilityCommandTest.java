@@ -57,7 +57,7 @@ class DurabilityCommandTest {
 
             assertThat(result.status()).isEqualTo(ExitCode.NEEDS_APPROVAL.status());
             assertThat(result.out()).contains("lead abcd");
-            assertThat(result.err()).contains("clusterctl accept-loss abcd --yes");
+            assertThat(result.err()).contains("clusterctl accept-data-loss abcd --yes");
         }
     }
 

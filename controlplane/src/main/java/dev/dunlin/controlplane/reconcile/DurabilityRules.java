@@ -83,7 +83,7 @@ final class DurabilityRules {
         }
         boolean joined = observation.nodes().get(place) instanceof NodeObservation.Member;
         return new Decision.Wait(
-                "a lossless shard has lost every copy of its data; to start it empty: clusterctl accept-loss "
+                "a lossless shard has lost every copy of its data; to start it empty: clusterctl accept-data-loss "
                         + place
                         + (joined ? "" : " --in-place-of " + lost.id()));
     }

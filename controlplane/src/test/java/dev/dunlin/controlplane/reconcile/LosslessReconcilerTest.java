@@ -202,7 +202,7 @@ class LosslessReconcilerTest {
         cluster.loseVolume(lost);
 
         assertThat(keep(3, LOSSLESS))
-                .endsWith("clusterctl accept-loss 127.0.0.1:7010 --in-place-of " + lost.id);
+                .endsWith("clusterctl accept-data-loss 127.0.0.1:7010 --in-place-of " + lost.id);
         assertThat(node(7010).slots.isEmpty()).isTrue();
 
         try (var harness = new Harness(journal(), cluster)) {

@@ -5,12 +5,19 @@ import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Environment;
+import dev.dunlin.cli.context.ContextStore;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// How to log in at the server of `--from`. It never gets the password of the own cluster.
 public final class SourceLoginOptions {
+    @Option(
+            names = "--from-context",
+            paramLabel = "NAME",
+            description = "Instead of --from: the seeds and the login of this context.")
+    @Nullable String context;
+
     @Option(
             names = "--from-password-file",
             paramLabel = "FILE",
@@ -52,7 +59,8 @@ public final class SourceLoginOptions {
                                 file(environment, key),
                                 "",
                                 file(environment, ca),
-                                null));
+                                null),
+                context == null ? "" : new ContextStore(environment).load(context).clusterId());
     }
 
     private static @Nullable Path file(Environment environment, @Nullable Path option) {

@@ -31,6 +31,10 @@ public record LocalNodes(Session session, CommonOptions common) {
     /// @param purpose what it is needed for
     /// @param instead the command for a cluster that runs elsewhere
     ClusterState require(String purpose, String instead) {
+        if (session.context().isPresent()) {
+            throw CliException.usage(
+                    "with a context, there is no local cluster to " + purpose, instead);
+        }
         ClusterState state =
                 directory()
                         .load()
@@ -89,7 +93,7 @@ public record LocalNodes(Session session, CommonOptions common) {
 
     /// {@return the processes that host only one of these nodes each}
     public List<ManagedProcess> processesOf(List<String> addresses) {
-        if (addresses.isEmpty()) {
+        if (addresses.isEmpty() || session.context().isPresent()) {
             return List.of();
         }
         Optional<ClusterState> state = directory().load();

@@ -11,18 +11,23 @@ import dev.dunlin.cli.command.options.CommonOptions;
 import dev.dunlin.cli.command.options.LocalOptions;
 import dev.dunlin.cli.command.options.NodeTlsOptions;
 import dev.dunlin.cli.command.options.PasswordOptions;
+import dev.dunlin.cli.context.Context;
+import dev.dunlin.cli.context.IdentityCheck;
 import dev.dunlin.cli.local.ClusterDirectory;
 import dev.dunlin.cli.local.ClusterSecrets;
 import dev.dunlin.cli.local.ClusterState;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.OutputFormat;
 import dev.dunlin.cli.remedy.Remedies;
+import dev.dunlin.cli.remedy.Route;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -35,7 +40,8 @@ public final class Session {
     private static final String SERVER_DEFAULT = "127.0.0.1:7000";
 
     private Terminal terminal;
-    private final Environment environment;
+    private Environment environment;
+    private @Nullable Context context;
 
     public Session(Terminal terminal, Environment environment) {
         this.terminal = terminal;
@@ -50,17 +56,35 @@ public final class Session {
         return environment;
     }
 
+    /// {@return the context that has filled in the options}
+    public Optional<Context> context() {
+        return Optional.ofNullable(context);
+    }
+
     /// Chooses the cluster of the command that is about to run.
     ///
     /// @param commands finds the commands that it may advise
     public void begin(ParseResult typed, Function<String, Optional<CommandSpec>> commands) {
-        var choice = new ClusterChoice(typed, environment);
+        var choice = new ClusterChoice(typed, environment, terminal);
+        environment = choice.environment();
+        context = choice.context();
         terminal = terminal.with(new Remedies(choice.own(), choice.partner(), commands, List::of));
     }
 
     public Connection connect(CommonOptions options) {
         if (options.seed != null) {
             return inProcess(seeds(options, options.seed), nodeLogin(options));
+        }
+        if (context != null) {
+            if (!Collections.disjoint(
+                    terminal.remedies().own().options().keySet(), Route.NODE_LOGIN)) {
+                throw CliException.usage(
+                        "the context "
+                                + context.name()
+                                + " uses a control plane, which has its own login for the nodes",
+                        "the same with --no-control-plane");
+            }
+            return prepared(toServer(options));
         }
         if (options.password.isGiven()) {
             throw CliException.usage(
@@ -91,7 +115,8 @@ public final class Session {
 
     private Connection prepared(Connection plain) {
         terminal = terminal.with(terminal.remedies().withSeeds(plain::seeds));
-        return plain.advising(terminal.remedies());
+        return (context == null ? plain : plain.through(new IdentityCheck(context, terminal)))
+                .advising(terminal.remedies());
     }
 
     /// {@return how to log in to the nodes} It may ask for the password.
@@ -144,7 +169,7 @@ public final class Session {
     }
 
     /// {@return `text` if it is written as an address}
-    private static String requireAddress(String option, String text) {
+    public static String requireAddress(String option, String text) {
         int colon = text.lastIndexOf(':');
         boolean host = colon > 0 && text.chars().noneMatch(c -> c <= ' ' || c == '/');
         String port = text.substring(colon + 1);

@@ -11,6 +11,7 @@ import dev.dunlin.cli.command.options.LocalOptions;
 import dev.dunlin.cli.command.options.NodeTlsOptions;
 import dev.dunlin.cli.command.options.PasswordOptions;
 import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.context.Context;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.local.ClusterDirectory;
 import dev.dunlin.cli.local.ClusterSecrets;
@@ -88,7 +89,12 @@ public final class DataOptions extends LocalOptions {
     private Access find(Session session, DataRun run) {
         NodeLogin login = run.ask(() -> session.login(password, nodeTls));
         if (seed != null) {
-            return new Access(addresses(seed), login);
+            return new Access(
+                    addresses(seed),
+                    login.onlyFor(session.context().map(Context::clusterId).orElse("")));
+        }
+        if (session.context().isPresent()) {
+            throw session.context().orElseThrow().lacksSeeds();
         }
         var local = new ClusterDirectory(session.directory(this));
         // A user who has set DUNLIN_SERVER does not mean the local cluster.
@@ -102,7 +108,7 @@ public final class DataOptions extends LocalOptions {
                         .orElseThrow(() ->
                                 CliException.usage(
                                         "this command needs the address of a node",
-                                        "add --seed HOST:PORT, or start a local cluster with clusterctl up"));
+                                        "add --context NAME or --seed HOST:PORT, or start a local cluster with clusterctl up"));
         session.requireOurs(this, state);
         return new Access(
                 addresses(state),

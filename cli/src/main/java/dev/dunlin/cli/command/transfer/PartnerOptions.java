@@ -45,7 +45,7 @@ public final class PartnerOptions {
         }
         if (directory == null || address != null) {
             throw CliException.usage(
-                    "name the other cluster, with either --from or --from-dir",
+                    "name the other cluster, with either --from or --from-dir, or with --from-context",
                     "clusterctl standby --help");
         }
         var local =

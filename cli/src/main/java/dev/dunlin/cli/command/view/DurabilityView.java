@@ -48,7 +48,7 @@ public final class DurabilityView {
             }
             if (shard.getLossesAccepted() > 0) {
                 notes.append(
-                        "The shard of %s was started by accept-loss %s.\n"
+                        "The shard of %s was started by accept-data-loss %s.\n"
                                 .formatted(name, Words.count(shard.getLossesAccepted(), "time")));
             }
         }

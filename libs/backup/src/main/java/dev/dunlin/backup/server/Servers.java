@@ -48,6 +48,7 @@ public final class Servers implements Closeable {
     private final String user;
     private final Credentials credentials;
     private final AtomicBoolean reached;
+    private final @Nullable ExpectedCluster expected;
     private final Duration retryTimeout;
     private final Map<HostPort, Link> links = new HashMap<>();
 
@@ -67,6 +68,7 @@ public final class Servers implements Closeable {
         this.user = login.user();
         this.credentials = new Credentials(login);
         this.reached = new AtomicBoolean();
+        this.expected = login.clusterId().isEmpty() ? null : new ExpectedCluster(login.clusterId());
         this.retryTimeout = retryTimeout;
         this.silenceMax = SILENCE_MAX;
     }
@@ -76,6 +78,7 @@ public final class Servers implements Closeable {
         this.user = other.user;
         this.credentials = other.credentials;
         this.reached = other.reached;
+        this.expected = other.expected;
         this.retryTimeout = other.retryTimeout;
         this.silenceMax = silenceMax;
     }
@@ -104,6 +107,11 @@ public final class Servers implements Closeable {
         return user.isEmpty() ? "default" : user;
     }
 
+    /// {@return whether the login is that of a context, which no other cluster may get}
+    public boolean isForOneCluster() {
+        return expected != null;
+    }
+
     public Credentials credentials() {
         return credentials;
     }
@@ -119,6 +127,19 @@ public final class Servers implements Closeable {
 
     /// {@return a new connection, which the caller closes}
     public Link connect(HostPort address) throws IOException {
+        Link link = loggedIn(address);
+        try {
+            if (expected != null) {
+                expected.check(address, link, seeds(), this::loggedIn);
+            }
+            return link;
+        } catch (IOException e) {
+            link.close();
+            throw e;
+        }
+    }
+
+    private Link loggedIn(HostPort address) throws IOException {
         Link link = open(address);
         try {
             logIn(link);
@@ -319,7 +340,10 @@ public final class Servers implements Closeable {
         }
     }
 
-    private HostPort seed() {
+    private HostPort seed() throws IOException {
+        if (expected != null) {
+            return expected.seed(this, this::loggedIn);
+        }
         List<HostPort> all = seeds();
         for (HostPort seed : all.subList(0, all.size() - 1)) {
             try {

@@ -33,13 +33,16 @@ public final class CopyHolder {
     private final Progress progress;
 
     /// @param node `HOST:PORT`
-    public CopyHolder(Servers servers, String node, Progress progress) throws BackupException {
+    public CopyHolder(Servers servers, String node, Progress progress) throws IOException {
         HostPort parsed = HostPort.parse(node);
         if (parsed == null) {
             throw new BackupException(
                     BackupException.Kind.USAGE,
                     "the node must be HOST:PORT",
                     "clusterctl set-aside list");
+        }
+        if (servers.isForOneCluster()) {
+            CopySearch.requireKnown(servers, parsed);
         }
         this.servers = servers;
         this.address = parsed;

@@ -45,6 +45,22 @@ public final class CopySearch {
         }
     }
 
+    /// Throws unless the node is a seed, a member or a lost node of the cluster. It connects to no other address.
+    static void requireKnown(Servers cluster, HostPort node) throws IOException {
+        try (Servers impatient = cluster.impatient(SILENCE_MAX)) {
+            var search = new CopySearch(impatient);
+            var _ = search.run();
+            if (!search.asked.containsKey(node)) {
+                throw new BackupException(
+                        BackupException.Kind.PRECONDITION,
+                        "the cluster does not know "
+                                + node
+                                + ", so it does not get the login of the context",
+                        "check the address with clusterctl set-aside list; for any other node, give --seed and a login instead of the context");
+            }
+        }
+    }
+
     private Result run() throws IOException {
         ask(servers.seeds());
         if (answers().isEmpty()) {

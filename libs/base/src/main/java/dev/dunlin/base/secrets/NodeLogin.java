@@ -13,8 +13,22 @@ import org.jspecify.annotations.Nullable;
 /// @param password empty for none; counts only without a file
 /// @param passwordFile has one password a line
 /// @param tls null for plain connections
+/// @param clusterId of the only cluster that it is for; empty for any
 public record NodeLogin(
-        String user, String password, @Nullable Path passwordFile, @Nullable TlsFiles tls) {
+        String user,
+        String password,
+        @Nullable Path passwordFile,
+        @Nullable TlsFiles tls,
+        String clusterId) {
+    public NodeLogin(
+            String user, String password, @Nullable Path passwordFile, @Nullable TlsFiles tls) {
+        this(user, password, passwordFile, tls, "");
+    }
+
+    public NodeLogin onlyFor(String id) {
+        return new NodeLogin(user, password, passwordFile, tls, id);
+    }
+
     /// {@return whether it gives access that an unauthenticated client does not have}
     public boolean hasSecret() {
         return !password.isEmpty() || passwordFile != null || (tls != null && tls.key() != null);
