@@ -374,7 +374,7 @@ topology:
   zoneSpread: preferred
 
 pdb:
-  # -- One PodDisruptionBudget for all nodes, which lets one pod go at a time. The control plane and each follower get their own.
+  # -- One PodDisruptionBudget for all nodes, which lets one pod go at a time. The control plane, each follower, and the Job of a restore, import or rejoin get their own.
   enabled: true
   # -- For the nodes: IfHealthyBudget protects the last good copy; AlwaysAllow lets unready pods be evicted at any time, although they may vote.
   unhealthyPodEvictionPolicy: IfHealthyBudget
