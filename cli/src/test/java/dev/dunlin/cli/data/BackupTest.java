@@ -2,6 +2,7 @@
 package dev.dunlin.cli.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.backup.run.Progress;
@@ -50,6 +51,36 @@ class BackupTest {
                         .readTree(flock.clusterctl(0, "backup", place, "-o", "json"))
                         .at("/status/address")
                         .asText());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void givenANodeThatRefusesWritesForMemory_whenRestoredAtItsOwnSize_thenItHasAllKeys(
+            boolean clustered, @TempDir Path temp) throws Exception {
+        Object[] limit = {"--maxmemory", "32mb"};
+        try (var node =
+                        clustered
+                                ? TestServers.ofOneShard(temp, limit)
+                                : TestServers.ofDunlins(temp, 1, limit);
+                var _ = clustered ? TestServers.ofReplica(temp, node, limit) : null) {
+            String fill = "for i=1,100 do redis.call('SET',KEYS[1]..i,string.rep('x',980)) end";
+            assertThatThrownBy(
+                            () -> {
+                                for (int i = 0; i < 1000; i++) {
+                                    node.call("EVAL", fill, 1, "{" + i + "}");
+                                }
+                            })
+                    .hasMessageContaining("OOM");
+            String keys = node.run("DBSIZE");
+            backUp(node);
+
+            assertThat(node.clusterctl(0, "restore", place, "--flush", "--yes"))
+                    .contains("will be full");
+
+            assertThat(node.run("DBSIZE")).isEqualTo(keys);
+            node.run("CONFIG SET maxmemory 28mb");
+            node.clusterctl(4, "restore", place, "--flush", "--yes");
+        }
     }
 
     @Test

@@ -381,12 +381,43 @@ class ImportTest {
         TestServers source = redis();
         source.fill();
         Map<String, String> before = source.contents();
-        Background process = follow(source);
+        // Such a user makes it shift the TTLs, as on a Redis.
+        target.each("ACL", "SETUSER", "plain", "on", ">secret", "~*", "+@all", "-@admin");
+        Path password = Files.writeString(source.directory(0).resolve("password"), "secret");
+        Background process = follow(source, "--user", "plain", "--password-file", password);
         source.close();
 
         assertThat(process.ending(1, 4)).contains(source.address(), "--release-times");
         target.clusterctl(0, "import", "--release-times");
         assertThat(target.contents()).isEqualTo(before);
+    }
+
+    @Test
+    void givenAnImportThatIsKilled_whenNobodyRepairsIt_thenKeysHaveTheirTtlsAndExpire()
+            throws Exception {
+        TestServers source = redis();
+        source.fill();
+        Background process = follow(source);
+        source.run("DEBUG REPLICATE SET late 1 PXAT " + System.currentTimeMillis());
+        // The source sends no DEL for it.
+        source.run(
+                "DEBUG REPLICATE SET brief 1 PXAT " + System.currentTimeMillis(),
+                "SET last 1 EX 100000");
+        Await.until("it has arrived", () -> target.run("EXISTS last").equals("1"));
+
+        TestServers.between();
+        assertThat(target.run("EXISTS late")).isEqualTo("0");
+        source.run("DEBUG REPLICATE PERSIST late");
+        Await.until("a late write has found its key", () -> target.run("EXISTS late").equals("1"));
+        target.run("DEL late");
+
+        process.close();
+
+        assertThat(target.contents()).isEqualTo(source.contents());
+        int keys = source.contents().size();
+        Await.until(
+                "the expired key is deleted",
+                () -> target.each("DBSIZE").stream().mapToInt(Integer::parseInt).sum() == keys);
     }
 
     @Test
@@ -400,8 +431,16 @@ class ImportTest {
         Await.until("it has arrived", () -> target.run("JSON.GET a").equals("[2]"));
     }
 
-    private Background follow(TestServers source) throws Exception {
-        return open.add(target.start("import", "--from", source.address(), "--follow", "--wait", 5))
+    private Background follow(TestServers source, Object... options) throws Exception {
+        return open.add(
+                        target.start(
+                                "import",
+                                "--from",
+                                source.address(),
+                                "--follow",
+                                "--wait",
+                                5,
+                                options))
                 .awaitOutput("in sync");
     }
 }

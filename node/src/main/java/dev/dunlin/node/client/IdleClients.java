@@ -2,6 +2,7 @@
 package dev.dunlin.node.client;
 
 import dev.dunlin.node.command.Client;
+import dev.dunlin.node.command.ExpiryHolds;
 import dev.dunlin.node.command.Monitors;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
@@ -48,6 +49,7 @@ public final class IdleClients {
         return client.replica()
                 || client.isInternal()
                 || client.isSubscribed()
+                || client.keepsExpiredSinceMs() != ExpiryHolds.NONE
                 || client.blocked() != null
                 || monitors.has(client);
     }

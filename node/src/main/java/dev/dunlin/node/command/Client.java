@@ -47,6 +47,8 @@ public final class Client {
     private long holdSerial;
     private boolean followsRedirects;
     private boolean importSource;
+    private long keepsExpiredSinceMs = ExpiryHolds.NONE;
+    private boolean overfills;
     private boolean asking;
     private SlotSet copying = SlotSet.EMPTY;
     private boolean copiesExpired;
@@ -374,6 +376,24 @@ public final class Client {
         importSource = on;
     }
 
+    /// {@return its time in [ExpiryHolds]}
+    public long keepsExpiredSinceMs() {
+        return keepsExpiredSinceMs;
+    }
+
+    void keepsExpiredSinceMs(long unixMs) {
+        keepsExpiredSinceMs = unixMs;
+    }
+
+    /// {@return whether its writes may take the node a little above `maxmemory`, to restore the backup of a full node}
+    public boolean overfills() {
+        return overfills;
+    }
+
+    public void overfills(boolean on) {
+        overfills = on;
+    }
+
     /// {@return whether the client has sent ASKING, which is valid for its next command or transaction}
     public boolean asking() {
         return asking;
@@ -591,6 +611,8 @@ public final class Client {
         readOnly = false;
         holdSerial = 0;
         importSource = false;
+        keepsExpiredSinceMs = ExpiryHolds.NONE;
+        overfills = false;
         asking = false;
         copying = SlotSet.EMPTY;
         copiesExpired = false;

@@ -57,6 +57,7 @@ public final class CommandContext {
     private final ImplicitDeletes deletes;
     private final BusyScript busyScript = new BusyScript();
     private final Monitors monitors;
+    private final ExpiryHolds expiryHolds = new ExpiryHolds();
     private final Effects effects = new Effects();
     private final RandomGenerator random = new SplittableRandom();
     private final Values values;
@@ -325,6 +326,10 @@ public final class CommandContext {
         return monitors;
     }
 
+    public ExpiryHolds expiryHolds() {
+        return expiryHolds;
+    }
+
     public long dirty() {
         return dirty;
     }
@@ -501,6 +506,7 @@ public final class CommandContext {
     public void clientGone(Client gone) {
         listeners.watches().unwatch(gone);
         monitors.remove(gone);
+        expiryHolds.remove(gone);
         gone.transaction().close();
         listeners.stopTracking(gone);
         if (gone.hasSubscriber()) {

@@ -44,6 +44,11 @@ public interface NodeServices {
     /// writes are paused, while it loads its data set, or in `import-mode`.
     boolean mayExpire();
 
+    /// {@return the same for keys that had expired before the time of the [ExpiryHolds]}
+    default boolean mayExpireUnheld() {
+        return mayExpire();
+    }
+
     /// {@return whether another program copies a data set to this primary (`import-mode`)}
     boolean importsData();
 

@@ -38,16 +38,17 @@ public final class Removals {
         if (!activeExpire) {
             return false;
         }
-        if (!ctx.services().mayExpire()) {
+        if (!ctx.services().mayExpireUnheld()) {
             ctx.replicaKeys().expire(unixMs, budgetNs);
             return false;
         }
         int effort = ctx.services().settings().get(Directives.ACTIVE_EXPIRE_EFFORT);
-        boolean keysLeft = expiry.run(unixMs, effort, budgetNs, this::expireEntry);
+        long dueMs = Math.min(unixMs, ctx.expiryHolds().sinceMs());
+        boolean keysLeft = expiry.run(dueMs, effort, budgetNs, this::expireEntry);
         boolean fieldsLeft =
                 FieldExpiry.run(
                         ctx,
-                        unixMs,
+                        dueMs,
                         System::nanoTime,
                         budgetNs / 2,
                         log.isActive() ? log::append : null);

@@ -343,7 +343,10 @@ final class NodeGuards implements Guards, PrimaryLease {
             }
         }
         // A command that was blocked passed this check when it arrived.
-        if (client.blocked() == null && !state.makeRoom() && routing.mayGrow(client, command)) {
+        if (client.blocked() == null
+                && !state.makeRoom()
+                && routing.mayGrow(client, command)
+                && !(client.overfills() && ctx.services().hasRoomForStandby())) {
             return state.isStandby() && client.copying().isEmpty()
                     ? RespError.STANDBY
                     : RespError.OOM;

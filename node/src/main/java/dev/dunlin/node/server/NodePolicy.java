@@ -29,11 +29,16 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
     }
 
     boolean mayExpire() {
+        return mayExpireUnheld() && !parts.context.expiryHolds().isAny();
+    }
+
+    boolean mayExpireUnheld() {
         return mayChangeByItself() && !followsAnotherClock() && !isStandby();
     }
 
     boolean importsData() {
-        return followsAnotherClock() && !parts.replication.isReplica();
+        return (followsAnotherClock() || parts.context.expiryHolds().isAny())
+                && !parts.replication.isReplica();
     }
 
     /// {@return whether another server sends its writes here} They may be late, and must still find the keys that they change.

@@ -224,6 +224,11 @@ final class WiredServices implements NodeServices {
     }
 
     @Override
+    public boolean mayExpireUnheld() {
+        return parts.policy.mayExpireUnheld();
+    }
+
+    @Override
     public boolean importsData() {
         return parts.policy.importsData();
     }

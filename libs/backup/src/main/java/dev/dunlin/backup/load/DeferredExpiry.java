@@ -14,6 +14,8 @@ import java.util.stream.IntStream;
 /// [ExpiryRestorer] moves them back at the end. Until then, only the DEL commands in the log make
 /// keys expire, as on a replica.
 ///
+/// A target with an [ExpiryHold] needs no shift. Its times are only made absolute.
+///
 /// Thread: any.
 final class DeferredExpiry {
     /// Small enough for the expiry times of hash fields, which have 46 bits in Redis.
@@ -22,11 +24,16 @@ final class DeferredExpiry {
     /// Expiry times from this one on, in the year 2248, are not deferred.
     static final long FAR_MS = 1L << 43;
 
+    private final boolean shifts;
     private volatile boolean keys;
     private volatile boolean fields;
 
+    DeferredExpiry(boolean shifts) {
+        this.shifts = shifts;
+    }
+
     boolean holdsAny() {
-        return keys || fields;
+        return shifts && (keys || fields);
     }
 
     boolean holdsFields() {
@@ -117,9 +124,12 @@ final class DeferredExpiry {
 
     /// @param unit a command or option, which begins with P for milliseconds and ends with AT for a
     ///     date
-    private static long held(String unit, long given, long nowMs) {
+    private long held(String unit, long given, long nowMs) {
         long timeMs =
                 (unit.startsWith("P") ? given : given * 1000) + (unit.endsWith("AT") ? 0 : nowMs);
+        if (!shifts) {
+            return Math.max(1, timeMs);
+        }
         if (timeMs < FAR_MS) {
             return Math.max(1, timeMs) + SHIFT_MS;
         }

@@ -12,6 +12,7 @@ import dev.dunlin.backup.server.Shard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -84,7 +85,9 @@ public final class LiveImport {
         source.knownNodes(source.members());
         Pass pass;
         boolean atRest;
+        Instant began = Instant.now();
         try (var open = new Resources();
+                var expiry = new ExpiryHold();
                 ClusterSnapshot clusterSnapshot =
                         ClusterSnapshot.take(
                                 source, ClusterSnapshot.Content.DATA_AND_WRITES, progress);
@@ -102,14 +105,16 @@ public final class LiveImport {
                                 });
                 Pass trial = load.check(target, inputs, approval).approved();
                 pause(Duration.ZERO);
-                pass = load.prepare(trial, true);
+                pass = load.prepareForLog(trial, expiry);
+                expiry.advance(began);
                 var phase = load.begin("writing", inputs);
                 inputs.forEach(input -> start(threads, () -> input.follow(pass, phase)));
                 while (!inputs.stream().allMatch(ServerInput::isLoaded)) {
                     pause(POLL_PERIOD);
                 }
-                keepUp(inputs, pass, end);
+                keepUp(inputs, pass, expiry, end);
                 atRest = finish(inputs, pass.tally());
+                expiry.requireUnbroken();
             } finally {
                 threads.shutdownNow();
             }
@@ -146,7 +151,8 @@ public final class LiveImport {
         }
     }
 
-    private void keepUp(List<ServerInput> inputs, Pass pass, Cutover end) throws IOException {
+    private void keepUp(List<ServerInput> inputs, Pass pass, ExpiryHold expiry, Cutover end)
+            throws IOException {
         LoadCounts tally = pass.tally();
         progress.begin("catching up", 0);
         Duration delay;
@@ -162,7 +168,9 @@ public final class LiveImport {
         long writtenNs = System.nanoTime();
         while (!end.isDue(since(writtenNs))) {
             pause(ROUND_PERIOD);
+            Instant asked = Instant.now();
             delay = catchUp(inputs);
+            expiry.advance(asked);
             if (tally.commands().sum() != commands) {
                 load.checkEvictions(pass);
                 commands = tally.commands().sum();

@@ -12,6 +12,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// One restore or import: checks everything, then changes the target.
 ///
@@ -43,6 +44,7 @@ public final class Load {
     private State state = State.UNCHANGED;
     private long evictedBefore;
     private boolean fullCache;
+    private boolean overfills;
 
     public Load(Servers servers, LoadOptions options, Progress progress) {
         this.servers = servers;
@@ -61,11 +63,17 @@ public final class Load {
         if (options.dryRun()) {
             return trial.tally();
         }
-        Pass pass = prepare(data.approved(), trial.tally().commands().sum() > 0);
-        write(pass, inputs);
-        confirm(pass);
-        releaseTimes(pass);
-        return pass.tally();
+        try (var expiry = new ExpiryHold()) {
+            Pass pass =
+                    trial.tally().commands().sum() > 0
+                            ? prepareForLog(data.approved(), expiry)
+                            : prepare(data.approved());
+            write(pass, inputs);
+            expiry.requireUnbroken();
+            confirm(pass);
+            releaseTimes(pass);
+            return pass.tally();
+        }
     }
 
     /// Restores a backup, so that clients see only the result (ADR 69). {@return what was written, or would be in a dry run}
@@ -90,7 +98,7 @@ public final class Load {
             return data.trial().tally();
         }
         Pass trial = data.approved();
-        Pass pass = holds ? prepareHeld(trial) : prepare(trial, false);
+        Pass pass = holds ? prepareHeld(trial) : prepare(trial);
         write(pass, data);
         confirm(pass);
         if (holds) {
@@ -142,12 +150,12 @@ public final class Load {
             if (!log.isEmpty()) {
                 requireOwnReplay(target, hidden);
             }
-            return check(target, needed, log, approval);
+            return check(target, needed, log, true, approval);
         } catch (NeedsStaging e) {
             progress.note("the log is replayed in a temporary node, because " + e.getMessage());
             List<Input> result =
                     List.of(staging.of(backup, log, target.taken(SlotSet.ALL), options.keys()));
-            return check(target, result, List.of(), approval);
+            return check(target, result, List.of(), true, approval);
         }
     }
 
@@ -238,13 +246,14 @@ public final class Load {
     Checked check(Target target, List<? extends Input> inputs, Approval approval)
             throws IOException {
         Hold.requireNone(target, SlotSet.EMPTY);
-        return check(target, inputs, List.of(), approval);
+        return check(target, inputs, List.of(), false, approval);
     }
 
     private Checked check(
             Target target,
             List<? extends Input> inputs,
             List<? extends Input> log,
+            boolean restores,
             Approval approval)
             throws IOException {
         List<Input> all = Stream.<Input>concat(inputs.stream(), log.stream()).toList();
@@ -307,7 +316,9 @@ public final class Load {
         }
         LoadedLibraries.conflicts(inputs, dryRuns.stream().map(DryRunOutput::libraries).toList())
                 .forEach(progress::note);
-        fullCache = new MemoryCheck(target, options, progress).run(dryRuns);
+        var memory = new MemoryCheck(target, options, restores, progress);
+        fullCache = memory.run(dryRuns);
+        overfills = memory.overfills();
         KeyChanges changes =
                 new KeyComparison(trial, sample, dryRuns, progress)
                         .run(all.stream().anyMatch(Input::repeatsKeys));
@@ -321,13 +332,31 @@ public final class Load {
 
     /// Makes the target ready to be written to. Its state is read again, because the check may have
     /// taken long.
-    Pass prepare(Pass trial, boolean withLog) throws IOException {
+    private Pass prepare(Pass trial) throws IOException {
+        Target target = withRoom(target());
+        state = State.PARTIAL;
+        return begin(trial, target, Pass.Log.NONE, null);
+    }
+
+    /// Same as [#prepare], for a log that clients may watch. No key may expire before that log says so.
+    Pass prepareForLog(Pass trial, ExpiryHold expiry) throws IOException {
         Target target = target();
-        if (withLog) {
+        boolean shifts = !expiry.take(target);
+        if (shifts) {
             ExpiryRestorer.check(target);
+            progress.note(
+                    "warning: TTLs are shifted until the end, because the target is no Dunlin of this release, or the user lacks +changefeed|apply."
+                            + " If the import is killed, run clusterctl import --release-times");
+        } else {
+            target = target.greetedWith(ExpiryHold.SEE_EXPIRED);
         }
-        state = withLog ? State.PARTIAL_TIMES_HELD : State.PARTIAL;
-        return begin(trial, target, withLog ? Pass.Log.VISIBLE : Pass.Log.NONE);
+        state = shifts ? State.PARTIAL_TIMES_HELD : State.PARTIAL;
+        return begin(trial, target, Pass.Log.VISIBLE, new DeferredExpiry(shifts));
+    }
+
+    /// {@return the target, with the room above `maxmemory` that the check has counted on}
+    Target withRoom(Target target) throws IOException {
+        return overfills ? target.greetedWith(Probes.OVERFILL) : target;
     }
 
     /// Same as [#prepare], and holds the slots first.
@@ -354,10 +383,11 @@ public final class Load {
             throw e;
         }
         state = State.PARTIAL_SLOTS_HELD;
-        return begin(trial, target, trial.log());
+        return begin(trial, withRoom(target), trial.log(), null);
     }
 
-    private Pass begin(Pass trial, Target target, Pass.Log log) throws IOException {
+    private Pass begin(Pass trial, Target target, Pass.Log log, @Nullable DeferredExpiry times)
+            throws IOException {
         fullCache &= log == Pass.Log.NONE;
         evictedBefore = evicted(target);
         if (options.existing() == LoadOptions.Existing.FLUSH) {
@@ -368,7 +398,7 @@ public final class Load {
                 options,
                 trial.alone(),
                 log,
-                log == Pass.Log.VISIBLE ? new DeferredExpiry() : null,
+                times,
                 new LoadCounts(what -> {
                     if (!trial.tally().omissions().has(what)) {
                         warnOfOmission(what);

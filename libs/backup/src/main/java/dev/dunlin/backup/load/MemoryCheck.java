@@ -21,11 +21,18 @@ final class MemoryCheck {
     /// Enough for the buffers of the load, in a target that has no other data.
     private static final long BUFFER_BYTES = 4 << 20;
 
+    /// With [Probes#OVERFILL], a node takes this part of its limit in addition.
+    private static final int OVERFILL_PART = 16;
+
     private final Target target;
     private final LoadOptions options;
     private final Progress progress;
+    private final boolean restores;
+    private boolean overfills;
 
-    MemoryCheck(Target target, LoadOptions options, Progress progress) {
+    /// @param restores whether the data is that of a backup, which may be of a node that was full
+    MemoryCheck(Target target, LoadOptions options, boolean restores, Progress progress) {
+        this.restores = restores;
         this.target = target;
         this.options = options;
         this.progress = progress;
@@ -50,6 +57,11 @@ final class MemoryCheck {
         return fullCache;
     }
 
+    /// {@return after [#run], whether the load needs [Probes#OVERFILL]}
+    boolean overfills() {
+        return overfills;
+    }
+
     private boolean check(Shard shard, long snapshotBytes, long logBytes) throws IOException {
         ServerInfo info = target.servers().info(shard);
         NodeMemory memory = NodeMemory.of(info.fields());
@@ -70,11 +82,26 @@ final class MemoryCheck {
                         && NodeMemory.isTight(likely, memory.limitBytes())
                         && snapshotBytes - memory.limitBytes()
                                 <= memory.limitBytes() / CACHE_EXCESS_PART;
+        boolean fullNode =
+                restores
+                        && !merge
+                        && NodeMemory.isTight(most, memory.limitBytes())
+                        && likely - memory.limitBytes() <= memory.limitBytes() / OVERFILL_PART
+                        && snapshotBytes - memory.limitBytes()
+                                <= memory.limitBytes() / CACHE_EXCESS_PART
+                        && (target.isWhole() || target.keys(shard) == info.keys())
+                        && Probes.mayOverfill(target);
+        overfills |= fullNode;
         if (fullCache) {
             progress.note(
                     "warning: "
                             + shard.address()
                             + " will be a full cache, and may evict some keys");
+        } else if (fullNode && !memory.evicts() && !NodeMemory.fits(likely, memory.limitBytes())) {
+            progress.note(
+                    "warning: "
+                            + shard.address()
+                            + " will be full, and may refuse writes until you delete keys or raise maxmemory");
         } else {
             compare(shard.address().toString(), likely, most, memory.limitBytes());
         }

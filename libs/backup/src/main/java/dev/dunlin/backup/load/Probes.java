@@ -5,6 +5,7 @@ import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.base.cluster.SlotHold;
+import dev.dunlin.formats.rdb.ValueCommands;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,23 @@ final class Probes {
     /// So many commands are sent before their replies are read.
     private static final int PIPELINE = 1024;
 
+    /// Lets the writes of a connection take a node a little above its `maxmemory`.
+    static final List<byte[]> OVERFILL = ValueCommands.words("CHANGEFEED", "APPLY", "OVERFILL");
+
     private Probes() {}
+
+    /// {@return whether all primaries take [#OVERFILL]} One that waits for a recovery cannot tell yet, and counts as one that does.
+    static boolean mayOverfill(Target target) throws IOException {
+        for (Shard shard : target.shards()) {
+            try (Link link = target.servers().connect(shard.address())) {
+                if (link.attempt(OVERFILL) instanceof Link.Refusal refusal
+                        && !codeOf(refusal).equals("CLUSTERDOWN")) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
 
     static boolean appliesLogs(Link link) throws IOException {
         return link.attempt("COMMAND", "INFO", "changefeed|apply") instanceof List<?> rows

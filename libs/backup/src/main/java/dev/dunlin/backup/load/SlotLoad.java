@@ -143,7 +143,12 @@ public final class SlotLoad {
         long evictedBefore = Load.evicted(target);
         var pass =
                 new Pass(
-                        target, options, trial.alone(), trial.log(), null, new LoadCounts(_ -> {}));
+                        load.withRoom(target),
+                        options,
+                        trial.alone(),
+                        trial.log(),
+                        null,
+                        new LoadCounts(_ -> {}));
         target.clear();
         load.write(pass, data);
         if (!servers.withRetries(progress, this::owners).equals(shards)) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.ServerInfo;
@@ -38,7 +39,12 @@ final class Target {
     /// @param kept those of them whose keys stay as they are
     /// @param serial that of the hold on the slots; 0 for none
     /// @param replica whether the nodes expire no key, and get all data through CHANGEFEED APPLY
-    record Scope(SlotSet slots, SlotSet kept, long serial, boolean replica) {
+    /// @param greeting a command that prepares each connection; empty for none
+    record Scope(SlotSet slots, SlotSet kept, long serial, boolean replica, List<byte[]> greeting) {
+        Scope(SlotSet slots, SlotSet kept, long serial, boolean replica) {
+            this(slots, kept, serial, replica, List.of());
+        }
+
         static Scope of(SlotSet slots) {
             return new Scope(slots, SlotSet.EMPTY, 0, false);
         }
@@ -69,6 +75,14 @@ final class Target {
             shards.get(i).slots().forEach(slot -> owners[slot] = owner);
         }
         databases.add(0);
+    }
+
+    /// {@return the same target, whose connections begin with this command}
+    Target greetedWith(List<byte[]> command) throws IOException {
+        return new Target(
+                servers,
+                shards,
+                new Scope(scope.slots(), scope.kept(), scope.serial(), scope.replica(), command));
     }
 
     Servers servers() {
@@ -131,6 +145,10 @@ final class Target {
                 link.call("CLUSTER", "DURABILITY", "LOAD-SLOTS", scope.serial());
             } else if (scope.replica()) {
                 link.call("CLIENT", "IMPORT-SOURCE", "ON");
+            }
+            if (!scope.greeting().isEmpty()
+                    && link.attempt(scope.greeting()) instanceof Link.Refusal refusal) {
+                throw link.error(CommandText.shown(scope.greeting()), refusal);
             }
             return link;
         } catch (IOException e) {

@@ -16,6 +16,11 @@ import java.util.List;
 /// The sender needs the rights for each write, and the node must be able to accept it from that client. All are checked before the
 /// first one runs. They are one transaction in the log.
 ///
+/// Two forms only prepare the connection. They are forms of APPLY, so that the rights of existing users allow them (ADR 97):
+///
+/// - `APPLY KEEP-EXPIRED unix-ms`: see [ExpiryHolds].
+/// - `APPLY OVERFILL`: its writes get the room above `maxmemory` that a standby has.
+///
 /// Thread: runs on the node's loop.
 final class ApplyCommand {
     private static final int FIRST_WRITE = 2;
@@ -24,6 +29,18 @@ final class ApplyCommand {
     private ApplyCommand() {}
 
     static void apply(CommandContext ctx, Args args, ReplyWriter reply) {
+        if (args.count() == 4 && args.is(2, "keep-expired")) {
+            ctx.expiryHolds().hold(ctx.client(), args.longAt(3));
+            reply.ok();
+        } else if (args.count() == 3 && args.is(2, "overfill")) {
+            ctx.client().overfills(true);
+            reply.ok();
+        } else {
+            run(ctx, args, reply);
+        }
+    }
+
+    private static void run(CommandContext ctx, Args args, ReplyWriter reply) {
         // Some reads in a log change their key, and a replica would accept those.
         RespError readOnly = ctx.runner().writeRefusal();
         if (readOnly != null) {

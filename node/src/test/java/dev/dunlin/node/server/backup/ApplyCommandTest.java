@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.RespClient;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,25 @@ class ApplyCommandTest {
                     "the replica has the last write", () -> line(replica, "GET n").equals("$1"));
             assertThat(line(replica, "XLEN s")).isEqualTo(":1");
             assertThat(line(replica, "CHANGEFEED APPLY")).startsWith("-READONLY");
+        }
+    }
+
+    @Test
+    void givenAnImportThatKeepsExpiredKeys_whenItsTimeMovesOn_thenOnlyOlderKeysAreDeleted()
+            throws Exception {
+        try (Node node = TestNodes.ready(dir);
+                var importer = new RespClient(node.port())) {
+            importer.call("CHANGEFEED", "APPLY", "KEEP-EXPIRED", 0);
+            importer.call("SET", "old", 1, "PXAT", 1000);
+            importer.call("SET", "recent", 1, "PXAT", 3000);
+            assertThat(line(node, "EXISTS old recent")).isEqualTo(":0");
+
+            importer.call("CHANGEFEED", "APPLY", "KEEP-EXPIRED", 2000);
+
+            Await.until("one is deleted", () -> line(node, "DBSIZE").equals(":1"));
+            assertThat(importer.call("GET", "recent")).isEqualTo("1");
+            importer.call("RESET");
+            Await.until("both are deleted", () -> line(node, "DBSIZE").equals(":0"));
         }
     }
 
