@@ -194,7 +194,7 @@ final class ImportCommand implements Callable<Integer> {
                 : new LoadSource(
                         source.follows() ? LoadSource.Kind.FOLLOWED_SERVER : LoadSource.Kind.SERVER,
                         name,
-                        from.withRetries(run.progress(), () -> ClusterTag.of(from)),
+                        ClusterTag.ofSeeds(from, run.progress()),
                         Optional.of(Instant.now()));
     }
 

@@ -44,7 +44,7 @@ public final class Preview implements Approval {
             throws IOException {
         this(
                 source,
-                target.withRetries(run.progress(), () -> ClusterTag.of(target)),
+                ClusterTag.ofSeeds(target, run.progress()),
                 target.name(),
                 dryRun,
                 question,

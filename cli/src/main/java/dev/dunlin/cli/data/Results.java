@@ -244,11 +244,14 @@ public final class Results {
     ///
     /// @param before that, as long as no data has been written
     public static String stateOf(Load load, String before) {
+        String restart = load.merges() ? "it also has keys of its own" : "--flush starts over";
         return switch (load.state()) {
             case UNCHANGED -> before;
-            case PARTIAL -> "the target has a part of the data; --flush starts over";
+            case PARTIAL -> "the target has a part of the data; " + restart;
             case PARTIAL_TIMES_HELD ->
-                    "the target has a part of the data, which does not expire; --flush starts over, and clusterctl import --release-times keeps it and restores its TTLs";
+                    "the target has a part of the data, which does not expire; "
+                            + restart
+                            + ", and clusterctl import --release-times keeps it and restores its TTLs";
             case PARTIAL_SLOTS_HELD ->
                     "the target has a part of the data, and its clients get LOADING; the same command with --flush starts over, and clusterctl recover --accept-data-loss serves the keys that it has";
             case SLOTS_HELD ->

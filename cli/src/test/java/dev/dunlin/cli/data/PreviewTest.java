@@ -132,6 +132,16 @@ class PreviewTest {
     }
 
     @Test
+    void givenAMergeThatFails_whenItSaysWhatIsLeft_thenItAdvisesNoFlush() throws Exception {
+        other.each("CONFIG", "SET", "maxmemory", 1);
+        String said =
+                other.clusterctl(1, "restore", place, "--only-missing", "--skip-memory-check");
+        other.each("CONFIG", "SET", "maxmemory", 0);
+
+        assertThat(said).contains("a part of the data").doesNotContain("--flush");
+    }
+
+    @Test
     void givenACopyOfAnotherCluster_whenMerged_thenBothClustersAndTheKeysAreNamed()
             throws Exception {
         shop.run("SET lock 1", "SETASIDE SAVE test");

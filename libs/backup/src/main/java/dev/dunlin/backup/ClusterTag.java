@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup;
 
+import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.cluster.ClusterIdentity;
@@ -26,6 +27,11 @@ public record ClusterTag(String id, String name) {
     /// {@return what the first member with an identity names}
     public static ClusterTag of(Servers servers) throws IOException {
         return of(servers, servers.members());
+    }
+
+    /// {@return the same for the seeds} It does not wait for a replica that is frozen or out of reach.
+    public static ClusterTag ofSeeds(Servers servers, Progress progress) throws IOException {
+        return servers.withRetries(progress, () -> of(servers, servers.seeds()));
     }
 
     /// {@return the same for these members} It throws only if none of them answers.

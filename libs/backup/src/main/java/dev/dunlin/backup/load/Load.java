@@ -56,11 +56,20 @@ public final class Load {
         return state;
     }
 
+    /// {@return whether the target keeps keys of its own}
+    public boolean merges() {
+        return options.merges();
+    }
+
     /// Imports the inputs, in view of the target's clients. {@return what was written, or would be in a dry run}
     public LoadCounts run(List<? extends Input> inputs, Approval approval) throws IOException {
         Checked data = check(target(), inputs, approval);
         Pass trial = data.trial();
-        if (options.dryRun()) {
+        // Nobody is asked if no key is missing, so one that is deleted meanwhile must not return.
+        boolean addsNothing =
+                options.existing() == LoadOptions.Existing.KEEP
+                        && data.changes().keys().added().isNone();
+        if (options.dryRun() || addsNothing) {
             return trial.tally();
         }
         try (var expiry = new ExpiryHold()) {
@@ -234,7 +243,7 @@ public final class Load {
                             + keys
                             + (keys == 1 ? " key" : " keys")
                             + (target.isWhole() ? "" : " in these slots"),
-                    "--flush deletes them first; --merge keeps them, and replaces those of the same name");
+                    "--flush deletes them first; --merge keeps them, and replaces those of the same name; restore also has --only-missing");
         }
     }
 
