@@ -176,14 +176,7 @@ class PairMembersTest {
     void givenARequiredRole_whenThePartnerDoesNotAnswer_thenOnlyAnOperatorLetsClientsWrite()
             throws Exception {
         int http = Ports.free();
-        TestServers east =
-                cluster(
-                        "--http-port",
-                        http,
-                        "--standby-ask-partner",
-                        "yes",
-                        "--standby-require-role",
-                        "yes");
+        TestServers east = cluster("--http-port", http, "--standby-require-role", "yes");
         east.run("STANDBY PAIR ,none,0,false ANSWER unreached");
 
         assertThatThrownBy(() -> east.run("SET a 1"))

@@ -24,6 +24,7 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.feed.ChangeFeed;
 import dev.dunlin.node.observe.HotKeySession;
 import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.observe.Observation;
@@ -479,7 +480,7 @@ public final class NodeFacts implements InfoFacts {
                 ctx.keyspace().feed().state(),
                 ctx.keyspace().feed().position(),
                 services.exactTime().toEpochMilli(),
-                settings.get(Directives.STANDBY_ASK_PARTNER));
+                ChangeFeed.asksPartner(settings));
     }
 
     private ServiceReports.Facts serviceFacts(@Nullable ClusterMember member) {
