@@ -10,6 +10,7 @@ import dev.dunlin.testkit.Authority;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Checkout;
 import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.net.URI;
@@ -25,6 +26,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -374,5 +376,31 @@ class StandbyTest {
         assertThat(elsewhere)
                 .as("those that are logged as other commands")
                 .containsExactly("blmpop", "bzmpop", "migrate", "trimslots", "xreadgroup");
+    }
+
+    @Test
+    @Tag(Repetition.TAG)
+    void givenASlotThatChangesItsShard_whenItComesWithoutAMigration_thenTheStandbyKeepsItsKeys()
+            throws Exception {
+        TestServers east = open.add(TestServers.ofDunlins(temp, 2));
+        TestServers west = open.add(TestServers.ofDunlins(temp, 2));
+        Background follower = open.add(west.start("standby", "follow", "--from", east.address()));
+        east.run("SET b 1");
+        follower.await("it follows", () -> west.run("GET b").equals("1"));
+        List<String> ids = east.each("CLUSTER", "MYID");
+        east.at(1, "CLUSTER", "SETSLOT", 3300, "IMPORTING", ids.get(0));
+        east.at(0, "CLUSTER", "SETSLOT", 3300, "MIGRATING", ids.get(1));
+        east.at(0, "MIGRATE", "127.0.0.1", east.port(1), "b", 0, 60_000);
+        east.at(1, "CLUSTER", "SETSLOT", 3300, "NODE", ids.get(1));
+        east.at(0, "CLUSTER", "SETSLOT", 3300, "NODE", ids.get(1));
+        east.run("SET b 2");
+        follower.await("it copies a slot that has migrated", () -> west.run("GET b").equals("2"));
+
+        east.at(1, "CLUSTER", "DELSLOTS", 3300);
+        east.at(0, "CLUSTER", "SETSLOT", 3300, "NODE", ids.get(0));
+        east.at(0, "CLUSTER", "BUMPEPOCH");
+
+        follower.awaitOutput("the source may lack writes of the slots 3300,");
+        assertThat(west.run("GET b")).isEqualTo("2");
     }
 }

@@ -78,6 +78,9 @@ public final class ChangeFeed {
     /// The slots that the target of a migration was asked to take.
     private SlotSet released = SlotSet.EMPTY;
 
+    /// The slots that the log may take without a handover: they migrate key by key, or have never left this node.
+    private SlotSet explained = SlotSet.EMPTY;
+
     /// What the last update has seen; null if the next one is due anyway.
     private @Nullable ClusterView seenView;
 
@@ -143,6 +146,7 @@ public final class ChangeFeed {
             begun.removeFirst();
         }
         begun.add(new Begun(history, automatically));
+        explained = automatically ? explained : SlotSet.EMPTY;
     }
 
     /// Called at each tick.
@@ -240,7 +244,10 @@ public final class ChangeFeed {
         FeedState next = state;
         if (state.isOn()) {
             replication.asPrimary().startBacklog();
-            next = inPresentHistory(state.owning(ownedIn(member), keyspace.moving().slots()));
+            next =
+                    inPresentHistory(state.owning(ownedIn(member), keyspace.moving().slots()))
+                            .notingBreaks(state, explained, host.unixMs());
+            explained = stillExplained(member.view(), state.owned()).minus(next.owned());
             forgetPositions(next.owned().minus(state.owned()).minus(next.handedOver()));
         }
         begun.clear();
@@ -248,6 +255,13 @@ public final class ChangeFeed {
         if (unlogged || !next.equals(state)) {
             store(next);
         }
+    }
+
+    private SlotSet stillExplained(ClusterView view, SlotSet ownedBefore) {
+        var slots = explained.union(ownedBefore).intersect(view.me().slots()).toBuilder();
+        view.importing().keySet().forEach(slots::add);
+        view.migrating().keySet().forEach(slots::add);
+        return slots.build();
     }
 
     /// A slot that migrates key by key has no owner, because neither log has all of its writes.
@@ -385,6 +399,11 @@ public final class ChangeFeed {
         store(data.state().handingOver(handover));
         log.publish();
         return handover;
+    }
+
+    /// A slot begins to come here key by key. That may end before the next update, or before the feed is on.
+    public void importsByKey(int slot) {
+        explained = explained.union(SlotSet.of(slot));
     }
 
     /// {@return whether some slots wait for the answer of their target} No key may be evicted meanwhile.

@@ -4,6 +4,7 @@ package dev.dunlin.backup.feed;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedState;
 import dev.dunlin.base.feed.LogPosition;
+import dev.dunlin.base.feed.SlotBreak;
 import dev.dunlin.base.feed.SlotOrigin;
 import java.util.Map;
 
@@ -14,6 +15,8 @@ import java.util.Map;
 /// - The log that the slots have followed contains their position, or an automatic failover has left that history.
 /// - That log had all their writes when it gave them to another, and no shard has lost anything.
 /// - A recovery has loaded them from an archive that had the position.
+///
+/// The first two do not hold if a log has a later [SlotBreak] for the slots: they may have been there meanwhile.
 ///
 /// Pure.
 public final class LossRules {
@@ -54,8 +57,10 @@ public final class LossRules {
         // An older report may not know yet how the slots have come.
         undecided = rules.complete().minus(owner == null ? SlotSet.EMPTY : owner.owned());
         SlotSet released = rules.released();
+        SlotSet broken = SlotSet.EMPTY;
         for (SlotOrigin origin : rules.origins()) {
             SlotOrigin open = origin.within(recovered(origin).complement());
+            broken = broken.union(brokenSince(open.within(stale)));
             SlotSet elsewhere =
                     open.feed().equals(id) ? SlotSet.EMPTY : open.slots().intersect(released);
             migrated = migrated.union(elsewhere);
@@ -69,6 +74,7 @@ public final class LossRules {
         } else if (shardDown) {
             undecided = undecided.union(migrated);
         }
+        lacking = lacking.union(broken);
         SlotSet decided = stale.minus(undecided);
         return new Verdict(decided.minus(lacking), decided.intersect(lacking));
     }
@@ -88,6 +94,21 @@ public final class LossRules {
             undecided = undecided.union(slots.intersect(log.owned()));
             migrated = migrated.union(slots.minus(log.owned()));
         }
+    }
+
+    private SlotSet brokenSince(SlotOrigin origin) {
+        var broken = SlotSet.builder();
+        source.logs()
+                .forEach((feed, log) -> {
+                    for (SlotBreak each : log.notes().breaks()) {
+                        SlotSet slots = each.slots().intersect(origin.slots());
+                        boolean judgedByOffsets = each.ofFork() && feed.equals(origin.feed());
+                        if (!judgedByOffsets && each.timeMs() > rules.timeMs(slots)) {
+                            broken.addAll(slots);
+                        }
+                    }
+                });
+        return broken.build();
     }
 
     private static boolean continues(FeedState log, LogPosition position) {

@@ -169,6 +169,39 @@ class FeedSimulationTest {
             return kept;
         }
 
+        /// While the follower is away, slots migrate, and a shard then loses some of what has come since.
+        void runIntoLossAfterMigrations() {
+            settle();
+            IntStream.range(0, 60).forEach(_ -> step(random.nextInt(32)));
+            source.endMigration();
+            source.markTime();
+            settle();
+            Map<Integer, List<Integer>> before = standbyData();
+            breakStandby(2);
+            SimulatedSource.Shard lost = source.anyShard();
+            int read = random.nextInt(4) == 0 ? 2 : lost.log.size();
+            IntStream.range(0, 40).forEach(_ -> step(random.nextInt(32)));
+            source.endMigration();
+            source.loseFrom(lost, random.nextInt(read, lost.log.size() + 1), random.nextBoolean());
+            afterDisaster = true;
+            IntStream.range(0, random.nextInt(40)).forEach(_ -> step(random.nextInt(32)));
+            source.endMigration();
+            source.markTime();
+            source.shards.forEach(
+                    shard -> shard.backlogStart = random.nextBoolean() ? 0 : shard.log.size());
+            settle();
+            breakStandby(2);
+            settle();
+
+            before.forEach((slot, had) ->
+                    assertThat(standbyData().get(slot))
+                            .as("writes of slot %d are destroyed", slot)
+                            .containsAll(had));
+            trustsSource = true;
+            settle();
+            assertThat(standbyData()).isEqualTo(sourceData());
+        }
+
         private Map<Integer, List<Integer>> standbyData() {
             Map<Integer, List<Integer>> data = new HashMap<>();
             standby.stream()
@@ -300,7 +333,9 @@ class FeedSimulationTest {
 
         private void read(String feed, int endOffset, SimulatedSource.Entry entry) {
             FeedState mark = entry.state();
-            if (mark == null) {
+            if (mark == null && entry.slot() < 0) {
+                rules.onTime(feed, endOffset, 0, entry.write(), true);
+            } else if (mark == null) {
                 Change change =
                         rules.onWrites(
                                 feed,
@@ -406,6 +441,12 @@ class FeedSimulationTest {
                                 new World(random, Mode.LOSSLESS).runIntoDisaster() ? 1 : 0));
 
         assertThat(questions).hasValueBetween(1, SEEDS - 1);
+    }
+
+    @Test
+    void givenSlotsThatMigrateUnseen_whenTheirNewShardLosesThem_thenTheStandbyKeepsThemUntilTold() {
+        Seeds.forEach(
+                SEEDS, random -> new World(random, Mode.LOSSLESS).runIntoLossAfterMigrations());
     }
 
     @Test

@@ -68,11 +68,12 @@ final class SimulatedSource {
                     log.size(),
                     0,
                     backlogStart,
-                    1,
+                    serial,
                     new FeedReport.Shape(false, 1, true, false, 1, 1, false));
         }
 
-        private void store(FeedState next) {
+        private void store(FeedState changed) {
+            FeedState next = changed.notingBreaks(state, SlotSet.EMPTY, ++serial);
             state =
                     state.owned().isEmpty()
                             ? next.beginningAt(new LogPosition(next.history(), log.size()))
@@ -146,6 +147,11 @@ final class SimulatedSource {
         } else {
             data.add(write);
         }
+    }
+
+    /// The mark has no slot, and the time stands in the place of its write.
+    void markTime() {
+        shards.forEach(shard -> shard.log.add(new Entry(-1, serial, null)));
     }
 
     private String name() {
@@ -247,6 +253,18 @@ final class SimulatedSource {
         }
         spare.refresh();
         spare.replicated = spare.log.size();
+    }
+
+    /// All nodes of a shard lose the records from an offset on.
+    ///
+    /// @param replaced whether a new shard gets the slots from a backup; else the shard restarts from old files
+    void loseFrom(Shard shard, int offset, boolean replaced) {
+        shard.replicated = offset;
+        if (replaced) {
+            recover(shard, shard.log.size(), false);
+        } else {
+            fork(shard, shard.log.size(), false);
+        }
     }
 
     /// @param lost how many records the new primary may lack

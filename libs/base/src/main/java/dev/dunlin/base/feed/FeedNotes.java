@@ -5,27 +5,52 @@ import dev.dunlin.base.cluster.SlotSet;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// What `clusterctl` has stored with a feed about other copies of its data. Earlier releases drop it.
+/// What is stored with a feed about other copies of its data. Earlier releases drop the parts that they do not know.
 ///
 /// @param recovered what a recovery has loaded into slots of this shard from an archive, the newest first
+/// @param claim the run of a switchover that alone may promote from the shard's generation; empty if there is none
+/// @param breaks the newest first
 public record FeedNotes(
-        FollowerNote standby, List<SlotOrigin> recovered, Partner partner, PartnerAnswer answer) {
+        FollowerNote standby,
+        List<SlotOrigin> recovered,
+        Partner partner,
+        PartnerAnswer answer,
+        String claim,
+        List<SlotBreak> breaks) {
     static final FeedNotes NONE =
-            new FeedNotes(FollowerNote.NONE, List.of(), Partner.UNKNOWN, PartnerAnswer.NOT_ASKED);
+            new FeedNotes(
+                    FollowerNote.NONE,
+                    List.of(),
+                    Partner.UNKNOWN,
+                    PartnerAnswer.NOT_ASKED,
+                    "",
+                    List.of());
 
     /// Without its entry, a standby asks before it copies the slots.
     public static final int RECOVERED_MAX = 16;
 
     public FeedNotes withStandby(FollowerNote next) {
-        return new FeedNotes(next, recovered, partner, answer);
+        return new FeedNotes(next, recovered, partner, answer, claim, breaks);
     }
 
     public FeedNotes naming(Partner named) {
-        return new FeedNotes(standby, recovered, partner.merge(named), answer);
+        return new FeedNotes(standby, recovered, partner.merge(named), answer, claim, breaks);
     }
 
     public FeedNotes answered(PartnerAnswer next) {
-        return new FeedNotes(standby, recovered, partner, answer.then(next));
+        return new FeedNotes(standby, recovered, partner, answer.then(next), claim, breaks);
+    }
+
+    /// The first claim stays until the role changes.
+    public FeedNotes claimedBy(String run) {
+        return new FeedNotes(
+                standby, recovered, partner, answer, claim.isEmpty() ? run : claim, breaks);
+    }
+
+    FeedNotes withBreak(SlotBreak next) {
+        return next.slots().isEmpty()
+                ? this
+                : new FeedNotes(standby, recovered, partner, answer, claim, next.before(breaks));
     }
 
     /// {@return what stays valid when the role changes} The partner does so within its pair.
@@ -36,7 +61,9 @@ public record FeedNotes(
                         FollowerNote.NONE,
                         recovered,
                         next.id().equals(before.id()) ? partner : Partner.UNKNOWN,
-                        next.equals(Pairing.NONE) ? PartnerAnswer.ENDED : PartnerAnswer.NOT_ASKED);
+                        next.equals(Pairing.NONE) ? PartnerAnswer.ENDED : PartnerAnswer.NOT_ASKED,
+                        "",
+                        breaks);
     }
 
     /// {@return the notes after a recovery has loaded these copies}
@@ -52,7 +79,9 @@ public record FeedNotes(
                         .limit(RECOVERED_MAX)
                         .toList(),
                 partner,
-                answer);
+                answer,
+                claim,
+                breaks);
     }
 
     static FeedNotes of(Fields fields) {
@@ -64,7 +93,9 @@ public record FeedNotes(
                 fields.optional("partner").map(Partner::parse).orElse(Partner.UNKNOWN),
                 fields.optional("answer")
                         .flatMap(PartnerAnswer::parse)
-                        .orElse(PartnerAnswer.NOT_ASKED));
+                        .orElse(PartnerAnswer.NOT_ASKED),
+                fields.optional("claim").orElse(""),
+                fields.all("break", SlotBreak::parse));
     }
 
     private static FollowerNote parseStandby(String text) {
@@ -82,6 +113,10 @@ public record FeedNotes(
         if (answer != PartnerAnswer.NOT_ASKED) {
             fields.add("answer", answer.encode());
         }
-        return fields.addAll("recovered", recovered, SlotOrigin::encode);
+        if (!claim.isEmpty()) {
+            fields.add("claim", claim);
+        }
+        return fields.addAll("recovered", recovered, SlotOrigin::encode)
+                .addAll("break", breaks, SlotBreak::encode);
     }
 }

@@ -117,6 +117,25 @@ public record FeedState(
                 id, owned, handovers, since, newHistory, known, ended, pairing, archivedMs, notes);
     }
 
+    /// {@return this state, with a [SlotBreak] for the slots that may have lost writes since the previous one}
+    ///
+    /// @param explained the slots that need no handover, such as those that migrate key by key
+    public FeedState notingBreaks(FeedState previous, SlotSet explained, long unixMs) {
+        SlotSet forked = continuesAutomatically(previous.history) ? SlotSet.EMPTY : owned;
+        SlotSet gained = owned.minus(previous.owned).minus(handedOver()).minus(explained);
+        return noting(
+                notes.withBreak(new SlotBreak(forked, unixMs, true))
+                        .withBreak(new SlotBreak(gained, unixMs, false)));
+    }
+
+    private boolean continuesAutomatically(String earlier) {
+        return earlier.equals(history)
+                || ancestors.stream()
+                        .map(LogPosition::history)
+                        .takeWhile(automatic::contains)
+                        .anyMatch(earlier::equals);
+    }
+
     public FeedState beginningAt(LogPosition mark) {
         return with(mark, pairing, archivedMs, notes);
     }

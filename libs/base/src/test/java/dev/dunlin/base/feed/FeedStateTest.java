@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.dunlin.base.cluster.HistoryStamp;
+import dev.dunlin.base.cluster.SlotSet;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -71,5 +72,20 @@ class FeedStateTest {
 
     private static Map<String, String> info(FeedState state) {
         return FeedStatus.of(state, StandbyPosition.NONE, 0, false).fields();
+    }
+
+    @Test
+    void givenMoreBreaksThanAStateHolds_whenStored_thenNoSlotGetsAnEarlierTime() {
+        FeedState state = FeedState.of("f", "h");
+        for (int slot = 1; slot <= 20; slot++) {
+            state =
+                    state.owning(SlotSet.of(slot), SlotSet.EMPTY)
+                            .notingBreaks(state, SlotSet.of(20), slot);
+        }
+
+        assertThat(FeedState.parse(state.encode()).notes().breaks())
+                .hasSize(SlotBreak.ENTRIES_MAX)
+                .startsWith(new SlotBreak(SlotSet.of(19), 19, false))
+                .endsWith(new SlotBreak(SlotSet.parse("1-12"), 12, false));
     }
 }

@@ -52,6 +52,9 @@ final class SetSlotCommand {
             reply.error(RespError.of(text));
             return;
         }
+        if (args.is(3, "importing")) {
+            ctx.services().changeFeed().importsByKey(slot);
+        }
         ctx.services().slotMigrations().logOpenSlots();
         if (timeoutMs >= 0 && ctx.mayBlock() && member.isPrimary()) {
             awaitReplicas(ctx, timeoutMs);
