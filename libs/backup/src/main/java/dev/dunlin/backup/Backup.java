@@ -13,12 +13,12 @@ import dev.dunlin.backup.server.ClusterSnapshot;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.backup.server.Snapshot;
+import dev.dunlin.backup.server.StandbyShards;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.base.Digests;
 import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.StoredConfiguration;
-import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.base.feed.LogPosition;
 import java.io.IOException;
 import java.security.MessageDigest;
@@ -49,17 +49,6 @@ public final class Backup {
         static Source read(
                 Servers servers, List<Shard> shards, long archiveSegment, Progress progress)
                 throws IOException {
-            for (Shard shard : shards) {
-                int incomplete = FeedStatus.of(servers.info(shard).fields()).incompleteSlots();
-                if (incomplete > 0) {
-                    progress.note(
-                            "warning: "
-                                    + shard.address()
-                                    + " is a standby that is still copying "
-                                    + incomplete
-                                    + " slots, so the backup may lack keys of them");
-                }
-            }
             return new Source(
                     ClusterTag.of(servers, shards.stream().map(Shard::address).toList()),
                     ServerConfiguration.forBackup(servers, shards, progress),
@@ -78,10 +67,15 @@ public final class Backup {
 
     /// Adds a backup to the store. One that fails is deleted.
     ///
-    /// @param partial whether shards without a primary that answers are left out
+    /// @param partial whether shards without a primary that answers, and slots that a standby is copying, are left out
     public static Made take(Servers servers, Store store, boolean partial, Progress progress)
             throws IOException {
-        Servers.Attempt<List<Shard>> shards = partial ? servers::survivingShards : servers::shards;
+        Servers.Attempt<List<Shard>> shards =
+                () ->
+                        StandbyShards.complete(
+                                servers,
+                                partial ? servers.survivingShards() : servers.shards(),
+                                partial);
         // This also finds a wrong bucket or key before the nodes start their snapshots.
         if (StoredBackup.at(store, "").exists()) {
             throw new BackupException(

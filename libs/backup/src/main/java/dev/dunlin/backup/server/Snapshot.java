@@ -7,7 +7,11 @@ import dev.dunlin.backup.run.Progress;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.FeedMarks;
+import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.base.feed.LogPosition;
+import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.feed.StandbyPosition;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbReader;
@@ -40,6 +44,9 @@ public final class Snapshot {
     private final LogPosition position;
     private boolean ofRedis;
 
+    /// Whether the source is a standby, and the reader cannot learn from its log which slots are incomplete.
+    private final boolean checksPosition;
+
     /// Returns when the server has begun the snapshot.
     public Snapshot(Shard shard, Link link, ClusterSnapshot.Content content) throws IOException {
         this.shard = shard;
@@ -56,6 +63,9 @@ public final class Snapshot {
                                     : "recover --from"));
         }
         keys = before.keys();
+        checksPosition =
+                content != ClusterSnapshot.Content.FOR_FOLLOWER
+                        && FeedStatus.of(before.fields()).role() == Pairing.Role.STANDBY;
         boolean withWrites = content == ClusterSnapshot.Content.DATA_AND_WRITES;
         Matcher answer = FULL_SYNC.matcher(request(content));
         if (!answer.matches()) {
@@ -139,6 +149,10 @@ public final class Snapshot {
                     phase.done().increment();
                     int slot = Slot.ofKey(entry.key());
                     own[slot] += shard.slots().contains(slot) ? 1 : 0;
+                } else if (checksPosition
+                        && next instanceof RdbRecord.Aux(String name, String value)
+                        && name.equals(FeedMarks.POSITION)) {
+                    requireComplete(value);
                 }
             }
         } catch (RdbFormatException e) {
@@ -146,6 +160,18 @@ public final class Snapshot {
         }
         file.transferTo(OutputStream.nullOutputStream());
         return own;
+    }
+
+    /// Only the file itself can tell, because a copy may begin at any time.
+    private void requireComplete(String standbyPosition) throws BackupException {
+        try {
+            SlotSet lacking = StandbyPosition.parse(standbyPosition).incomplete(shard.slots());
+            if (!lacking.isEmpty()) {
+                throw StandbyShards.refusal(lacking, true);
+            }
+        } catch (IllegalArgumentException e) {
+            throw unreadable(e);
+        }
     }
 
     /// {@return the writes that follow the file}
