@@ -60,7 +60,7 @@ import picocli.CommandLine.Parameters;
             "  clusterctl standby follow --seed west:6379 --from east:6379",
             "  clusterctl standby status --seed west:6379",
             "  clusterctl standby switchover --seed west:6379 --from east:6379",
-            "  clusterctl standby promote --seed west:6379 --accept-loss",
+            "  clusterctl standby promote --seed west:6379 --accept-data-loss",
             "  clusterctl standby rejoin --seed east:6379 --from west:6379 --save backups"
         })
 final class StandbyCommand implements Callable<Integer> {
@@ -86,9 +86,12 @@ final class StandbyCommand implements Callable<Integer> {
     @Mixin PartnerOptions partner = new PartnerOptions();
 
     @Option(
-            names = {"-y", "--yes", "--accept-loss"},
+            names = {"-y", "--yes", "--accept-data-loss"},
             description = "Do not ask for confirmation.")
     boolean yes;
+
+    @Option(names = "--accept-loss", hidden = true)
+    boolean acceptLoss;
 
     @Option(
             names = "--dry-run",
@@ -325,7 +328,7 @@ final class StandbyCommand implements Callable<Integer> {
                     "nothing was changed",
                     "wait if clusterctl standby follow is still writing them; else add --accept-incomplete, or restore a backup");
         }
-        confirm(run, StandbyResults.promotionPlan(status), "--accept-loss");
+        confirm(run, StandbyResults.promotionPlan(status), "--accept-data-loss");
     }
 
     private Results.Result rejoin(DataRun run) throws IOException {
@@ -387,7 +390,9 @@ final class StandbyCommand implements Callable<Integer> {
             throw new PlanShown();
         }
         Terminal terminal = session.terminal();
-        if (!yes && !(terminal.interactive() && run.ask(() -> terminal.confirm(own, question)))) {
+        if (!yes
+                && !acceptLoss
+                && !(terminal.interactive() && run.ask(() -> terminal.confirm(own, question)))) {
             throw new CliException(
                     ExitCode.NEEDS_APPROVAL,
                     "confirmation is needed",

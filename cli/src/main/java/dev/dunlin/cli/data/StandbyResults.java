@@ -235,7 +235,7 @@ public final class StandbyResults {
                         + ".\n"
                         + (wasStandby
                                 ? missing(status)
-                                        + "When the old cluster is back, run clusterctl standby rejoin there.\n"
+                                        + "When the old cluster is back, run clusterctl standby rejoin --seed OTHER --save PLACE.\n"
                                 : ""),
                 document);
     }

@@ -58,7 +58,7 @@ final class CloneRules {
                         "both clusters accept writes. This follower does not demote the other one, because "
                                 + doubt.get()
                                 + ". Next: if this cluster is a clone, stop this follower and run clusterctl standby end;"
-                                + " else start the other cluster's own follower, or rejoin that cluster")
+                                + " else start the other cluster's own follower, or run clusterctl standby rejoin --seed OTHER --save PLACE")
                 : new Decision.Change(rest);
     }
 

@@ -106,21 +106,17 @@ final class ClusterPair implements Closeable {
                         });
     }
 
-    /// The old cluster of a switchover becomes the standby only when no failover can lose the deciding promotion.
     private void requireDecided(List<PairRules.RoleChange> changes) throws IOException {
-        for (PairRules.RoleChange change : changes) {
-            if (PairRules.wasSwitchedOver(change.shard().pairing(), change.next())
-                    && change.next().role() == Pairing.Role.STANDBY) {
-                ClusterWatch promoted = at(change.side().opposite());
-                ClusterReport report = promoted.report();
-                if (!report.isWhole()) {
-                    throw report.notWhole();
-                }
-                try (var open = new Resources()) {
-                    ShardLink.open(promoted.servers(), report.addresses().getFirst(), open)
-                            .requirePromoted(change.next().as(Pairing.Role.ACTIVE));
-                }
-                return;
+        for (PairRules.Premise premise :
+                changes.stream().flatMap(change -> change.premise().stream()).distinct().toList()) {
+            ClusterWatch cluster = at(premise.side());
+            ClusterReport report = cluster.report();
+            if (!report.isWhole()) {
+                throw report.notWhole();
+            }
+            try (var open = new Resources()) {
+                ShardLink.open(cluster.servers(), report.addresses().getFirst(), open)
+                        .requireDurable(premise.role());
             }
         }
     }

@@ -11,6 +11,7 @@ import dev.dunlin.base.feed.PartnerAnswer;
 import dev.dunlin.base.feed.StandbyPosition;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Decides what a follower does about the roles of two clusters. Pure.
@@ -30,7 +31,26 @@ public final class PairRules {
     /// One shard gets another role.
     ///
     /// @param position what it has as a standby
-    record RoleChange(Side side, NodeReport shard, Pairing next, StandbyPosition position) {}
+    record RoleChange(Side side, NodeReport shard, Pairing next, StandbyPosition position) {
+        /// {@return the promotion or the fence of a switchover that this change completes}
+        Optional<Premise> premise() {
+            Pairing before = shard.pairing();
+            if (next.role() != Pairing.Role.STANDBY) {
+                return Optional.empty();
+            }
+            if (wasSwitchedOver(before, next)) {
+                return Optional.of(new Premise(side.opposite(), next.as(Pairing.Role.ACTIVE)));
+            }
+            return before.role() == Pairing.Role.STANDBY
+                            && before.generation() < next.generation()
+                            && !decides(shard)
+                    ? Optional.of(new Premise(side, next))
+                    : Optional.empty();
+        }
+    }
+
+    /// A role that a cluster's shard of slot 0 must have before a change, so that no failover can lose it.
+    record Premise(Side side, Pairing role) {}
 
     sealed interface Decision {
         /// Apply the writes of one cluster to the other, and meanwhile make these changes.
@@ -139,7 +159,7 @@ public final class PairRules {
     private static String withoutPartner(Pairing mine, ClusterReport other) {
         Pairing theirs = roleOf(other);
         if (theirs.equals(Pairing.FENCED)) {
-            return "the other cluster has no role, and refuses writes. Next: clusterctl standby rejoin there";
+            return "the other cluster has no role, and refuses writes. Next: clusterctl standby rejoin --seed OTHER";
         }
         return "this cluster is "
                 + mine.role().word()
@@ -260,7 +280,8 @@ public final class PairRules {
         boolean admitted = MemberRules.admits(standby, source);
         if (ofSource.equals(Pairing.FENCED)) {
             return new Decision.Wait(
-                    "the source has no role, and refuses writes. Next: clusterctl standby promote on the standby");
+                    "the source has no role, and refuses writes. Next: clusterctl standby promote"
+                            + (side == Side.OWN ? "" : " --seed OTHER"));
         }
         if (!(samePair && admitted)
                 && !options.acceptsSource()
@@ -281,7 +302,16 @@ public final class PairRules {
                         .map(shard -> toStandby(side, shard, pairing))
                         .toList();
         if (!late.isEmpty()) {
-            return new Decision.Change(late);
+            // The others may have its role as their premise.
+            return new Decision.Change(
+                    decides(late.getFirst().shard())
+                            ? late.stream()
+                                    .filter(change ->
+                                            change.premise()
+                                                    .filter(premise -> premise.side() == side)
+                                                    .isEmpty())
+                                    .toList()
+                            : late);
         }
         Pairing forSource =
                 ofSource.equals(Pairing.NONE) ? pairing.as(Pairing.Role.ACTIVE) : ofSource;
@@ -293,6 +323,10 @@ public final class PairRules {
                                 new RoleChange(
                                         side.opposite(), shard, forSource, StandbyPosition.NONE))
                         .toList());
+    }
+
+    private static boolean decides(NodeReport shard) {
+        return shard.feed().slots().contains(0);
     }
 
     static boolean hasData(ClusterReport standby) {
@@ -355,8 +389,10 @@ public final class PairRules {
         Pairing demoted = mine.role() == Pairing.Role.ACTIVE ? theirs : mine;
         return wasSwitchedOver(demoted, active)
                 ? "a switchover has not ended. If it is not running: clusterctl standby switchover"
+                        + (demoted.equals(mine) ? " --seed OTHER" : "")
                 : (demoted.equals(mine) ? "this cluster" : "the other cluster")
-                        + " has stepped down. Next: clusterctl standby rejoin there";
+                        + " has stepped down. Next: clusterctl standby rejoin --save PLACE"
+                        + (demoted.equals(mine) ? "" : " --seed OTHER");
     }
 
     /// Throws if a standby cannot hold the data of a source.

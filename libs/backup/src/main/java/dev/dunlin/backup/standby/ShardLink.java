@@ -84,6 +84,19 @@ final class ShardLink {
         var _ = awaitReplicas();
     }
 
+    /// See [SwitchoverAction.Claim].
+    void claim(String run, boolean toDisk) throws IOException {
+        // An earlier release answers with a syntax error.
+        if (link.attempt("STANDBY", "PAIR", report.pairing().encode(), "CLAIM", run)
+                        instanceof Link.Refusal refusal
+                && !refusal.text().startsWith("ERR ")) {
+            throw link.error("the switchover", refusal);
+        }
+        var _ = refresh();
+        beginDurable(toDisk);
+        var _ = awaitDurable();
+    }
+
     /// Changes the role, and waits until that would survive a failover.
     NodeReport change(Pairing next, StandbyPosition position) throws IOException {
         beginChange(next, position, true);
@@ -146,15 +159,19 @@ final class ShardLink {
         return report;
     }
 
-    /// Throws unless this shard has been promoted to a role, and no failover can lose that any more.
-    void requirePromoted(Pairing promoted) throws IOException {
-        if (!report.pairing().equals(promoted)) {
+    /// Throws unless this shard has a role, and no failover can lose that any more.
+    void requireDurable(Pairing role) throws IOException {
+        if (!report.pairing().equals(role)) {
             throw Servers.unsettled(
                     link.address() + " no longer has the role that a switchover gave it");
         }
         SwitchoverView.requireReplicas(report);
         // It changes nothing. Unlike a report, its reply waits for the commit in lossless mode.
-        link.call("STANDBY", "PAIR", promoted.encode());
+        if (role.role() == Pairing.Role.ACTIVE) {
+            link.call("STANDBY", "PAIR", role.encode());
+        } else {
+            link.call("STANDBY", "ROLE", role.encode(), role.encode());
+        }
         var _ = awaitReplicas();
     }
 

@@ -13,8 +13,10 @@ import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.standby.PairRules.RoleChange;
 import dev.dunlin.backup.standby.PairRules.Side;
 import dev.dunlin.backup.standby.SwitchoverAction.Wait;
+import dev.dunlin.base.cluster.Ids;
 import java.io.Closeable;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -65,7 +67,7 @@ public final class Switchover implements Closeable {
             Consumer<String> stateNow)
             throws IOException {
         try (var switchover = new Switchover(own, other, approval, progress, stateNow)) {
-            return switchover.drive(new SwitchoverRules(false));
+            return switchover.drive(new SwitchoverRules(false, Ids.random(new SecureRandom())));
         }
     }
 
@@ -74,7 +76,7 @@ public final class Switchover implements Closeable {
             Servers own, Servers other, Progress progress, Consumer<String> stateNow)
             throws IOException {
         try (var switchover = new Switchover(own, other, _ -> {}, progress, stateNow)) {
-            return switchover.drive(new SwitchoverRules(true));
+            return switchover.drive(new SwitchoverRules(true, ""));
         }
     }
 
@@ -89,6 +91,8 @@ public final class Switchover implements Closeable {
                             read(sides, delayMs);
                     case SwitchoverAction.Approve() -> approve();
                     case SwitchoverAction.CopyUsers() -> copyUsers();
+                    case SwitchoverAction.Claim(String run, Wait until) ->
+                            links(Side.OWN).getFirst().claim(run, until == Wait.DISK);
                     case SwitchoverAction.Change change ->
                             onEach(
                                     change.changes().getFirst().side(),
@@ -119,7 +123,8 @@ public final class Switchover implements Closeable {
             case FENCE_FIRST, DEMOTE ->
                     stateNow.accept(
                             "the old cluster may refuse writes;"
-                                    + " the same command finishes the switchover, and --undo takes it back");
+                                    + " the same command finishes the switchover, and --undo takes it back."
+                                    + " If the standby is lost: clusterctl standby promote --seed OTHER");
             case PROMOTE_FIRST ->
                     stateNow.accept(
                             "the old cluster refuses writes, and the standby may be promoted in part;"

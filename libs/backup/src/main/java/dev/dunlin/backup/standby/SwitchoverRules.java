@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// CONNECT -> APPROVE -> CHECK, and then by the stage that earlier runs have left:
 ///
 /// not begun   COPY_USERS -> PROBE ---------+   (through the fence if the shards' generations differ)
-/// begun       FENCE_FIRST -> FENCE_ALL ----+-> DEMOTE -> CATCH_UP -> REPLICATE -> AWAIT_DEMOTION -> decided
+/// begun       FENCE_FIRST -> FENCE_ALL ----+-> CLAIM -> DEMOTE -> CATCH_UP -> REPLICATE -> AWAIT_DEMOTION -> decided
 /// decided     PROMOTE_FIRST -> PROMOTE_ALL -> AWAIT_PROMOTION -> READ_OLD -> REVERSE -> SWITCHED
 ///
 /// undo        FENCE_FIRST -> FENCE_ALL -> FIND_OLD -> RESUME -> UNDONE
@@ -34,8 +34,9 @@ import org.jspecify.annotations.Nullable;
 ///   a later generation. The other shards get the same only after its replicas have it.
 /// - A run that finds a switchover begun goes on in a later generation. So the requests of an earlier run change
 ///   nothing, however late they arrive.
-/// - The run that has begun the switchover undoes it after a failure before PROMOTE_FIRST. No later run promotes in its
-///   generation, so it resumes the old cluster even if the fence fails.
+/// - That shard also stores the first *claim* to its generation. A run that comes second goes through the fence.
+/// - The run that has begun the switchover undoes it after a failure before PROMOTE_FIRST. With the claim, no other run
+///   promotes from its generation, so it resumes the old cluster even if the fence fails (ADR 101).
 ///
 /// Pure. Thread: the driver's.
 final class SwitchoverRules {
@@ -60,6 +61,7 @@ final class SwitchoverRules {
         PROBE,
         FENCE_FIRST,
         FENCE_ALL,
+        CLAIM,
         DEMOTE,
         CATCH_UP,
         /// Makes the standby's last writes survive a failover. A report also shows writes that are not committed.
@@ -79,11 +81,18 @@ final class SwitchoverRules {
         NOTHING_TO_DO
     }
 
+    private final String run;
     private State state = State.CONNECT;
     private boolean undoing;
 
     /// Whether this run has begun the switchover.
     private boolean began;
+
+    /// Whether this run has the claim to its generation. Nodes of earlier releases store none.
+    private boolean claimed;
+
+    /// Whether it has left a generation to another run. It does so once, so that two runs cannot race for ever.
+    private boolean cameSecond;
 
     /// The role of the standby before its promotion. The old cluster is demoted or resumed in its generation.
     private Pairing standbyRole = Pairing.NONE;
@@ -99,7 +108,9 @@ final class SwitchoverRules {
     /// Why this run undoes its own switchover.
     private @Nullable BackupException failure;
 
-    SwitchoverRules(boolean undo) {
+    /// @param run a random id; an undo needs none
+    SwitchoverRules(boolean undo, String run) {
+        this.run = run;
         undoing = undo;
     }
 
@@ -136,11 +147,14 @@ final class SwitchoverRules {
                         && !has(view.standby(), Role.ACTIVE)
                         && state != State.FIND_OLD
                         && state != State.RESUME;
-        if (!undoes) {
+        boolean fences =
+                !undoing
+                        && view.standby().isWhole()
+                        && all(view.standby(), standbyRole::equals)
+                        && SwitchoverView.hasReplicas(decider(view));
+        if (!undoes || !(fences || claimed)) {
             return new SwitchoverAction.Fail(failure);
         }
-        boolean fences =
-                !undoing && view.standby().isWhole() && all(view.standby(), standbyRole::equals);
         undoing = true;
         standbyRole = fences ? demoted.next(Role.STANDBY, false) : demoted.as(Role.STANDBY);
         return enter(fences ? State.FENCE_FIRST : State.FIND_OLD, view, nowMs);
@@ -161,16 +175,18 @@ final class SwitchoverRules {
                 requireUndisturbed(view.stage() == Stage.NOT_BEGUN);
                 view.requireReplicas();
                 standbyRole = view.isAligned() ? PairRules.roleOf(view.standby()) : view.fence();
-                yield view.isAligned() ? State.DEMOTE : State.FENCE_FIRST;
+                yield view.isAligned() ? State.CLAIM : State.FENCE_FIRST;
             }
             case FENCE_FIRST -> {
                 requireUndisturbed(decider(view).pairing().equals(standbyRole));
+                SwitchoverView.requireReplicas(decider(view));
                 yield State.FENCE_ALL;
             }
             case FENCE_ALL -> {
                 requireUndisturbed(all(view.standby(), standbyRole::equals));
-                yield undoing ? State.FIND_OLD : State.DEMOTE;
+                yield undoing ? State.FIND_OLD : State.CLAIM;
             }
+            case CLAIM -> afterClaim(decider(view));
             case DEMOTE -> {
                 requireUndisturbed(all(view.old(), demoted::equals));
                 catchUpSinceMs = nowMs;
@@ -242,7 +258,28 @@ final class SwitchoverRules {
                     "no switchover is waiting for its promotion",
                     "clusterctl standby status; a switchover that has promoted can only be finished");
         }
+        if (!SwitchoverView.hasReplicas(decider(view))) {
+            throw refusal(
+                    "a replica of "
+                            + decider(view).address()
+                            + " is not in sync, and may have been promoted",
+                    "start or remove it; or keep it stopped, and run clusterctl standby promote --seed OTHER");
+        }
         standbyRole = view.fence();
+        return State.FENCE_FIRST;
+    }
+
+    private State afterClaim(NodeReport decider) throws BackupException {
+        requireUndisturbed(decider.pairing().equals(standbyRole));
+        SwitchoverView.requireReplicas(decider);
+        String first = decider.state().notes().claim();
+        claimed = first.equals(run);
+        if (claimed || first.isEmpty()) {
+            return State.DEMOTE;
+        }
+        requireUndisturbed(!cameSecond);
+        cameSecond = true;
+        standbyRole = standbyRole.next(Role.STANDBY, false);
         return State.FENCE_FIRST;
     }
 
@@ -299,6 +336,7 @@ final class SwitchoverRules {
             case FENCE_FIRST ->
                     changeAll(Side.OWN, List.of(decider(view)), standbyRole, Wait.REPLICAS);
             case FENCE_ALL -> changeAll(Side.OWN, standby, standbyRole, Wait.DISK);
+            case CLAIM -> new SwitchoverAction.Claim(run, secondCopy(List.of(decider(view))));
             case DEMOTE -> {
                 demoted = standbyRole.as(Role.DEMOTED);
                 demotionMs = nowMs;

@@ -88,7 +88,7 @@ record SwitchoverView(ClusterReport standby, ClusterReport old) {
         if (!oldFits) {
             throw refusal(
                     "one cluster has stepped down, and does not follow the other",
-                    "clusterctl standby rejoin on that cluster");
+                    "clusterctl standby rejoin --seed OTHER --save PLACE");
         }
     }
 
@@ -129,14 +129,18 @@ record SwitchoverView(ClusterReport standby, ClusterReport old) {
 
     /// Throws unless every replica that can be elected gets the log. A change of role waits only for those that do.
     static void requireReplicas(NodeReport shard) throws BackupException {
-        FeedReport.Shape shape = shard.feed().shape();
-        if (!shape.lossless() && shape.replicasOnline() < shape.replicas()) {
+        if (!hasReplicas(shard)) {
             throw refusal(
                     "a replica of "
                             + shard.address()
                             + " is not in sync, and could be elected with the old role",
                     "start it, or remove it with clusterctl remove-node");
         }
+    }
+
+    static boolean hasReplicas(NodeReport shard) {
+        FeedReport.Shape shape = shard.feed().shape();
+        return shape.lossless() || shape.replicasOnline() >= shape.replicas();
     }
 
     /// {@return whether the standby has the logs of the old cluster as far as that has reported them}

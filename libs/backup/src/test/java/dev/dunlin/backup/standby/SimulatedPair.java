@@ -10,6 +10,7 @@ import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.Pairing;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -20,6 +21,7 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Two clusters with clients, replication, failovers and a follower in each region, in virtual time.
 /// The invariants are checked after each change of a role and each failover.
@@ -40,6 +42,7 @@ final class SimulatedPair {
         DECISION_NOT_REPLICATED,
         OFFLINE_REPLICA_IGNORED,
         UNDO_WITHOUT_FENCE,
+        SHARED_CLAIM,
         FOLLOWER_TRUSTS_PROMOTION
     }
 
@@ -47,6 +50,9 @@ final class SimulatedPair {
 
     final Random random;
     final Bug bug;
+
+    /// False for nodes of an earlier release.
+    final boolean storesClaims;
 
     private final List<SimulatedShard> standby;
     private final List<SimulatedShard> old;
@@ -56,12 +62,15 @@ final class SimulatedPair {
                     Comparator.comparingLong(Event::atMs).thenComparingLong(Event::sequence));
     private final ArrayDeque<String> trace = new ArrayDeque<>();
     private final BitSet acknowledged = new BitSet();
+    private @Nullable List<Runnable> delayed;
     private boolean faulty;
     private long nowMs = 1;
     private long sequence;
     private int writes;
+    private int runs;
 
-    SimulatedPair(Random random, Bug bug) {
+    SimulatedPair(Random random, Bug bug, boolean storesClaims) {
+        this.storesClaims = storesClaims;
         this.random = random;
         this.bug = bug;
         var active = new Pairing("p", Pairing.Role.ACTIVE, 1, random.nextBoolean());
@@ -100,6 +109,10 @@ final class SimulatedPair {
 
     SimulatedShard at(HostPort address) {
         return all.stream().filter(shard -> shard.address.equals(address)).findAny().orElseThrow();
+    }
+
+    int nextRun() {
+        return ++runs;
     }
 
     // ---- Time ----
@@ -144,7 +157,7 @@ final class SimulatedPair {
 
     void heal() {
         faulty = false;
-        all.forEach(shard -> shard.replicaOnline = true);
+        all.forEach(shard -> shard.replicaOnline(true));
         note("healed");
     }
 
@@ -157,15 +170,28 @@ final class SimulatedPair {
     void shake(int rarity) {
         for (SimulatedShard shard : all) {
             if (strikes(rarity)) {
-                acknowledged.andNot(shard.failOver());
-                note(shard.address + " fails over to " + shard.role());
-                check();
+                failOver(shard);
             }
-            if (strikes(shard.replicaOnline ? 4 * rarity : rarity)) {
-                shard.replicaOnline = !shard.replicaOnline;
-                note(shard.address + " has its replica online: " + shard.replicaOnline);
+            if (strikes(shard.replicaOnline() ? 4 * rarity : rarity)) {
+                shard.replicaOnline(!shard.replicaOnline());
+                note(shard.address + " has its replica online: " + shard.replicaOnline());
             }
         }
+    }
+
+    void failOver(SimulatedShard shard) {
+        acknowledged.andNot(shard.failOver());
+        note(shard.address + " fails over to " + shard.role());
+        check();
+    }
+
+    /// Lets time pass. {@return the changes of role that followers have sent meanwhile, none of which has arrived}
+    List<Runnable> delayFollowers(long timeMs) {
+        List<Runnable> requests = new ArrayList<>();
+        delayed = requests;
+        runFor(timeMs);
+        delayed = null;
+        return requests;
     }
 
     // ---- Clients and followers ----
@@ -246,11 +272,12 @@ final class SimulatedPair {
 
         /// As [ClusterPair#apply].
         private void send(RoleChange change) {
-            if (PairRules.wasSwitchedOver(change.shard().pairing(), change.next())
-                    && bug != Bug.FOLLOWER_TRUSTS_PROMOTION) {
-                SimulatedShard decider = cluster(change.side().opposite()).getFirst();
+            PairRules.Premise premise = change.premise().orElse(null);
+            if (premise != null && bug != Bug.FOLLOWER_TRUSTS_PROMOTION) {
+                SimulatedShard decider = cluster(premise.side()).getFirst();
                 decider.replicate();
-                if (!decider.role().equals(change.next().as(Pairing.Role.ACTIVE))
+                if (!decider.role().equals(premise.role())
+                        || !SwitchoverView.hasReplicas(decider.report(nowMs))
                         || !decider.isReplicated(decider.offset())) {
                     return;
                 }
@@ -258,11 +285,17 @@ final class SimulatedPair {
             SimulatedShard shard = at(change.shard().address());
             int term = shard.term();
             if (shard.role().equals(change.shard().pairing())) {
-                after(
-                        random.nextInt(strikes(2) ? SimulatedSwitchover.LATE_MS_MAX : 10),
+                Runnable request =
                         () -> {
                             boolean _ = shard.term() == term && change("a follower", change);
-                        });
+                        };
+                if (delayed != null) {
+                    delayed.add(request);
+                } else {
+                    after(
+                            random.nextInt(strikes(2) ? SimulatedSwitchover.LATE_MS_MAX : 10),
+                            request);
+                }
             }
         }
     }

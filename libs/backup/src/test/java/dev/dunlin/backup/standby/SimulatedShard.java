@@ -21,15 +21,19 @@ final class SimulatedShard {
     /// The data set after one record of the log. Nothing changes its `writes`.
     ///
     /// @param accepted the write that a client has made with this record, or -1
-    private record Entry(Pairing role, BitSet writes, StandbyPosition position, int accepted) {}
+    private record Entry(
+            Pairing role, BitSet writes, StandbyPosition position, int accepted, String claim) {}
 
     final HostPort address;
     final SlotSet slots;
     final boolean lossless;
-    boolean replicaOnline = true;
 
     private final List<Entry> log = new ArrayList<>();
     private int replicaOffset;
+    private boolean replicaOnline = true;
+
+    /// What a former primary has beyond `replicaOffset`, until it is online as a replica.
+    private List<Entry> diverged = List.of();
 
     /// Counts the failovers. A connection lasts for one term.
     private int term;
@@ -38,7 +42,7 @@ final class SimulatedShard {
         this.address = new HostPort("127.0.0.1", port);
         this.slots = slots;
         this.lossless = lossless;
-        log.add(new Entry(role, new BitSet(), StandbyPosition.NONE, -1));
+        log.add(new Entry(role, new BitSet(), StandbyPosition.NONE, -1, ""));
     }
 
     static int slotOf(int write) {
@@ -51,6 +55,15 @@ final class SimulatedShard {
 
     boolean has(int write) {
         return log.getLast().writes().get(write);
+    }
+
+    boolean replicaOnline() {
+        return replicaOnline;
+    }
+
+    void replicaOnline(boolean online) {
+        replicaOnline = online;
+        diverged = online ? List.of() : diverged;
     }
 
     int term() {
@@ -81,7 +94,7 @@ final class SimulatedShard {
         return new NodeReport(
                 address,
                 new FeedReport(
-                        state,
+                        state.noting(state.notes().claimedBy(log.getLast().claim())),
                         log.getLast().position(),
                         true,
                         slots,
@@ -97,7 +110,14 @@ final class SimulatedShard {
     void accept(int write) {
         var writes = (BitSet) log.getLast().writes().clone();
         writes.set(write);
-        log.add(new Entry(role(), writes, log.getLast().position(), write));
+        log.add(new Entry(role(), writes, log.getLast().position(), write, ""));
+    }
+
+    void claim(String run) {
+        Entry last = log.getLast();
+        if (last.claim().isEmpty()) {
+            log.add(new Entry(last.role(), last.writes(), last.position(), -1, run));
+        }
     }
 
     /// STANDBY PAIR, DEMOTE or ROLE. {@return whether the node agrees}
@@ -115,7 +135,8 @@ final class SimulatedShard {
                             next,
                             log.getLast().writes(),
                             enrolls ? change.position() : log.getLast().position(),
-                            -1));
+                            -1,
+                            ""));
         }
         return role().equals(next);
     }
@@ -155,7 +176,8 @@ final class SimulatedShard {
                         log.getLast()
                                 .position()
                                 .replacing(common, new StandbyPosition("", List.of(part))),
-                        -1));
+                        -1,
+                        log.getLast().claim()));
     }
 
     /// In lossless mode, a replica that is offline has left the in-sync set, and the primary commits alone.
@@ -172,7 +194,10 @@ final class SimulatedShard {
         var lost = new BitSet();
         List<Entry> tail = log.subList(replicaOffset + 1, log.size());
         tail.stream().mapToInt(Entry::accepted).filter(write -> write >= 0).forEach(lost::set);
+        List<Entry> elected = diverged;
+        diverged = replicaOnline || lossless ? List.of() : List.copyOf(tail);
         tail.clear();
+        log.addAll(elected);
         term++;
         return lost;
     }

@@ -54,14 +54,15 @@ final class SimulatedSwitchover {
     private boolean stopped;
     private int pending;
     private boolean failed;
+    private boolean cutOff;
 
     /// @param stopIn null for a run that is not stopped
     SimulatedSwitchover(SimulatedPair pair, boolean undo, @Nullable State stopIn) {
         this.pair = pair;
-        this.name = (undo ? "undo " : "run ") + pair.nowMs();
+        this.name = (undo ? "undo " : "run ") + pair.nextRun();
         this.undo = undo;
         this.stopIn = stopIn;
-        rules = new SwitchoverRules(undo);
+        rules = new SwitchoverRules(undo, pair.bug == Bug.SHARED_CLAIM ? "run" : name);
         carryOut(rules.first());
     }
 
@@ -84,12 +85,17 @@ final class SimulatedSwitchover {
 
     /// The process was only suspended, and goes on.
     void resume() {
+        stopIn = null;
         if (stopped) {
             stopped = false;
-            stopIn = null;
             pending++;
             answer(true);
         }
+    }
+
+    /// From now on, no request of this run reaches the standby.
+    void cutOff() {
+        cutOff = true;
     }
 
     private void carryOut(SwitchoverAction action) {
@@ -117,6 +123,8 @@ final class SimulatedSwitchover {
                                 0,
                                 link -> change(link, change, until, state)));
             }
+            case SwitchoverAction.Claim(String run, Wait _) ->
+                    send(pair.at(Side.OWN).getFirst(), 0, link -> claim(link, run));
             case SwitchoverAction.Await(Side side) ->
                     pair.at(side)
                             .forEach(shard -> send(shard, 0, link -> await(link, WAIT_MS_MAX)));
@@ -134,6 +142,7 @@ final class SimulatedSwitchover {
 
     private void send(SimulatedShard shard, long delayMs, Consumer<Connection> request) {
         Connection link = requireNonNull(connections.get(shard));
+        link.closed |= cutOff && pair.at(Side.OWN).contains(shard);
         boolean timesOut = link.closed || pair.strikes(stopped ? 2 : 150);
         boolean arrives = !link.closed && !(timesOut && pair.strikes(3));
         pending++;
@@ -161,13 +170,27 @@ final class SimulatedSwitchover {
                             pair.nowMs(),
                             role,
                             pair.bug == Bug.NO_CATCH_UP ? 0 : link.shard.offset(),
-                            link.shard.replicaOnline || pair.bug == Bug.OFFLINE_REPLICA_IGNORED);
+                            link.shard.replicaOnline() || pair.bug == Bug.OFFLINE_REPLICA_IGNORED);
         }
     }
 
     private void read(Connection link) {
         refresh(link, link.shard.role());
         reply(link, true);
+    }
+
+    private void claim(Connection link, String run) {
+        SimulatedShard shard = link.shard;
+        if (pair.storesClaims) {
+            if (!shard.role().equals(link.report.pairing())) {
+                reply(link, false);
+                return;
+            }
+            shard.claim(run);
+        }
+        refresh(link, shard.role());
+        link.awaitedOffset = shard.lossless || shard.replicaOnline() ? shard.offset() : 0;
+        await(link, WAIT_MS_MAX);
     }
 
     private void change(Connection link, RoleChange change, Wait until, State state) {
@@ -183,7 +206,7 @@ final class SimulatedSwitchover {
                     default -> false;
                 };
         link.awaitedOffset =
-                !hurries && (shard.lossless || shard.replicaOnline) ? shard.offset() : 0;
+                !hurries && (shard.lossless || shard.replicaOnline()) ? shard.offset() : 0;
         if (agrees && (until != Wait.DEFERRED || shard.lossless)) {
             await(link, WAIT_MS_MAX);
         } else {

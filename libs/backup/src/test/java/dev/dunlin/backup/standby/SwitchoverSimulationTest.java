@@ -10,11 +10,14 @@ import dev.dunlin.backup.standby.SwitchoverRules.State;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.testkit.Repetition;
 import dev.dunlin.testkit.Seeds;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,7 +36,8 @@ class SwitchoverSimulationTest {
 
     private static SimulatedPair pair(long seed, Bug bug) {
         // The first numbers of Random hardly differ for small seeds.
-        return new SimulatedPair(new Random(new SplittableRandom(seed).nextLong()), bug);
+        return new SimulatedPair(
+                new Random(new SplittableRandom(seed).nextLong()), bug, seed % 5 != 0);
     }
 
     private SimulatedSwitchover interrupt(SimulatedPair pair, boolean undo, State stop) {
@@ -96,26 +100,80 @@ class SwitchoverSimulationTest {
     }
 
     @Test
-    void givenARunThatHangs_whenItGoesOnBesideASecondOne_thenTheSameHolds() {
-        List<State> stops = List.copyOf(EnumSet.range(State.REPLICATE, State.REVERSE));
+    void givenRunsAtTheSameTime_whenSomeHangOrLoseTheStandby_thenTheSameHolds() {
         Seeds.forEachSeed(
-                stops.size() * Repetition.of("switchover.seeds", 15, 600),
+                STOPS.size() * Repetition.of("switchover.seeds", 15, 600),
+                seed -> overlap(seed, Bug.NONE));
+    }
+
+    private static void overlap(long seed, Bug bug) {
+        SimulatedPair pair = pair(seed, bug);
+        Random random = pair.random;
+        pair.beginFaults();
+        List<SimulatedSwitchover> runs = new ArrayList<>();
+        for (int count = 2 + random.nextInt(2); count > 0; count--) {
+            boolean undo = !runs.isEmpty() && random.nextInt(4) == 0;
+            runs.add(new SimulatedSwitchover(pair, undo, STOPS.get(random.nextInt(STOPS.size()))));
+            if (random.nextBoolean()) {
+                pair.runFor(random.nextInt(1500));
+                pair.shake(6);
+            }
+        }
+        pair.runFor(random.nextInt(3000));
+        Collections.shuffle(runs, random);
+        for (SimulatedSwitchover run : runs) {
+            if (random.nextInt(3) == 0) {
+                run.cutOff();
+            }
+            run.resume();
+            pair.runFor(random.nextInt(300));
+        }
+        runs.forEach(SimulatedSwitchover::awaitEnd);
+        finish(pair);
+    }
+
+    @Test
+    void givenAPromotionThatOnlyAnOfflineNodeHas_whenUndone_thenItsElectionMakesNoSecondWriter() {
+        Seeds.forEachSeed(
+                10,
                 seed -> {
                     SimulatedPair pair = pair(seed, Bug.NONE);
-                    pair.beginFaults();
+                    SimulatedShard decider = pair.at(Side.OWN).getFirst();
+                    new SimulatedSwitchover(pair, false, State.PROMOTE_FIRST).awaitEnd();
+                    pair.runUntil(() -> !decider.role().refusesWrites());
+                    decider.replicaOnline(false);
+                    pair.failOver(decider);
+
+                    boolean undone =
+                            new SimulatedSwitchover(pair, true, null).awaitEnd().succeeded();
+                    pair.failOver(decider);
+
+                    assertThat(undone).isEqualTo(decider.lossless);
+                    finish(pair);
+                });
+    }
+
+    @Test
+    void
+            givenAnUndoThatAFailoverHasLost_whenAFollowersRequestComesLate_thenNoPromotionIsReverted() {
+        Seeds.forEachSeed(
+                10,
+                seed -> {
+                    SimulatedPair pair = pair(seed, Bug.NONE);
+                    SimulatedShard decider = pair.at(Side.OWN).getFirst();
                     SimulatedSwitchover first =
-                            interrupt(pair, false, stops.get((int) (seed % stops.size())));
-                    // Two runs that both begin the switchover are not covered (docs/limits.md).
-                    if (pair.at(Side.OTHER).stream()
-                            .anyMatch(shard -> shard.role().refusesWrites())) {
-                        pair.at(Side.OTHER).forEach(SimulatedShard::replicate);
-                        var second =
-                                new SimulatedSwitchover(pair, pair.random.nextInt(3) == 0, null);
-                        pair.runFor(pair.random.nextInt(1500));
-                        first.resume();
-                        first.awaitEnd();
-                        second.awaitEnd();
-                    }
+                            new SimulatedSwitchover(pair, false, State.CATCH_UP).awaitEnd();
+                    new SimulatedSwitchover(pair, true, State.FENCE_FIRST).awaitEnd();
+                    decider.replicaOnline(false);
+                    List<Runnable> late = pair.delayFollowers(700);
+                    pair.failOver(decider);
+                    pair.heal();
+                    first.resume();
+                    first.awaitEnd();
+                    new SimulatedSwitchover(pair, false, State.PROMOTE_FIRST).awaitEnd();
+
+                    late.forEach(Runnable::run);
+
                     finish(pair);
                 });
     }
@@ -148,6 +206,14 @@ class SwitchoverSimulationTest {
     }
 
     @Test
+    void givenRunsThatShareAClaim_whenTheyOverlap_thenBothSidesWrite() {
+        assertThatThrownBy(() ->
+                        LongStream.range(1, 10_000)
+                                .forEach(seed -> overlap(seed, Bug.SHARED_CLAIM)))
+                .hasMessageContaining(SimulatedPair.BOTH_WRITABLE);
+    }
+
+    @Test
     void givenOneSeed_whenRunTwice_thenTheTracesAreEqual() {
         assertThat(simulate(1, State.PROMOTE_ALL, Bug.NONE))
                 .isEqualTo(simulate(1, State.PROMOTE_ALL, Bug.NONE));
@@ -156,13 +222,13 @@ class SwitchoverSimulationTest {
     /// @param firstSeed one that has found the bug, which saves the search as long as the rules stay the same
     @ParameterizedTest
     @CsvSource({
-        "NO_CATCH_UP, REVERSE, 5",
-        "DEMOTION_NOT_REPLICATED, PROMOTE_ALL, 40",
-        "LAST_WRITES_NOT_REPLICATED, PROMOTE_ALL, 705",
-        "DECISION_NOT_REPLICATED, PROMOTE_ALL, 624",
-        "OFFLINE_REPLICA_IGNORED, REVERSE, 29",
-        "UNDO_WITHOUT_FENCE, PROMOTE_FIRST, 70",
-        "FOLLOWER_TRUSTS_PROMOTION, PROMOTE_FIRST, 250"
+        "NO_CATCH_UP, REVERSE, 12",
+        "DEMOTION_NOT_REPLICATED, PROMOTE_ALL, 46",
+        "LAST_WRITES_NOT_REPLICATED, PROMOTE_ALL, 1015",
+        "DECISION_NOT_REPLICATED, PROMOTE_ALL, 1550",
+        "OFFLINE_REPLICA_IGNORED, REVERSE, 221",
+        "UNDO_WITHOUT_FENCE, PROMOTE_FIRST, 98",
+        "FOLLOWER_TRUSTS_PROMOTION, PROMOTE_FIRST, 609"
     })
     void givenAPlantedBug_whenSimulated_thenItIsFound(Bug bug, State stop, long firstSeed) {
         assertThatThrownBy(

@@ -15,6 +15,7 @@ import static dev.dunlin.node.command.args.Flag.SKIP_SLOWLOG;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
 import dev.dunlin.base.cluster.ClusterIdentity;
+import dev.dunlin.base.cluster.Ids;
 import dev.dunlin.base.feed.FeedNotes;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FollowerNote;
@@ -194,7 +195,8 @@ public final class FeedCommands {
     /// Makes a shard without a role a part of an active cluster. It needs fewer rights than ROLE, because it changes nothing for clients.
     private static void pair(CommandContext ctx, Args args, ReplyWriter reply) {
         Pairing next = parsed(args, 2, Pairing::parse);
-        if (args.count() == 5 && (args.is(3, "partner") || args.is(3, "answer"))) {
+        if (args.count() == 5
+                && (args.is(3, "partner") || args.is(3, "answer") || args.is(3, "claim"))) {
             notePartner(ctx, args, next, reply);
             return;
         }
@@ -223,6 +225,7 @@ public final class FeedCommands {
     }
 
     /// A member of a pair stores who the other one is. A shard without a role stores what the other has answered.
+    /// A standby stores which run of a switchover has come first.
     private static void notePartner(
             CommandContext ctx, Args args, Pairing expected, ReplyWriter reply) {
         UnaryOperator<FeedNotes> change;
@@ -230,6 +233,11 @@ public final class FeedCommands {
             Partner partner = parsed(args, 4, Partner::parse);
             CommandException.check(expected.isInPair() && partner.isKnown(), RespError.SYNTAX);
             change = notes -> notes.naming(partner);
+        } else if (args.is(3, "claim")) {
+            String run = args.text(4);
+            CommandException.check(
+                    expected.role() == Pairing.Role.STANDBY && Ids.valid(run), RespError.SYNTAX);
+            change = notes -> notes.claimedBy(run);
         } else {
             PartnerAnswer answer =
                     PartnerAnswer.parse(args.text(4))
@@ -320,6 +328,8 @@ public final class FeedCommands {
                         "    Make a shard without a role a part of an active cluster, or record how far its standby is. clusterctl standby sends these subcommands.",
                         "PAIR <pairing> (PARTNER <partner>|ANSWER <answer>)",
                         "    Record which cluster the other one is, or what it has answered.",
+                        "PAIR <pairing> CLAIM <run>",
+                        "    Reserve a standby's generation for one run of a switchover. The first claim stays.",
                         "DEMOTE <pairing>",
                         "    Stop the writes of an active shard.",
                         "ROLE <expected-pairing> <pairing> [<position>]",
