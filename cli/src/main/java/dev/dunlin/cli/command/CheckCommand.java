@@ -89,8 +89,8 @@ final class CheckCommand implements Callable<Integer> {
     @Option(
             names = "--production",
             description =
-                    "Run the production checklist: health, authentication, debug, tls, bus, persistence,"
-                            + " memory, failover, placement, backups and rehearsal. It changes nothing.")
+                    "Run the production checklist: health, authentication, debug, tls, bus, certificates,"
+                            + " restart, persistence, memory, failover, placement, backups and rehearsal. It changes nothing.")
     boolean production;
 
     @Option(

@@ -383,12 +383,18 @@ public final class HealthChecks {
         if (report.isPresent()
                 && "slave".equals(report.get().info().get("role"))
                 && !"up".equals(report.get().info().get("master_link_status"))) {
+            String error = report.get().info().getOrDefault("master_link_error", "");
             add(
                     Check.REPLICA_LINK_DOWN,
                     Severity.WARN,
                     "node " + replica.name(),
-                    "it is not connected to its primary",
-                    remedies.recoverOr(Remedy.WATCH));
+                    "it is not connected to its primary"
+                            + (error.isEmpty() ? "" : "; the last error: " + error),
+                    remedies.recoverOr(
+                            error.matches(".*(AUTH_REFUSED|NOAUTH|NOPERM).*")
+                                    ? Remedy.NONE.noting(
+                                            "give it a masteruser and masterauth that may replicate from its primary")
+                                    : Remedy.WATCH));
         }
     }
 

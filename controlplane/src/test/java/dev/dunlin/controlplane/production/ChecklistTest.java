@@ -273,6 +273,13 @@ class ChecklistTest {
     }
 
     @Test
+    void givenARefusedReplica_whenChecked_thenTheFindingHasTheReason() {
+        info.putAll(pairs("role=slave master_link_status=down master_link_error=AUTH_REFUSED"));
+        assertThat(run().getFirst().remarks().toString())
+                .contains("the last error: AUTH_REFUSED", "masterauth");
+    }
+
+    @Test
     void givenAnOldRehearsal_whenChecked_thenItFails() {
         rehearsedMs = NOW_MS - TimeUnit.DAYS.toMillis(35);
         assertThat(open()).isEmpty();

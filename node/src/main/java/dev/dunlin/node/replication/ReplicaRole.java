@@ -79,6 +79,7 @@ public final class ReplicaRole {
     /// Gives up the link to the previous primary, and all that was known about it.
     void begin(boolean wasPrimary, boolean sameShard) {
         closeLink("primary changed");
+        lastLinkFailure = "";
         syncError = null;
         backoff.reset();
         olderPrimary.acceptAny();
@@ -184,6 +185,11 @@ public final class ReplicaRole {
     /// {@return why the latest full sync has failed; null if none has since the link was last up}
     @Nullable String syncError() {
         return syncError;
+    }
+
+    /// {@return why the last link has ended; empty while one is up} What a primary's error quotes may be a password.
+    String linkError() {
+        return lastLinkFailure.split("['`]", 2)[0].strip();
     }
 
     private boolean isRefusingPrimary() {

@@ -59,6 +59,10 @@ public record ReplicationInfo(
             if (error != null) {
                 field(text, "master_sync_error", plain(error));
             }
+            String linkError = replication.asReplica().linkError();
+            if (!linkError.isEmpty() && linkState(replication) != LinkState.TRANSFER) {
+                field(text, "master_link_error", plain(linkError));
+            }
         }
         field(text, "total_divergences", replication.stats().divergences());
         field(text, "total_older_primaries", replication.stats().olderPrimaries());

@@ -125,7 +125,7 @@ final class StepRunner {
                         if (!introduced(context, step.peer(), node, askedNs)) {
                             missing = node.address() + " is being introduced";
                             if (context.pacer().nowNs() - startNs >= REFUSED_NS) {
-                                requireAccepted(context, node);
+                                missing += refusedLinks(context, node);
                             }
                         }
                     }
@@ -136,24 +136,31 @@ final class StepRunner {
                 });
     }
 
-    /// Fails if the links of a joining node are still being refused. Waiting would not help.
-    private static void requireAccepted(StepContext context, Step.Member node)
+    /// Fails if a secret or a certificate keeps a node from joining, because waiting would not help.
+    ///
+    /// @return an addition to the reason for waiting, if its links are closed; a proxy does that for a node that restarts
+    private static String refusedLinks(StepContext context, Step.Member node)
             throws NodeException, Failure.StepFailed {
+        String closed = "";
         for (LinkRefusal refusal : LinkRefusal.lasting(context.client().info(node.address()))) {
-            if (refusal.ageMs() < TimeUnit.NANOSECONDS.toMillis(REPEAT_NS)) {
+            String text =
+                    "its bus link to "
+                            + refusal.peer()
+                            + " fails: "
+                            + refusal.reason().text()
+                            + "; "
+                            + refusal.reason().advice();
+            if (refusal.reason() == LinkRefusal.Reason.CLOSED) {
+                closed = ", but " + text;
+            } else if (refusal.ageMs() < TimeUnit.NANOSECONDS.toMillis(REPEAT_NS)) {
                 throw new Failure.StepFailed(
                         "BUS_LINK_REFUSED",
-                        node.address()
-                                + " cannot join, because its bus link to "
-                                + refusal.peer()
-                                + " fails: "
-                                + refusal.reason().text()
-                                + "; "
-                                + refusal.reason().advice(),
+                        node.address() + " cannot join, because " + text,
                         "the steps before it are done; correct the nodes, and then continue",
                         "clusterctl workflow retry WORKFLOW");
             }
         }
+        return closed;
     }
 
     /// {@return whether `node` and `peer` know each other; introduces them when not}

@@ -135,6 +135,10 @@ class RestartProbeTest {
         assertThat(replica.ask("INFO"))
                 .contains("master_link_status:up")
                 .doesNotContain("bus_refusal_0");
+
+        replica.ask("CONFIG", "SET", "masterauth", "wrong");
+        replica.ask("CLIENT", "KILL", "TYPE", "master");
+        replica.await("master_link_error:handshake failed: AUTH_REFUSED", "INFO");
     }
 
     @ParameterizedTest
