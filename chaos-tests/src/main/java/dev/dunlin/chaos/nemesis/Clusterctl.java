@@ -216,11 +216,11 @@ public final class Clusterctl implements AutoCloseable {
         return words;
     }
 
-    /// Starts a command through the control plane, and kills both after this time.
-    public void interrupt(List<String> arguments, Duration after) {
-        startControlPlane();
-        List<String> words = new ArrayList<>(arguments);
-        words.addAll(List.of("--server", server));
+    /// Runs an advised command, which has its own connection options, and adds it to `clusterctl.log`.
+public Result runAsPrinted(List<String> words) { return execute(words, () -> {}); }
+
+/// Starts an advised command, and kills it and the control plane after this time.
+public void interrupt(List<String> words, Duration after) {
         try (Running command = begin(List.of(), words)) {
             Cluster.await(after, () -> !command.isAlive());
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.untidy;
 
+import java.util.function.Predicate;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
@@ -56,12 +57,15 @@ public final class UntidyDrill {
                 nodeTimeouts(0.25),
                 () -> harms.present().stream().allMatch(this::isDecided));
         if (!served || !operator.attend(() -> served().isPresent())) {
-            return new Result(false, operator.commands, List.of());
+            return new Result(false, operator.commands, List.copyOf(operator.broken));
         }
         List<Integer> afterRecovery = awaitServed();
-        JsonNode inventory = operator.merge();
+        JsonNode events = operator.events();
+operator.settleCopies(() -> batches.read(harms.present()), plan.migrates());
+operator.replaceNodes();
+JsonNode inventory = operator.inventory();
         List<Integer> afterMerges = awaitServed();
-        List<String> broken = new ArrayList<>();
+        List<String> broken = new ArrayList<>(operator.broken);
         for (int shard = 0; shard < plan.shards(); shard++) {
             int slot = batches.slotOf(shard);
             Set<String> named =
@@ -73,21 +77,22 @@ public final class UntidyDrill {
                             .map(copy ->
                                     copy.path("kind").asText() + " " + copy.path("place").asText())
                             .collect(Collectors.toSet());
-            broken.addAll(
-                    UntidyRules.judge(
-                            plan,
-                            harms.addresses(),
-                            new UntidyRules.Outcome(
-                                    shard,
-                                    operator.recovered.get(slot),
-                                    afterRecovery.get(shard),
-                                    afterMerges.get(shard),
-                                    named)));
+            var outcome = new UntidyRules.Outcome(shard, operator.recovered.get(slot), afterRecovery.get(shard), afterMerges.get(shard), named);
+broken.addAll(UntidyRules.judge(plan, harms.addresses(), outcome));
+broken.addAll(UntidyRules.judgeLoss(outcome, operator.warned.get(slot), possibleLosses(events, shard)));
         }
         return new Result(true, operator.commands, broken);
     }
 
-    private void prepare() throws IOException {
+    /// {@return for each event about the leader of a shard, whether it admits a loss}
+private List<Boolean> possibleLosses(JsonNode events, int shard) {
+Predicate<JsonNode> inShard = name -> harms.addresses().contains(name.asText()) && harms.addresses().indexOf(name.asText()) % plan.shards() == shard;
+return events.valueStream().map(event -> event.path("status"))
+.filter(event -> inShard.test(event.path("object")) || inShard.test(event.at("/details/replaced")))
+.map(event -> event.at("/details/possibleLoss")).filter(JsonNode::isTextual).map(JsonNode::asBoolean).toList();
+}
+
+private void prepare() throws IOException {
         IntStream.range(0, plan.nodes().size())
                 .filter(node -> plan.nodes().get(node).harm() == UntidyPlan.Harm.LOADING)
                 .map(node -> node % plan.shards())

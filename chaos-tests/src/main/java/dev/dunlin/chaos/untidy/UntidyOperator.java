@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.untidy;
 
+import java.util.function.Supplier;
+import java.util.TreeSet;
+import java.util.Set;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.drill.Advice;
@@ -21,14 +24,21 @@ final class UntidyOperator {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final Duration PAUSE = Duration.ofSeconds(2);
     private static final Pattern CANCEL =
-            Pattern.compile("clusterctl workflow cancel (wf-\\d+), then");
+            Pattern.compile("clusterctl (workflow cancel wf-\\d+.*?), then");
 
-    private static final Pattern STOP = Pattern.compile("repair the network, or stop (\\S+)$");
+    private static final Pattern LOSS = Pattern.compile("slots ([-0-9 ]+): [^\"]*(are lost|unless only)");
+private static final Pattern STOP = Pattern.compile("repair the network, or stop (\\S+)$");
 
     /// The slots whose data a recovery has chosen.
     final BitSet recovered = new BitSet();
 
-    /// The advised commands that were run.
+    /// The slots in which a plan has named a loss.
+final BitSet warned = new BitSet();
+
+/// The promises that commands have broken.
+final Set<String> broken = new TreeSet<>();
+
+/// The advised commands that were run.
     final List<String> commands = new ArrayList<>();
 
     private final Clusterctl clusterctl;
@@ -54,7 +64,7 @@ final class UntidyOperator {
 
     /// {@return false, because only clients can tell that the cluster serves}
     private boolean followAdvice() {
-        String findings = clusterctl.run(List.of("check", "-o", "json")).output();
+        String findings = check();
         Matcher stop =
                 STOP.matcher(Advice.document(findings).at("/status/findings/0/note").asText());
         String named = stop.find() ? stop.group(1) : "";
@@ -67,15 +77,15 @@ final class UntidyOperator {
         if (command.isEmpty()) {
             return false;
         }
-        Clusterctl.Result plan = clusterctl.run(with(command, "--dry-run", "-o", "json"));
-        if (plan.isDone()) {
+        Clusterctl.Result plan = clusterctl.runAsPrinted(with(command, "--dry-run", "-o", "json"));
+        if (plan.isDone()) { LOSS.matcher(plan.output()).results().forEach(loss -> add(loss.group(1), warned));
             harms.letReturn(UntidyPlan.Return.DURING);
             run(with(command, "--yes", "--timeout", "90"), Advice.document(plan.output()));
             return false;
         }
         Matcher cancel = CANCEL.matcher(plan.output());
         if (cancel.find()) {
-            clusterctl.run(List.of("workflow", "cancel", cancel.group(1)));
+            clusterctl.runAsPrinted(List.of(cancel.group(1).split(" ", -1)));
         }
         return false;
     }
@@ -93,7 +103,7 @@ final class UntidyOperator {
             interruptMs = 0;
             return;
         }
-        Clusterctl.Result result = clusterctl.run(command);
+        Clusterctl.Result result = clusterctl.runAsPrinted(command);
         // Nodes that have returned since the dry run may have changed the plan.
         if (result.isDone()
                 && result.output().contains(plan.at("/metadata/hash").asText("no plan"))) {
@@ -101,27 +111,57 @@ final class UntidyOperator {
         }
     }
 
-    /// Runs each merge that `check` advises. {@return the inventory of that check}
-    JsonNode merge() {
-        JsonNode status =
-                Advice.document(clusterctl.run(List.of("check", "-o", "json")).output())
-                        .path("status");
-        clusterctl.run(List.of("check"));
-        for (JsonNode finding : status.path("findings")) {
-            List<String> words =
-                    finding.path("remedyArguments")
-                            .valueStream()
-                            .map(JsonNode::asText)
-                            .skip(1)
-                            .map(word -> word.replace("--dry-run", "--yes"))
-                            .toList();
-            if (words.contains("merge")) {
-                commands.add("merge");
-                clusterctl.runAt(harms.present(), words);
-            }
-        }
-        return status.path("inventory");
-    }
+    /// {@return the output of `check`, as JSON}
+private String check() {
+Clusterctl.Result result = clusterctl.run(List.of("check", "-o", "json"));
+if (result.exitCode() == 1 || result.output().contains("CHECK_FAILED")) { broken.add("check has failed; see clusterctl.log"); }
+return result.output();
+}
+
+/// {@return the advised commands with this verb}
+private List<List<String>> advised(String verb) {
+return Advice.document(check()).at("/status/findings").valueStream()
+.filter(finding -> !finding.path("severity").asText().equals("info"))
+.map(finding -> finding.path("remedyArguments").valueStream().skip(1).map(JsonNode::asText).toList())
+.filter(words -> words.indexOf(verb) == 0).distinct().toList();
+}
+
+/// Replaces the members whose servers were reinstalled.
+void replaceNodes() {
+for (List<String> words : advised("replace-node")) {
+commands.add("replace-node");
+List<String> filled = new Advice("", "", words).commandWith(harms::spare);
+require(with(filled, "--yes", "--timeout", "90"));
+}}
+
+/// Deletes and merges the copies that `check` names, and compares each merge with its preview.
+///
+/// @param migrated whether slots have migrated. The offsets of one shard say nothing about another
+void settleCopies(Supplier<UntidyRules.Contents> contents, boolean migrated) {
+for (List<String> printed : advised("set-aside")) {
+commands.add(printed.get(1));
+List<String> words = printed.stream().map(word -> word.equals("PATTERN") ? "*" : word).toList();
+if (!words.contains("merge")) { require(with(words, "--yes")); continue; }
+UntidyRules.Contents before = contents.get();
+JsonNode preview = Advice.document(require(with(words, "-o", "json"))).path("preview");
+require(words.stream().map(word -> word.replace("--dry-run", "--yes")).toList());
+var said = new UntidyRules.Preview(preview.at("/added/count").asLong(), preview.at("/overwritten/count").asLong(), preview.path("warnings").toString().contains("deleted"));
+broken.addAll(UntidyRules.judgeMerge(before, said, contents.get(), words.get(3).contains("recovery") && !migrated));
+}}
+
+private String require(List<String> words) {
+Clusterctl.Result result = clusterctl.runAsPrinted(words);
+if (!result.isDone()) { broken.add("the advised " + words.getFirst() + " has failed: " + result.summary()); }
+return result.output();
+}
+
+JsonNode inventory() { return Advice.document(check()).at("/status/inventory"); }
+
+JsonNode events() {
+Clusterctl.Result result = clusterctl.run(List.of("events", "--limit", "1000", "-o", "json"));
+if (!result.isDone()) { broken.add("events has failed: " + result.summary()); }
+return Advice.document(result.output()).path("items");
+}
 
     /// Adds slots such as `0-99 120`.
     static BitSet add(String slots, BitSet to) {

@@ -44,7 +44,11 @@ public record UntidyPlan(
         /// It is killed, and its data files are deleted.
         EMPTY,
         /// It is killed, and gets older data files.
-        STALE
+        STALE,
+/// It is killed, and a byte of its append-only file is changed. Only for replicas, because such a primary exits at its start.
+DAMAGED,
+/// It is killed, and loses its id too. An empty node returns at its address.
+REINSTALLED
     }
 
     /// When a node answers again, compared with the recovery.
@@ -62,7 +66,7 @@ public record UntidyPlan(
                 case NONE, CUT_OFF, FROZEN, LOADING -> BATCHES;
                 case GONE -> back == Return.NEVER ? 0 : BATCHES;
                 case STALE -> STALE_BATCHES;
-                case EMPTY -> 0;
+                case EMPTY, DAMAGED, REINSTALLED -> 0;
             };
         }
 
@@ -83,7 +87,9 @@ public record UntidyPlan(
         List<Fate> nodes = new ArrayList<>();
         for (int node = 0; node < count; node++) {
             Harm harm = Harm.values()[random.nextInt(Harm.values().length)];
-            Return back = Return.values()[random.nextInt(Return.values().length)];
+            if (harm == Harm.REINSTALLED && node == present) { harm = Harm.DAMAGED; }
+if (harm == Harm.DAMAGED && node < shards) { harm = Harm.EMPTY; }
+Return back = Return.values()[random.nextInt(Return.values().length)];
             nodes.add(new Fate(harm, harm == Harm.NONE || node == present ? Return.BEFORE : back));
         }
         return new UntidyPlan(
