@@ -42,7 +42,7 @@ public final class SupportBundle {
     private static final Logger LOG = LoggerFactory.getLogger(SupportBundle.class);
     private static final Pattern SOURCE_LINE = Pattern.compile("\\w+ at \\w+\\.java:\\d+$");
     private static final int VIEW_NODES_MAX = 100;
-    private static final Pattern FAILURE = Pattern.compile("\\w+ at \\w+\\.java:\\d+$");
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final List<Part> parts = new ArrayList<>();
