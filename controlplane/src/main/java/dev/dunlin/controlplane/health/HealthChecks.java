@@ -444,7 +444,9 @@ public final class HealthChecks {
     private Remedy fix() {
         if (isBlank()) {
             return Remedy.clusterctl("create", someAddress(), "HOST:PORT...")
-                    .noting("it is an empty node; name all nodes of the new cluster");
+                    .noting(
+                            "it is an empty node; name all nodes of the new cluster."
+                                    + " If its server was reinstalled, check another member instead");
         }
         return ShardDurability.anyHasRecord(snapshot)
                 ? Remedy.clusterctl("durability")
