@@ -217,10 +217,12 @@ public final class Clusterctl implements AutoCloseable {
     }
 
     /// Runs an advised command, which has its own connection options, and adds it to `clusterctl.log`.
-public Result runAsPrinted(List<String> words) { return execute(words, () -> {}); }
+    public Result runAsPrinted(List<String> words) {
+        return execute(words, () -> {});
+    }
 
-/// Starts an advised command, and kills it and the control plane after this time.
-public void interrupt(List<String> words, Duration after) {
+    /// Starts an advised command, and kills it and the control plane after this time.
+    public void interrupt(List<String> words, Duration after) {
         try (Running command = begin(List.of(), words)) {
             Cluster.await(after, () -> !command.isAlive());
         }

@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.untidy;
 
-import java.util.Map;
-import java.util.TreeSet;
-import java.util.TreeMap;
-import java.util.Set;
 import dev.dunlin.chaos.client.Outcome;
+import dev.dunlin.chaos.client.Reply;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.NodeProbe;
 import dev.dunlin.chaos.run.RunContext;
-import dev.dunlin.chaos.client.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 record Batches(Cluster cluster) {
     static final String VALUE = "value";
 
-private static final int KEYS = 20;
+    private static final int KEYS = 20;
     private static final int BALLAST_WRITES = 300_000;
     private static final int PIPELINE = 1000;
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -44,8 +44,9 @@ private static final int KEYS = 20;
         for (int shard = 0; shard < cluster.settings().primaries(); shard++) {
             List<String> command = new ArrayList<>(List.of("MSET"));
             keys(shard, batch).forEach(key -> command.addAll(List.of(key, VALUE)));
-command.addAll(List.of(pending(shard, batch), VALUE, latest(shard), Integer.toString(batch)));
-List<String> deletion = List.of("DEL", pending(shard, batch - 1));
+            command.addAll(
+                    List.of(pending(shard, batch), VALUE, latest(shard), Integer.toString(batch)));
+            List<String> deletion = List.of("DEL", pending(shard, batch - 1));
             String replicas = Integer.toString(cluster.settings().replicas());
             try (NodeProbe probe = cluster.probe(cluster.shard(shard).getFirst(), LIMIT)) {
                 require(
@@ -54,7 +55,8 @@ List<String> deletion = List.of("DEL", pending(shard, batch - 1));
                                 probe
                                         .invokeAll(
                                                 List.of(
-                                                        deletion, command,
+                                                        deletion,
+                                                        command,
                                                         List.of("WAITAOF", "1", replicas, "0")))
                                         .stream()
                                         .allMatch(Outcome::isOk));
@@ -101,34 +103,51 @@ List<String> deletion = List.of("DEL", pending(shard, batch - 1));
     }
 
     /// {@return the keys of all shards} It waits until they are served.
-UntidyRules.Contents read(List<ChaosNode> nodes) {
-Map<String, String> values = new TreeMap<>();
-Set<String> deleted = new TreeSet<>();
-for (int shard = 0; shard < cluster.settings().primaries(); shard++) {
-List<String> names = new ArrayList<>(List.of(latest(shard)));
-for (int batch = 1; batch <= UntidyPlan.BATCHES; batch++) { names.addAll(keys(shard, batch)); names.add(pending(shard, batch)); }
-require("the cluster has stopped serving", () -> nodes.stream().anyMatch(node -> read(node, names, values)));
-int applied = Integer.parseInt(values.getOrDefault(latest(shard), "0"));
-for (int batch = 1; batch < applied; batch++) { deleted.add(pending(shard, batch)); }
-}
-return new UntidyRules.Contents(values, deleted);
-}
+    UntidyRules.Contents read(List<ChaosNode> nodes) {
+        Map<String, String> values = new TreeMap<>();
+        Set<String> deleted = new TreeSet<>();
+        for (int shard = 0; shard < cluster.settings().primaries(); shard++) {
+            List<String> names = new ArrayList<>(List.of(latest(shard)));
+            for (int batch = 1; batch <= UntidyPlan.BATCHES; batch++) {
+                names.addAll(keys(shard, batch));
+                names.add(pending(shard, batch));
+            }
+            require(
+                    "the cluster has stopped serving",
+                    () -> nodes.stream().anyMatch(node -> read(node, names, values)));
+            int applied = Integer.parseInt(values.getOrDefault(latest(shard), "0"));
+            for (int batch = 1; batch < applied; batch++) {
+                deleted.add(pending(shard, batch));
+            }
+        }
+        return new UntidyRules.Contents(values, deleted);
+    }
 
-private boolean read(ChaosNode node, List<String> names, Map<String, String> into) {
-try (NodeProbe probe = cluster.probe(node)) {
-String[] command = Stream.concat(Stream.of("MGET"), names.stream()).toArray(String[]::new);
-if (!(probe.invoke(command) instanceof Outcome.Ok(Reply.Array(List<Reply> items)))) { return false; }
-for (int index = 0; index < names.size(); index++) {
-if (items.get(index) instanceof Reply.Bulk(String value)) { into.put(names.get(index), value); }
-}
-return true;
-}}
+    private boolean read(ChaosNode node, List<String> names, Map<String, String> into) {
+        try (NodeProbe probe = cluster.probe(node)) {
+            String[] command =
+                    Stream.concat(Stream.of("MGET"), names.stream()).toArray(String[]::new);
+            if (!(probe.invoke(command) instanceof Outcome.Ok(Reply.Array(List<Reply> items)))) {
+                return false;
+            }
+            for (int index = 0; index < names.size(); index++) {
+                if (items.get(index) instanceof Reply.Bulk(String value)) {
+                    into.put(names.get(index), value);
+                }
+            }
+            return true;
+        }
+    }
 
-private String pending(int shard, int batch) { return cluster.tag(shard) + "pending:" + batch; }
+    private String pending(int shard, int batch) {
+        return cluster.tag(shard) + "pending:" + batch;
+    }
 
-private String latest(int shard) { return cluster.tag(shard) + "latest"; }
+    private String latest(int shard) {
+        return cluster.tag(shard) + "latest";
+    }
 
-private List<String> keys(int shard, int batch) {
+    private List<String> keys(int shard, int batch) {
         return IntStream.range(0, KEYS)
                 .mapToObj(key -> cluster.tag(shard) + batch + ":" + key)
                 .toList();

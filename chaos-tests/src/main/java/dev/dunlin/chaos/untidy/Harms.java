@@ -4,13 +4,13 @@ package dev.dunlin.chaos.untidy;
 import dev.dunlin.chaos.cluster.Capability;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.Link;
 import dev.dunlin.chaos.cluster.Network;
 import dev.dunlin.chaos.cluster.NodeProbe;
 import dev.dunlin.chaos.nemesis.Clusterctl;
-import java.nio.charset.StandardCharsets;
-import dev.dunlin.chaos.cluster.HarnessException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -72,8 +72,11 @@ final class Harms {
                 .forEach((node, undo) -> undo.ifPresent(back -> returns.put(node, back)));
         for (ChaosNode node : nodes) {
             UntidyPlan.Fate fate = fateOf(node);
-            if (fate.harm() == UntidyPlan.Harm.DAMAGED) { damage(node.dataDir().resolve(FILES)); }
-else if (fate.harm() == UntidyPlan.Harm.REINSTALLED) { empty(node.dataDir()); } else if (fate.batches() < UntidyPlan.BATCHES) {
+            if (fate.harm() == UntidyPlan.Harm.DAMAGED) {
+                damage(node.dataDir().resolve(FILES));
+            } else if (fate.harm() == UntidyPlan.Harm.REINSTALLED) {
+                empty(node.dataDir());
+            } else if (fate.batches() < UntidyPlan.BATCHES) {
                 delete(node.dataDir().resolve(FILES));
                 Files.deleteIfExists(node.dataDir().resolve("dump.rdb"));
             }
@@ -156,24 +159,34 @@ else if (fate.harm() == UntidyPlan.Harm.REINSTALLED) { empty(node.dataDir()); } 
     }
 
     /// Changes a value of the first batch, so that only a checksum shows it.
-private static void damage(Path directory) throws IOException {
-try (Stream<Path> files = Files.list(directory)) {
-for (Path file : files.toList()) {
-String bytes = Files.readString(file, StandardCharsets.ISO_8859_1);
-if (bytes.contains(Batches.VALUE)) {
-Files.writeString(file, bytes.replaceFirst(Batches.VALUE, "x".repeat(Batches.VALUE.length())), StandardCharsets.ISO_8859_1);
-return;
-}}}
-throw new HarnessException(directory + " has no value to damage");
-}
+    private static void damage(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.toList()) {
+                String bytes = Files.readString(file, StandardCharsets.ISO_8859_1);
+                if (bytes.contains(Batches.VALUE)) {
+                    Files.writeString(
+                            file,
+                            bytes.replaceFirst(Batches.VALUE, "x".repeat(Batches.VALUE.length())),
+                            StandardCharsets.ISO_8859_1);
+                    return;
+                }
+            }
+        }
+        throw new HarnessException(directory + " has no value to damage");
+    }
 
-private static void empty(Path directory) throws IOException {
-try (Stream<Path> files = Files.list(directory)) {
-for (Path file : files.toList()) { delete(file); }
-}}
+    private static void empty(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.toList()) {
+                delete(file);
+            }
+        }
+    }
 
-private static void delete(Path file) throws IOException {
-if (Files.isDirectory(file)) { empty(file); }
-Files.delete(file);
-}
+    private static void delete(Path file) throws IOException {
+        if (Files.isDirectory(file)) {
+            empty(file);
+        }
+        Files.delete(file);
+    }
 }

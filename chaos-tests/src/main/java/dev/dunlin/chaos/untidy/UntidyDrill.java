@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.untidy;
 
-import java.util.function.Predicate;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
@@ -16,6 +15,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -61,9 +61,9 @@ public final class UntidyDrill {
         }
         List<Integer> afterRecovery = awaitServed();
         JsonNode events = operator.events();
-operator.settleCopies(() -> batches.read(harms.present()), plan.migrates());
-operator.replaceNodes();
-JsonNode inventory = operator.inventory();
+        operator.settleCopies(() -> batches.read(harms.present()), plan.migrates());
+        operator.replaceNodes();
+        JsonNode inventory = operator.inventory();
         List<Integer> afterMerges = awaitServed();
         List<String> broken = new ArrayList<>(operator.broken);
         for (int shard = 0; shard < plan.shards(); shard++) {
@@ -77,22 +77,40 @@ JsonNode inventory = operator.inventory();
                             .map(copy ->
                                     copy.path("kind").asText() + " " + copy.path("place").asText())
                             .collect(Collectors.toSet());
-            var outcome = new UntidyRules.Outcome(shard, operator.recovered.get(slot), afterRecovery.get(shard), afterMerges.get(shard), named);
-broken.addAll(UntidyRules.judge(plan, harms.addresses(), outcome));
-broken.addAll(UntidyRules.judgeLoss(outcome, operator.warned.get(slot), possibleLosses(events, shard)));
+            var outcome =
+                    new UntidyRules.Outcome(
+                            shard,
+                            operator.recovered.get(slot),
+                            afterRecovery.get(shard),
+                            afterMerges.get(shard),
+                            named);
+            broken.addAll(UntidyRules.judge(plan, harms.addresses(), outcome));
+            broken.addAll(
+                    UntidyRules.judgeLoss(
+                            outcome, operator.warned.get(slot), possibleLosses(events, shard)));
         }
         return new Result(true, operator.commands, broken);
     }
 
     /// {@return for each event about the leader of a shard, whether it admits a loss}
-private List<Boolean> possibleLosses(JsonNode events, int shard) {
-Predicate<JsonNode> inShard = name -> harms.addresses().contains(name.asText()) && harms.addresses().indexOf(name.asText()) % plan.shards() == shard;
-return events.valueStream().map(event -> event.path("status"))
-.filter(event -> inShard.test(event.path("object")) || inShard.test(event.at("/details/replaced")))
-.map(event -> event.at("/details/possibleLoss")).filter(JsonNode::isTextual).map(JsonNode::asBoolean).toList();
-}
+    private List<Boolean> possibleLosses(JsonNode events, int shard) {
+        Predicate<JsonNode> inShard =
+                name ->
+                        harms.addresses().contains(name.asText())
+                                && harms.addresses().indexOf(name.asText()) % plan.shards()
+                                        == shard;
+        return events.valueStream()
+                .map(event -> event.path("status"))
+                .filter(event ->
+                        inShard.test(event.path("object"))
+                                || inShard.test(event.at("/details/replaced")))
+                .map(event -> event.at("/details/possibleLoss"))
+                .filter(JsonNode::isTextual)
+                .map(JsonNode::asBoolean)
+                .toList();
+    }
 
-private void prepare() throws IOException {
+    private void prepare() throws IOException {
         IntStream.range(0, plan.nodes().size())
                 .filter(node -> plan.nodes().get(node).harm() == UntidyPlan.Harm.LOADING)
                 .map(node -> node % plan.shards())

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.untidy;
 
-import java.util.function.Supplier;
-import java.util.TreeSet;
-import java.util.Set;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.drill.Advice;
@@ -12,7 +9,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,19 +26,20 @@ final class UntidyOperator {
     private static final Pattern CANCEL =
             Pattern.compile("clusterctl (workflow cancel wf-\\d+.*?), then");
 
-    private static final Pattern LOSS = Pattern.compile("slots ([-0-9 ]+): [^\"]*(are lost|unless only)");
-private static final Pattern STOP = Pattern.compile("repair the network, or stop (\\S+)$");
+    private static final Pattern LOSS =
+            Pattern.compile("slots ([-0-9 ]+): [^\"]*(are lost|unless only)");
+    private static final Pattern STOP = Pattern.compile("repair the network, or stop (\\S+)$");
 
     /// The slots whose data a recovery has chosen.
     final BitSet recovered = new BitSet();
 
     /// The slots in which a plan has named a loss.
-final BitSet warned = new BitSet();
+    final BitSet warned = new BitSet();
 
-/// The promises that commands have broken.
-final Set<String> broken = new TreeSet<>();
+    /// The promises that commands have broken.
+    final Set<String> broken = new TreeSet<>();
 
-/// The advised commands that were run.
+    /// The advised commands that were run.
     final List<String> commands = new ArrayList<>();
 
     private final Clusterctl clusterctl;
@@ -78,7 +79,8 @@ final Set<String> broken = new TreeSet<>();
             return false;
         }
         Clusterctl.Result plan = clusterctl.runAsPrinted(with(command, "--dry-run", "-o", "json"));
-        if (plan.isDone()) { LOSS.matcher(plan.output()).results().forEach(loss -> add(loss.group(1), warned));
+        if (plan.isDone()) {
+            LOSS.matcher(plan.output()).results().forEach(loss -> add(loss.group(1), warned));
             harms.letReturn(UntidyPlan.Return.DURING);
             run(with(command, "--yes", "--timeout", "90"), Advice.document(plan.output()));
             return false;
@@ -112,56 +114,98 @@ final Set<String> broken = new TreeSet<>();
     }
 
     /// {@return the output of `check`, as JSON}
-private String check() {
-Clusterctl.Result result = clusterctl.run(List.of("check", "-o", "json"));
-if (result.exitCode() == 1 || result.output().contains("CHECK_FAILED")) { broken.add("check has failed; see clusterctl.log"); }
-return result.output();
-}
+    private String check() {
+        Clusterctl.Result result = clusterctl.run(List.of("check", "-o", "json"));
+        if (result.exitCode() == 1 || result.output().contains("CHECK_FAILED")) {
+            broken.add("check has failed; see clusterctl.log");
+        }
+        return result.output();
+    }
 
-/// {@return the advised commands with this verb}
-private List<List<String>> advised(String verb) {
-return Advice.document(check()).at("/status/findings").valueStream()
-.filter(finding -> !finding.path("severity").asText().equals("info"))
-.map(finding -> finding.path("remedyArguments").valueStream().skip(1).map(JsonNode::asText).toList())
-.filter(words -> words.indexOf(verb) == 0).distinct().toList();
-}
+    /// {@return the advised commands with this verb}
+    private List<List<String>> advised(String verb) {
+        return Advice.document(check())
+                .at("/status/findings")
+                .valueStream()
+                .filter(finding -> !finding.path("severity").asText().equals("info"))
+                .map(finding ->
+                        finding.path("remedyArguments")
+                                .valueStream()
+                                .skip(1)
+                                .map(JsonNode::asText)
+                                .toList())
+                .filter(words -> words.indexOf(verb) == 0)
+                .distinct()
+                .toList();
+    }
 
-/// Replaces the members whose servers were reinstalled.
-void replaceNodes() {
-for (List<String> words : advised("replace-node")) {
-commands.add("replace-node");
-List<String> filled = new Advice("", "", words).commandWith(harms::spare);
-require(with(filled, "--yes", "--timeout", "90"));
-}}
+    /// Replaces the members whose servers were reinstalled.
+    void replaceNodes() {
+        for (List<String> words : advised("replace-node")) {
+            commands.add("replace-node");
+            List<String> filled = new Advice("", "", words).commandWith(harms::spare);
+            // It is refused while the drill's migration runs.
+            Cluster.await(
+                    LIMIT,
+                    PAUSE,
+                    () ->
+                            !clusterctl
+                                    .runAsPrinted(with(filled, "--dry-run"))
+                                    .output()
+                                    .contains("only one change runs at a time"));
+            require(with(filled, "--yes", "--timeout", "90"));
+        }
+    }
 
-/// Deletes and merges the copies that `check` names, and compares each merge with its preview.
-///
-/// @param migrated whether slots have migrated. The offsets of one shard say nothing about another
-void settleCopies(Supplier<UntidyRules.Contents> contents, boolean migrated) {
-for (List<String> printed : advised("set-aside")) {
-commands.add(printed.get(1));
-List<String> words = printed.stream().map(word -> word.equals("PATTERN") ? "*" : word).toList();
-if (!words.contains("merge")) { require(with(words, "--yes")); continue; }
-UntidyRules.Contents before = contents.get();
-JsonNode preview = Advice.document(require(with(words, "-o", "json"))).path("preview");
-require(words.stream().map(word -> word.replace("--dry-run", "--yes")).toList());
-var said = new UntidyRules.Preview(preview.at("/added/count").asLong(), preview.at("/overwritten/count").asLong(), preview.path("warnings").toString().contains("deleted"));
-broken.addAll(UntidyRules.judgeMerge(before, said, contents.get(), words.get(3).contains("recovery") && !migrated));
-}}
+    /// Deletes and merges the copies that `check` names, and compares each merge with its preview.
+    ///
+    /// @param migrated whether slots have migrated. The offsets of one shard say nothing about another
+    void settleCopies(Supplier<UntidyRules.Contents> contents, boolean migrated) {
+        for (List<String> printed : advised("set-aside")) {
+            commands.add(printed.get(1));
+            List<String> words =
+                    printed.stream().map(word -> word.equals("PATTERN") ? "*" : word).toList();
+            if (!words.contains("merge")) {
+                require(with(words, "--yes"));
+                continue;
+            }
+            UntidyRules.Contents before = contents.get();
+            JsonNode preview = Advice.document(require(with(words, "-o", "json"))).path("preview");
+            require(words.stream().map(word -> word.replace("--dry-run", "--yes")).toList());
+            var said =
+                    new UntidyRules.Preview(
+                            preview.at("/added/count").asLong(),
+                            preview.at("/overwritten/count").asLong(),
+                            preview.path("warnings").toString().contains("deleted"));
+            broken.addAll(
+                    UntidyRules.judgeMerge(
+                            before,
+                            said,
+                            contents.get(),
+                            words.get(3).contains("recovery") && !migrated));
+        }
+    }
 
-private String require(List<String> words) {
-Clusterctl.Result result = clusterctl.runAsPrinted(words);
-if (!result.isDone()) { broken.add("the advised " + words.getFirst() + " has failed: " + result.summary()); }
-return result.output();
-}
+    private String require(List<String> words) {
+        Clusterctl.Result result = clusterctl.runAsPrinted(words);
+        if (!result.isDone()) {
+            broken.add("the advised " + words.getFirst() + " has failed: " + result.summary());
+        }
+        return result.output();
+    }
 
-JsonNode inventory() { return Advice.document(check()).at("/status/inventory"); }
+    JsonNode inventory() {
+        return Advice.document(check()).at("/status/inventory");
+    }
 
-JsonNode events() {
-Clusterctl.Result result = clusterctl.run(List.of("events", "--limit", "1000", "-o", "json"));
-if (!result.isDone()) { broken.add("events has failed: " + result.summary()); }
-return Advice.document(result.output()).path("items");
-}
+    JsonNode events() {
+        Clusterctl.Result result =
+                clusterctl.run(List.of("events", "--limit", "1000", "-o", "json"));
+        if (!result.isDone()) {
+            broken.add("events has failed: " + result.summary());
+        }
+        return Advice.document(result.output()).path("items");
+    }
 
     /// Adds slots such as `0-99 120`.
     static BitSet add(String slots, BitSet to) {

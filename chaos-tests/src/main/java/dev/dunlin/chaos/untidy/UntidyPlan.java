@@ -45,10 +45,10 @@ public record UntidyPlan(
         EMPTY,
         /// It is killed, and gets older data files.
         STALE,
-/// It is killed, and a byte of its append-only file is changed. Only for replicas, because such a primary exits at its start.
-DAMAGED,
-/// It is killed, and loses its id too. An empty node returns at its address.
-REINSTALLED
+        /// It is killed, and a byte of its append-only file is changed. Only for replicas, because such a primary exits at its start.
+        DAMAGED,
+        /// It is killed, and loses its id too. An empty node returns at its address.
+        REINSTALLED
     }
 
     /// When a node answers again, compared with the recovery.
@@ -87,9 +87,13 @@ REINSTALLED
         List<Fate> nodes = new ArrayList<>();
         for (int node = 0; node < count; node++) {
             Harm harm = Harm.values()[random.nextInt(Harm.values().length)];
-            if (harm == Harm.REINSTALLED && node == present) { harm = Harm.DAMAGED; }
-if (harm == Harm.DAMAGED && node < shards) { harm = Harm.EMPTY; }
-Return back = Return.values()[random.nextInt(Return.values().length)];
+            if (harm == Harm.REINSTALLED && node == present) {
+                harm = Harm.DAMAGED;
+            }
+            if (harm == Harm.DAMAGED && node < shards) {
+                harm = Harm.EMPTY;
+            }
+            Return back = Return.values()[random.nextInt(Return.values().length)];
             nodes.add(new Fate(harm, harm == Harm.NONE || node == present ? Return.BEFORE : back));
         }
         return new UntidyPlan(

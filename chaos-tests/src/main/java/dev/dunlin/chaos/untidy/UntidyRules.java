@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.untidy;
 
-import java.util.Map;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// The promises of an untidy drill. Pure.
@@ -17,43 +17,65 @@ final class UntidyRules {
     record Outcome(int shard, boolean recovered, int served, int merged, Set<String> named) {}
 
     /// The cluster's keys at one time.
-///
-/// @param deleted the keys whose deletion the cluster has applied
-record Contents(Map<String, String> values, Set<String> deleted) {}
+    ///
+    /// @param deleted the keys whose deletion the cluster has applied
+    record Contents(Map<String, String> values, Set<String> deleted) {}
 
-/// What the dry run of a merge has said. A count that it has not given is 0.
-record Preview(long added, long overwritten, boolean warnsOfDeletedKeys) {}
+    /// What the dry run of a merge has said. A count that it has not given is 0.
+    record Preview(long added, long overwritten, boolean warnsOfDeletedKeys) {}
 
-private UntidyRules() {}
+    private UntidyRules() {}
 
-/// {@return the promises that an advised merge has broken}
-///
-/// @param comparable whether offsets can show that the cluster has all writes of the copy
-static List<String> judgeMerge(Contents before, Preview preview, Contents after, boolean comparable) {
-List<String> broken = new ArrayList<>();
-List<String> added = after.values().keySet().stream().filter(key -> !before.values().containsKey(key)).toList();
-List<String> revived = added.stream().filter(before.deleted()::contains).toList();
-long changed = before.values().entrySet().stream().filter(old -> !after.values().entrySet().contains(old)).count();
-if (added.size() > preview.added() || changed > preview.overwritten()) {
-broken.add("a merge has added %d keys and changed %d, but its preview said %d and %d".formatted(added.size(), changed, preview.added(), preview.overwritten()));
-}
-if (!revived.isEmpty() && !preview.warnsOfDeletedKeys()) { broken.add("a merge has brought back deleted keys without a warning: " + revived); }
-if (!revived.isEmpty() && revived.equals(added) && comparable) { broken.add("an advised merge has brought back only deleted keys: " + revived); }
-return broken;
-}
+    /// {@return the promises that an advised merge has broken}
+    ///
+    /// @param comparable whether offsets can show that the cluster has all writes of the copy
+    static List<String> judgeMerge(
+            Contents before, Preview preview, Contents after, boolean comparable) {
+        List<String> broken = new ArrayList<>();
+        List<String> added =
+                after.values().keySet().stream()
+                        .filter(key -> !before.values().containsKey(key))
+                        .toList();
+        List<String> revived = added.stream().filter(before.deleted()::contains).toList();
+        long changed =
+                before.values().entrySet().stream()
+                        .filter(old -> !after.values().entrySet().contains(old))
+                        .count();
+        if (added.size() > preview.added() || changed > preview.overwritten()) {
+            broken.add(
+                    "a merge has added %d keys and changed %d, but its preview said %d and %d"
+                            .formatted(
+                                    added.size(), changed, preview.added(), preview.overwritten()));
+        }
+        if (!revived.isEmpty() && !preview.warnsOfDeletedKeys()) {
+            broken.add("a merge has brought back deleted keys without a warning: " + revived);
+        }
+        if (!revived.isEmpty() && revived.equals(added) && comparable) {
+            broken.add("an advised merge has brought back only deleted keys: " + revived);
+        }
+        return broken;
+    }
 
-/// {@return what was said wrongly about a shard that lacks batches} It has a deleted key and an older value again.
-///
-/// @param warned whether a plan has named a loss in its slots
-/// @param possibleLosses that detail of each of its events
-static List<String> judgeLoss(Outcome outcome, boolean warned, List<Boolean> possibleLosses) {
-List<String> broken = new ArrayList<>();
-if (outcome.served() == UntidyPlan.BATCHES) { return broken; }
-String loss = "shard %d has gone back to %d batches, but ".formatted(outcome.shard(), outcome.served());
-if (outcome.recovered() && !warned) { broken.add(loss + "no plan has warned of it"); }
-if (!possibleLosses.isEmpty() && !possibleLosses.contains(true)) { broken.add(loss + "its events say that nothing was lost"); }
-return broken;
-}
+    /// {@return what was said wrongly about a shard that lacks batches} It has a deleted key and an older value again.
+    ///
+    /// @param warned whether a plan has named a loss in its slots
+    /// @param possibleLosses that detail of each of its events
+    static List<String> judgeLoss(Outcome outcome, boolean warned, List<Boolean> possibleLosses) {
+        List<String> broken = new ArrayList<>();
+        if (outcome.served() == UntidyPlan.BATCHES) {
+            return broken;
+        }
+        String loss =
+                "shard %d has gone back to %d batches, but "
+                        .formatted(outcome.shard(), outcome.served());
+        if (outcome.recovered() && !warned) {
+            broken.add(loss + "no plan has warned of it");
+        }
+        if (!possibleLosses.isEmpty() && !possibleLosses.contains(true)) {
+            broken.add(loss + "its events say that nothing was lost");
+        }
+        return broken;
+    }
 
     /// {@return the broken promises}
     ///

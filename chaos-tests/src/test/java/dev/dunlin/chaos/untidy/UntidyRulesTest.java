@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.untidy;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.chaos.cluster.Durability;
@@ -11,8 +8,11 @@ import dev.dunlin.chaos.untidy.UntidyPlan.Fate;
 import dev.dunlin.chaos.untidy.UntidyPlan.Harm;
 import dev.dunlin.chaos.untidy.UntidyPlan.Return;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// One shard: the primary never returns and keeps its files, one replica is stale, and the other is empty.
 class UntidyRulesTest {
@@ -61,22 +61,35 @@ class UntidyRulesTest {
         assertThat(judge(3, false, 2, 2, "lost-node a:1")).isEmpty();
     }
 
-@ParameterizedTest @CsvSource({
-"lost, 4, 1, false, true, ''", "deleted, 4, 1, true, false, ''", "lost, 4, 0, true, false, .*added 1 keys.*", "lost, 2, 1, true, false, .*changed 1.*",
-"deleted, 4, 1, false, false, .*without a warning.*", "deleted, 4, 1, true, true, .*only deleted keys.*",
-})
-void givenAMerge_whenJudged_thenItMustMatchItsPreview(String added, String latest, int announced, boolean warns, boolean comparable, String expected) {
-var before = new UntidyRules.Contents(Map.of("latest", "4"), Set.of("deleted"));
-var after = new UntidyRules.Contents(Map.of("latest", latest, added, "value"), Set.of());
-var preview = new UntidyRules.Preview(announced, 0, warns);
+    @ParameterizedTest
+    @CsvSource({
+        "lost, 4, 1, false, true, ''",
+        "deleted, 4, 1, true, false, ''",
+        "lost, 4, 0, true, false, .*added 1 keys.*",
+        "lost, 2, 1, true, false, .*changed 1.*",
+        "deleted, 4, 1, false, false, .*without a warning.*",
+        "deleted, 4, 1, true, true, .*only deleted keys.*",
+    })
+    void givenAMerge_whenJudged_thenItMustMatchItsPreview(
+            String added,
+            String latest,
+            int announced,
+            boolean warns,
+            boolean comparable,
+            String expected) {
+        var before = new UntidyRules.Contents(Map.of("latest", "4"), Set.of("deleted"));
+        var after = new UntidyRules.Contents(Map.of("latest", latest, added, "value"), Set.of());
+        var preview = new UntidyRules.Preview(announced, 0, warns);
 
-assertThat(String.join("\n", UntidyRules.judgeMerge(before, preview, after, comparable))).matches(expected);
-}
+        assertThat(String.join("\n", UntidyRules.judgeMerge(before, preview, after, comparable)))
+                .matches(expected);
+    }
 
-@Test void givenALoss_whenJudged_thenThePlanAndAnEventMustNameIt() {
-var outcome = new UntidyRules.Outcome(0, true, 2, 2, Set.of());
+    @Test
+    void givenALoss_whenJudged_thenThePlanAndAnEventMustNameIt() {
+        var outcome = new UntidyRules.Outcome(0, true, 2, 2, Set.of());
 
-assertThat(UntidyRules.judgeLoss(outcome, true, List.of(true, false))).isEmpty();
-assertThat(UntidyRules.judgeLoss(outcome, false, List.of(false))).hasSize(2);
-}
+        assertThat(UntidyRules.judgeLoss(outcome, true, List.of(true, false))).isEmpty();
+        assertThat(UntidyRules.judgeLoss(outcome, false, List.of(false))).hasSize(2);
+    }
 }
