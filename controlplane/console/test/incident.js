@@ -225,6 +225,9 @@ async function readTheOutage(tab) {
   assert.match((await throughput.locator('.mark').last().textContent()) ?? '', /cluster does not serve/);
   await tab.check('incident-overview');
 
+  await tab.go('Readiness');
+  await tab.see("clusterctl backup 's3://safe/<b>shop' --list");
+
   for (const name of ['Slots', 'Topology', 'Traffic', 'Plans', 'Workflows', 'Timeline', 'Settings']) {
     await tab.go(name);
     await page.getByRole('alert').filter({ hasText: 'The cluster is down' }).getByText('Majority lost').waitFor();

@@ -53,6 +53,11 @@ export async function viewOnly(tab, cluster) {
   // The control plane rereads its tokens every second, so the viewer's is known by now.
   await tab.signIn(cluster.url, cluster.viewerToken);
   assert.ok(await tab.button('Review the plan').isDisabled());
+  await tab.go('Readiness');
+  await tab.see('No node knows of a backup or an archive.');
+  await tab.button('Run the checklist').click();
+  for (const text of ['Not ready', 'clusterctl backup PLACE']) await tab.see(text);
+  await tab.check('readiness');
   await tab.go('Traffic');
   await tab.see(CLIENT_NAME);
   assert.ok(await tab.button('Scan…').isDisabled());

@@ -7,6 +7,7 @@ import { clock, clusterLabel, timeZone } from './format.js';
 import { node } from './pages/node.js';
 import { overview } from './pages/overview.js';
 import { plans } from './pages/plans.js';
+import { readiness } from './pages/readiness.js';
 import { settings } from './pages/settings.js';
 import { slots } from './pages/slots.js';
 import { timeline } from './pages/timeline.js';
@@ -24,6 +25,7 @@ const PAGES = Object.entries({
   Plans: plans,
   Workflows: workflows,
   Timeline: timeline,
+  Readiness: readiness,
   Settings: settings,
 });
 /** Links lead to these. They are not in the navigation. */
