@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import static dev.dunlin.controlplane.workflow.DrillWrites.in;
+import static dev.dunlin.controlplane.workflow.DrillWrites.slotOf;
+
 import dev.dunlin.base.cluster.CopyAge;
+import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.cluster.NodeId;
@@ -10,6 +14,8 @@ import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.LogPosition;
+import dev.dunlin.base.feed.SlotOrigin;
 import dev.dunlin.controlplane.nodeclient.Reply;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,13 +33,14 @@ import org.jspecify.annotations.Nullable;
 
 /// A [FakeCluster] whose nodes each have their own data, and fail in untidy ways.
 ///
-/// It is a model of what nodes do without the control plane: they elect, sync, and learn of their loss. A write is a number, which also gives its slot.
+/// It is a model of what nodes do without the control plane: they elect, sync, and learn of their loss. [DrillWrites] describes the data.
 final class DrillCluster {
     static final String BACKUP = "/backups";
     static final String ARCHIVE = "/archive";
 
     private static final Reply OK = new Reply.Text("OK");
     private static final long MINUTE_MS = 60_000;
+    private static final int WRITE_BYTES = 40;
 
     /// Mistakes of the nodes that the drills must find.
     enum Bug {
@@ -41,7 +48,11 @@ final class DrillCluster {
         /// A node that has restarted says that its data is up to date.
         OLD_FILES_LOOK_NEW,
         /// No node remembers where a lost node was.
-        LOST_NODES_ARE_FORGOTTEN
+        LOST_NODES_ARE_FORGOTTEN,
+        /// A node does not say what a recovery has loaded.
+        LOADS_ARE_FORGOTTEN,
+        /// A node says that its promotion has lost nothing.
+        LOSSES_ARE_DENIED
     }
 
     /// What one node has, in memory or in its files.
@@ -53,6 +64,11 @@ final class DrillCluster {
         boolean fromFiles;
         boolean loading;
 
+        /// Whether it waits for a full sync, because its files are damaged. It exits if it is promoted.
+        boolean damaged;
+
+        DataLineage lineage = DataLineage.UNKNOWN;
+
         /// Whether its files are those of a replica.
         boolean wasReplica;
 
@@ -62,11 +78,15 @@ final class DrillCluster {
     }
 
     /// A backup, or all that an archive has.
-    record Stored(long timeMs, Set<Integer> writes) {}
+    record Stored(long timeMs, Set<Integer> writes, List<SlotOrigin> origins) {}
 
     final FakeCluster fake = new FakeCluster();
     final List<FakeCluster.Node> members = new ArrayList<>();
     final Map<String, Stored> stored = new TreeMap<>();
+    final DrillPromotions promotions = new DrillPromotions();
+
+    /// The nodes that were promoted with damaged files.
+    final List<HostPort> exited = new ArrayList<>();
 
     private final Bug bug;
     private final Map<FakeCluster.Node, Disk> disks = new LinkedHashMap<>();
@@ -75,6 +95,7 @@ final class DrillCluster {
     private Map<FakeCluster.Node, SlotSet> owned = Map.of();
     private long nowMs = 1_800_000_000_000L;
     private int writes;
+    private long offset;
     private boolean serves;
 
     DrillCluster(int shards, boolean lossless, Bug bug) {
@@ -109,10 +130,21 @@ final class DrillCluster {
     /// Starts a blank node.
     FakeCluster.Node start() {
         int number = fake.nodes.size() + 1;
-        var node =
+        return start(
                 new FakeCluster.Node(
                         new NodeId("%040x".formatted(number)),
-                        new HostPort("192.0.2." + number, 6379));
+                        new HostPort("192.0.2." + number, 6379)));
+    }
+
+    /// A blank node starts at the address of a stopped one, and the others forget that address.
+    void reinstall(FakeCluster.Node node) {
+        if (!node.noAddress) {
+            node.noAddress = true;
+            start(fake.reinstall(node));
+        }
+    }
+
+    private FakeCluster.Node start(FakeCluster.Node node) {
         node.ownVoters = "all";
         node.ownAppendonly = true;
         node.loadAofDirectives();
@@ -131,22 +163,23 @@ final class DrillCluster {
         return nowMs;
     }
 
-    static int slotOf(int write) {
-        return write * 2749 % Slot.COUNT;
-    }
-
-    static Set<Integer> in(Set<Integer> writes, SlotSet slots) {
-        return writes.stream()
-                .filter(write -> slots.contains(slotOf(write)))
-                .collect(Collectors.toSet());
+    /// Clients write only before the disaster or behind a cut, so each shard has one history.
+    private void apply(FakeCluster.Node owner, int write) {
+        Disk disk = disk(owner);
+        disk.writes.add(write);
+        promotions.acknowledged.add(write);
+        offset += WRITE_BYTES;
+        LogPosition before = disk.lineage.position();
+        var after = new LogPosition(before == null ? owner.id.value() : before.history(), offset);
+        disk.lineage = new DataLineage(List.of(after), disk.lineage.recovered());
     }
 
     /// Clients write to every shard for a minute.
     void write() {
         nowMs += MINUTE_MS;
-        for (int i = 0; i < 12; i++) {
+        for (int i = 0; i < DrillWrites.PER_ROUND; i++) {
             int write = ++writes;
-            ownerOf(slotOf(write)).ifPresent(owner -> disk(owner).writes.add(write));
+            ownerOf(slotOf(write)).ifPresent(owner -> apply(owner, write));
         }
         settle();
     }
@@ -157,10 +190,15 @@ final class DrillCluster {
             int write = ++writes;
             ownerOf(slotOf(write))
                     .filter(side::contains)
-                    .ifPresent(owner ->
-                            side.stream()
-                                    .filter(node -> headOf(node) == owner)
-                                    .forEach(node -> disk(node).writes.add(write)));
+                    .ifPresent(owner -> {
+                        apply(owner, write);
+                        owner.record()
+                                .members
+                                .retainAll(side.stream().map(node -> node.id).toList());
+                        side.stream()
+                                .filter(node -> headOf(node) == owner)
+                                .forEach(node -> copy(disk(owner), disk(node)));
+                    });
         }
     }
 
@@ -173,15 +211,19 @@ final class DrillCluster {
                         place.equals(ARCHIVE) ? KnownCopy.Kind.ARCHIVE : KnownCopy.Kind.BACKUP,
                         place,
                         nowMs,
-                        owners().map(node ->
-                                        new KnownCopy.Part(node.slots, disk(node).writes.size()))
+                        owners().map(node -> new KnownCopy.Part(node.slots, keys(disk(node))))
                                 .toList());
         up().forEach(node -> disk(node).known.put(place, copy));
     }
 
     /// The place gets all that is served.
     void archive(String place) {
-        stored.put(place, new Stored(nowMs, served()));
+        List<SlotOrigin> origins =
+                owners().flatMap(node ->
+                                Stream.ofNullable(disk(node).lineage.position())
+                                        .map(at -> new SlotOrigin(node.slots, "feed", at)))
+                        .toList();
+        stored.put(place, new Stored(nowMs, served(), origins));
     }
 
     Set<Integer> served() {
@@ -196,7 +238,8 @@ final class DrillCluster {
 
     /// What `recover --from` does after its plan. {@return whether it got to the end}
     boolean load(String place, SlotHold hold, boolean interrupted) {
-        Set<Integer> wanted = in(Objects.requireNonNull(stored.get(place)).writes(), hold.slots());
+        Stored source = Objects.requireNonNull(stored.get(place));
+        Set<Integer> wanted = in(source.writes(), hold.slots());
         owners().forEach(node -> {
             Set<Integer> has = disk(node).writes;
             has.removeAll(in(has, hold.slots()));
@@ -204,15 +247,39 @@ final class DrillCluster {
                     .sorted()
                     .limit(interrupted ? 1 : Long.MAX_VALUE)
                     .forEach(has::add);
+            if (!interrupted && bug != Bug.LOADS_ARE_FORGOTTEN) {
+                noteLoad(disk(node), source, hold.slots().intersect(node.slots));
+            }
             // Its replicas get the deletions too.
             up().filter(other -> other != node && headOf(other) == node)
-                    .forEach(other -> disk(other).writes = new TreeSet<>(has));
+                    .forEach(other -> copy(disk(node), disk(other)));
         });
         if (!interrupted) {
             up().forEach(node -> disk(node).hold = new SlotHold(hold.serial(), SlotSet.EMPTY));
         }
         settle();
         return !interrupted;
+    }
+
+    private static void noteLoad(Disk disk, Stored source, SlotSet slots) {
+        Stream<SlotOrigin> kept =
+                disk.lineage.recovered().stream().map(origin -> origin.within(slots.complement()));
+        Stream<SlotOrigin> loaded = source.origins().stream().map(origin -> origin.within(slots));
+        disk.lineage =
+                new DataLineage(
+                        disk.lineage.histories(),
+                        Stream.concat(kept, loaded)
+                                .filter(origin -> !origin.slots().isEmpty())
+                                .toList());
+    }
+
+    private static void copy(Disk from, Disk to) {
+        to.writes = new TreeSet<>(from.writes);
+        to.lineage = from.lineage;
+    }
+
+    private static int keys(Disk disk) {
+        return DrillWrites.keys(disk.writes).size();
     }
 
     /// @param killed whether its process ends, so that connections are refused
@@ -227,10 +294,15 @@ final class DrillCluster {
 
     /// Gives a stopped node older files, or none.
     void putBack(
-            FakeCluster.Node node, Set<Integer> writes, long timeMs, Map<String, KnownCopy> known) {
+            FakeCluster.Node node,
+            Set<Integer> writes,
+            DataLineage lineage,
+            long timeMs,
+            Map<String, KnownCopy> known) {
         Disk disk = disk(node);
         disk.writes = new TreeSet<>(writes);
         disk.timeMs = timeMs;
+        disk.lineage = lineage;
         disk.known.clear();
         disk.known.putAll(known);
         node.record().members.remove(node.id);
@@ -252,7 +324,18 @@ final class DrillCluster {
     }
 
     private boolean isMember(FakeCluster.Node node) {
-        return (members.contains(node) || !node.known.isEmpty()) && !lost.contains(node.id);
+        return (members.contains(node) || !node.known.isEmpty())
+                && !lost.contains(node.id)
+                && !isRemoved(node);
+    }
+
+    private boolean isRemoved(FakeCluster.Node node) {
+        return node.noAddress
+                && fake.nodes.values().stream()
+                        .noneMatch(other ->
+                                other.up
+                                        && !lost.contains(other.id)
+                                        && other.known.contains(node.id));
     }
 
     private Stream<FakeCluster.Node> owners() {
@@ -271,6 +354,10 @@ final class DrillCluster {
         nowMs += 100;
         followSlots();
         for (FakeCluster.Node node : disks.keySet()) {
+            if (disk(node).runs && disk(node).damaged && !node.slots.isEmpty()) {
+                exited.add(node.address);
+                stop(node, true);
+            }
             node.up = disk(node).runs;
             node.declaredLost = node.up && lost.contains(node.id);
             node.failed = !node.up || node.declaredLost;
@@ -297,6 +384,7 @@ final class DrillCluster {
                 majority
                         && owners().filter(this::mayLead).mapToInt(node -> node.slots.count()).sum()
                                 == Slot.COUNT;
+        up().forEach(node -> promotions.observe(node, disk(node)));
         up().forEach(this::sync);
         owned = disks.keySet().stream().collect(Collectors.toMap(node -> node, node -> node.slots));
         disks.keySet().forEach(this::report);
@@ -307,7 +395,7 @@ final class DrillCluster {
         owned.forEach((source, before) -> {
             if (source.up && source.isPrimary() && !lost.contains(source.id)) {
                 for (int write : in(disk(source).writes, before.minus(source.slots))) {
-                    ownerOf(slotOf(write)).ifPresent(target -> disk(target).writes.add(write));
+                    ownerOf(slotOf(write)).ifPresent(target -> apply(target, write));
                     up().filter(node -> headOf(node) == source)
                             .forEach(node -> disk(node).writes.remove(write));
                 }
@@ -318,6 +406,7 @@ final class DrillCluster {
     private boolean mayLead(FakeCluster.Node node) {
         return node.up
                 && !disk(node).loading
+                && !disk(node).damaged
                 && (!node.record().lossless || node.record().members.contains(node.id));
     }
 
@@ -360,12 +449,12 @@ final class DrillCluster {
             Set<Integer> theirs = disk(primary).writes;
             if (!theirs.containsAll(in(disk.writes, primary.slots))
                     && (disk.wasReplica || 2 * theirs.size() < disk.writes.size())) {
-                setAside(node, "full-sync");
+                setAside(node, SetAsideCopy.REPLACED);
             }
-            disk.writes = new TreeSet<>(theirs);
+            copy(disk(primary), disk);
+            disk.damaged = false;
         } else {
-            lastServed.put(
-                    node, copyOf(KnownCopy.Kind.LAST_SERVED, node, nowMs, disk.writes.size()));
+            lastServed.put(node, copyOf(KnownCopy.Kind.LAST_SERVED, node, nowMs, keys(disk)));
         }
         disk.epoch = primary.epoch;
         disk.timeMs = nowMs;
@@ -390,9 +479,10 @@ final class DrillCluster {
                             reason,
                             nowMs,
                             disk.timeMs,
-                            disk.writes.size(),
+                            keys(disk),
                             1,
-                            headOf(node).slots),
+                            DrillWrites.slotsOf(disk.writes),
+                            disk.lineage.position()),
                     Set.copyOf(disk.writes));
         }
     }
@@ -410,7 +500,13 @@ final class DrillCluster {
         info.clear();
         info.put("server_time_usec", nowMs + "000");
         info.put("loading", disk.loading ? "1" : "0");
-        info.put("db0", "keys=" + disk.writes.size());
+        info.put("db0", "keys=" + keys(disk));
+        info.put("file_awaiting_repair", disk.damaged ? "1" : "0");
+        info.put(DataLineage.FIELD, disk.lineage.encode());
+        info.putAll(promotions.reportOf(node));
+        if (bug == Bug.LOSSES_ARE_DENIED) {
+            info.replace("promotion_loss", "none");
+        }
         info.put("data_epoch", Long.toString(disk.writes.isEmpty() ? -2 : disk.epoch));
         info.put("data_offset", Integer.toString(disk.writes.size()));
         info.put(CopyAge.TIME_FIELD, Long.toString(looksNew ? nowMs : disk.timeMs));
@@ -460,6 +556,7 @@ final class DrillCluster {
             node.epoch = fake.greatestEpoch() + 1;
         } else if (command.startsWith("SETASIDE SAVE")) {
             setAside(node, words.get(2));
+            disk(node).damaged = false;
         } else {
             return null;
         }

@@ -4,7 +4,10 @@ package dev.dunlin.controlplane.workflow;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.controlplane.events.EventLog;
+import dev.dunlin.controlplane.events.EventRecorder;
 import dev.dunlin.controlplane.health.Finding;
+import dev.dunlin.controlplane.health.Remedy;
 import dev.dunlin.controlplane.inventory.Inventory;
 import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
@@ -12,11 +15,13 @@ import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Recover;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.plan.Step;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +29,23 @@ import org.jspecify.annotations.Nullable;
 /// Does only what `check` and the refusals of commands advise. Each command has a control plane of its own, as with `--seed`.
 final class DrillOperator {
     private static final int ROUNDS_MAX = 12;
+    private static final Pattern LOSS =
+            Pattern.compile("^slots ([-0-9 ]+): .*(are lost|unless only)");
 
     /// What `check` has said.
     record Verdict(List<Finding> findings, Inventory inventory) {}
 
     /// The commands and their results.
     final List<String> log = new ArrayList<>();
+
+    /// What the tools have got wrong.
+    final List<String> wrong = new ArrayList<>();
+
+    /// Those of a control plane that polls at each `check`.
+    final EventLog events;
+
+    /// The slots for which a plan has warned of a loss, or has loaded a backup, whose preview names its time.
+    SlotSet warned = SlotSet.EMPTY;
 
     /// The slots for which a recovery had to choose the data.
     SlotSet recovered = SlotSet.EMPTY;
@@ -46,9 +62,12 @@ final class DrillOperator {
     private SlotSet chosen = SlotSet.EMPTY;
 
     private final Path directory;
+    private final EventRecorder recorder;
     private final DrillCluster cluster;
 
-    DrillOperator(Path directory, DrillCluster cluster) {
+    DrillOperator(Path directory, DrillCluster cluster) throws IOException {
+        events = new EventLog(directory);
+        recorder = new EventRecorder(events, cluster::nowMs);
         this.directory = directory;
         this.cluster = cluster;
     }
@@ -57,6 +76,10 @@ final class DrillOperator {
         beforeCheck.run();
         try (var harness = new Harness(directory, cluster.fake)) {
             Diagnosis diagnosis = Diagnosis.of(harness.changes);
+            recorder.polled(diagnosis.snapshot(), false);
+            diagnosis.findings().list().stream()
+                    .filter(finding -> finding.check() == Finding.Check.CHECK_FAILED)
+                    .forEach(finding -> wrong.add("a check has failed: " + finding));
             return new Verdict(diagnosis.findings().list(), diagnosis.inventory().orElseThrow());
         }
     }
@@ -82,6 +105,28 @@ final class DrillOperator {
             }
         }
         return false;
+    }
+
+    /// Replaces the members that `check` names for that, one at a time.
+    void replaceNodes() throws Exception {
+        for (int round = 0; round < ROUNDS_MAX; round++) {
+            Optional<Remedy> advice =
+                    check().findings().stream()
+                            .map(Finding::remedy)
+                            .filter(remedy -> remedy.arguments().contains("replace-node"))
+                            .findFirst();
+            if (advice.isEmpty()) {
+                return;
+            }
+            log.add(advice.get().line());
+            List<String> words = advice.get().arguments();
+            HostPort empty =
+                    Objects.requireNonNullElseGet(
+                            HostPort.parse(words.get(3)), () -> cluster.start().address);
+            interruptAt = 0;
+            run(changes -> new Maintenance(changes).replace(words.get(2), empty, 0));
+            cluster.settle();
+        }
     }
 
     private interface Planning {
@@ -143,6 +188,10 @@ final class DrillOperator {
             finishEarlierRecovery(harness);
             Plan plan = planning.plan(harness.changes);
             log.add("  " + plan.steps().stream().map(Step::text).toList() + " " + plan.warnings());
+            plan.warnings().stream()
+                    .flatMap(text -> LOSS.matcher(text).results())
+                    .forEach(loss -> warned = warned.union(SlotSet.parse(loss.group(1))));
+            plan.stepsOf(Step.HoldSlots.class).forEach(hold -> warned = warned.union(hold.slots()));
             if (interruptAt > 0) {
                 client.crashAfter(interruptAt);
                 interruptAt = 0;
@@ -155,7 +204,8 @@ final class DrillOperator {
         } catch (Refused refused) {
             log.add("  refused: " + refused.text() + "; next: " + refused.nextCommand());
             Matcher cancel =
-                    Pattern.compile("workflow cancel (\\S+),").matcher(refused.nextCommand());
+                    Pattern.compile("workflow (?:cancel|resume) (\\S+)(,| \\(or cancel)")
+                            .matcher(refused.nextCommand());
             if (cancel.find()) {
                 try (var harness = new Harness(directory, cluster.fake)) {
                     cancel(harness, cancel.group(1));

@@ -308,6 +308,11 @@ public final class FakeCluster {
         if (dead.isPrimary()) {
             failOver(dead);
         }
+        return reinstall(dead);
+    }
+
+    /// The same without a failover.
+    Node reinstall(Node dead) {
         dead.up = false;
         dead.failed = true;
         lost.put(dead.id, dead);

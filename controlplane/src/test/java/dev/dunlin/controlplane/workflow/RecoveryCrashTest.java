@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.plan.Plan;
@@ -37,7 +38,7 @@ class RecoveryCrashTest {
         cluster.write();
         cluster.back(DrillCluster.BACKUP);
         IntStream.range(0, 5).forEach(node -> cluster.stop(cluster.members.get(node), true));
-        cluster.putBack(stale, old, oldMs, Map.of());
+        cluster.putBack(stale, old, DataLineage.UNKNOWN, oldMs, Map.of());
         cluster.disk(stale).runs = true;
         cluster.settle();
         return cluster;

@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.inventory.Copy;
 import dev.dunlin.controlplane.inventory.Inventory;
 import dev.dunlin.controlplane.workflow.plan.Plan;
+import dev.dunlin.controlplane.workflow.plan.Refused;
+import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,7 +36,11 @@ public final class UntidyDrill {
         FROZEN,
         LOADING,
         EMPTY,
-        STALE
+        STALE,
+        /// Its files have a wrong checksum. A primary would exit at its start, so it is [#EMPTY] instead.
+        DAMAGED,
+        /// An empty node with another id returns in its place.
+        REINSTALLED
     }
 
     /// When a node answers again, compared with the recovery.
@@ -51,10 +59,16 @@ public final class UntidyDrill {
     private final Map<FakeCluster.Node, Fate> fates = new LinkedHashMap<>();
     private final Map<FakeCluster.Node, Return> returns = new LinkedHashMap<>();
 
+    /// The writes that were served before the disaster.
+    private final Set<Integer> written = new TreeSet<>();
+
     /// The acknowledged writes that any copy has after the disaster.
     private final Set<Integer> left = new TreeSet<>();
 
-    UntidyDrill(Path directory, long seed, DrillCluster.Bug bug) {
+    /// Whether a migration was interrupted. The offsets of one shard say nothing about another.
+    private boolean migrated;
+
+    UntidyDrill(Path directory, long seed, DrillCluster.Bug bug) throws IOException {
         this.directory = directory;
         random = new Random(new SplittableRandom(seed).nextLong());
         cluster = new DrillCluster(random.nextInt(4) == 0 ? 1 : 3, random.nextBoolean(), bug);
@@ -72,7 +86,9 @@ public final class UntidyDrill {
                             : Return.values()[random.nextInt(Return.values().length)]);
         }
         // Without any node, there is no cluster to recover.
-        returns.put(cluster.members.get(random.nextInt(cluster.members.size())), Return.BEFORE);
+        FakeCluster.Node present = cluster.members.get(random.nextInt(cluster.members.size()));
+        returns.put(present, Return.BEFORE);
+        fates.replace(present, Fate.REINSTALLED, Fate.DAMAGED);
     }
 
     /// Plays a drill, and shows its nodes before the disaster and before each `check`.
@@ -86,6 +102,14 @@ public final class UntidyDrill {
 
     /// {@return what is wrong; empty if nothing is}
     List<String> run() throws Exception {
+        try {
+            return play();
+        } catch (Refused refused) {
+            return List.of("check is refused: " + refused.text());
+        }
+    }
+
+    private List<String> play() throws Exception {
         strike();
         operator.afterPlan = () -> resume(Return.DURING);
         operator.interruptAt = List.of(0, 0, -1, 1 + random.nextInt(200)).get(random.nextInt(4));
@@ -93,9 +117,11 @@ public final class UntidyDrill {
         resume(Return.DURING);
         resume(Return.AFTER);
         cluster.endLoading();
-        return served && operator.attend()
-                ? judge()
-                : List.of("the advice has not led to a cluster that serves");
+        if (!served || !operator.attend()) {
+            return List.of("the advice has not led to a cluster that serves");
+        }
+        operator.replaceNodes();
+        return judge();
     }
 
     /// Backups are made regularly, so every node has heard of their place.
@@ -113,7 +139,8 @@ public final class UntidyDrill {
             Set<Integer> writes = Set.copyOf(disk.writes);
             Map<String, KnownCopy> known = Map.copyOf(disk.known);
             long timeMs = disk.timeMs;
-            oldFiles.put(node, () -> cluster.putBack(node, writes, timeMs, known));
+            DataLineage lineage = disk.lineage;
+            oldFiles.put(node, () -> cluster.putBack(node, writes, lineage, timeMs, known));
         }
         cluster.write();
         places.stream().filter(_ -> random.nextBoolean()).forEach(cluster::back);
@@ -124,16 +151,29 @@ public final class UntidyDrill {
         if (places.contains(DrillCluster.ARCHIVE)) {
             cluster.archive(DrillCluster.ARCHIVE);
         }
+        if (random.nextBoolean()) {
+            // Otherwise the control plane may never have seen the cluster.
+            var _ = operator.check();
+        }
+        written.addAll(cluster.served());
         fates.forEach((node, fate) -> {
             if (fate != Fate.WELL) {
                 cluster.stop(node, fate != Fate.CUT_OFF && fate != Fate.FROZEN);
             }
             cluster.disk(node).loading = fate == Fate.LOADING;
+            cluster.disk(node).damaged = fate == Fate.DAMAGED && !node.isPrimary();
             if (fate == Fate.STALE) {
                 Objects.requireNonNull(oldFiles.get(node)).run();
             } else if (fate == Fate.EMPTY
+                    || fate == Fate.DAMAGED
+                    || fate == Fate.REINSTALLED
                     || (fate == Fate.GONE && returns.get(node) == Return.NEVER)) {
-                cluster.putBack(node, Set.of(), 0, Map.copyOf(cluster.disk(node).known));
+                cluster.putBack(
+                        node,
+                        Set.of(),
+                        DataLineage.UNKNOWN,
+                        0,
+                        Map.copyOf(cluster.disk(node).known));
             }
         });
         List<FakeCluster.Node> cutOff =
@@ -157,6 +197,7 @@ public final class UntidyDrill {
                             ? harness.changes.reshard(
                                     List.of(nodes.get(0)), nodes.get(1), 0, SlotSet.parse("0-2000"))
                             : harness.changes.failover(nodes.getLast(), false);
+            migrated = plan.slotsToMove() > 0;
             client.crashAfter(1 + random.nextInt(10));
             harness.runUnchecked(plan);
         }
@@ -166,16 +207,25 @@ public final class UntidyDrill {
     private void resume(Return when) {
         List<FakeCluster.Node> nodes =
                 cluster.members.stream().filter(node -> returns.get(node) == when).toList();
-        nodes.forEach(node -> cluster.disk(node).runs = true);
+        for (FakeCluster.Node node : nodes) {
+            if (fates.get(node) == Fate.REINSTALLED) {
+                cluster.reinstall(node);
+            } else {
+                cluster.disk(node).runs = true;
+            }
+        }
         cluster.settle();
     }
 
     private List<String> judge() throws Exception {
-        List<String> wrong = new ArrayList<>();
+        List<String> wrong = operator.wrong;
         Set<Integer> served = cluster.served();
         Set<Integer> missing = new TreeSet<>(left);
         missing.removeAll(served);
-        Inventory inventory = operator.check().inventory();
+        followAdviceOnCopies(served, wrong);
+        cluster.settle();
+        DrillOperator.Verdict last = operator.check();
+        Inventory inventory = last.inventory();
         Stream.of(
                         inventory.shards().stream().flatMap(shard -> shard.all().stream()),
                         inventory.lostNodes().stream(),
@@ -186,11 +236,59 @@ public final class UntidyDrill {
             wrong.add("these writes are neither served nor in a copy that check names: " + missing);
         }
         cluster.stored.forEach((place, copy) -> {
-            if (!served.containsAll(DrillCluster.in(copy.writes(), operator.recovered))) {
+            if (!served.containsAll(DrillWrites.in(copy.writes(), operator.recovered))) {
                 wrong.add("a recovery has chosen older data than " + place);
             }
         });
+        if (DrillWrites.in(written, operator.recovered.minus(operator.warned)).stream()
+                .anyMatch(write -> DrillWrites.changesAKey(write) && !served.contains(write))) {
+            wrong.add("a deleted key or an older value is back, and no plan has warned of it");
+        }
+        operator.events
+                .latest(cluster.promotions::deniesALoss, 1)
+                .forEach(event -> wrong.add("an event denies a loss: " + event.text()));
+        cluster.exited.forEach(node -> wrong.add(node + " was promoted with damaged files"));
+        if (cluster.members.stream()
+                .anyMatch(node ->
+                        last.findings().stream()
+                                .anyMatch(finding -> finding.object().equals("node " + node.id)))) {
+            wrong.add("the advice has not replaced a reinstalled member");
+        }
         return wrong;
+    }
+
+    /// Deletes the copies that `check` calls needless, and works out what each advised merge would add.
+    private void followAdviceOnCopies(Set<Integer> served, List<String> wrong) throws Exception {
+        for (Finding finding : operator.check().findings()) {
+            List<String> words = finding.remedy().arguments();
+            if (!words.contains("set-aside")) {
+                continue;
+            }
+            operator.log.add(finding.evidence() + ": " + finding.remedy().line());
+            DrillCluster.Disk disk = diskAt(words.get(3));
+            String name = words.get(4);
+            if (words.contains("delete")) {
+                disk.setAside.keySet().removeIf(copy -> copy.name().equals(name));
+                continue;
+            }
+            Set<Integer> writes = name.startsWith("--") ? disk.writes : setAside(disk, name);
+            if (Collections.disjoint(DrillWrites.keys(writes), DrillWrites.deletedKeys(served))) {
+                continue;
+            }
+            if (served.containsAll(writes) && !migrated) {
+                wrong.add("an advised merge brings back only deleted keys");
+            } else if (!finding.evidence().contains("keys that were deleted")) {
+                wrong.add("an advised merge brings back deleted keys without a warning");
+            }
+        }
+    }
+
+    private static Set<Integer> setAside(DrillCluster.Disk disk, String name) {
+        return disk.setAside.entrySet().stream()
+                .filter(kept -> kept.getKey().name().equals(name))
+                .findFirst()
+                .orElseThrow()
+                .getValue();
     }
 
     private Set<Integer> writesOf(Copy copy) {
@@ -198,18 +296,15 @@ public final class UntidyDrill {
             case LAST_SIZE, STANDBY -> Set.of();
             case BACKUP, ARCHIVE ->
                     Objects.requireNonNull(cluster.stored.get(copy.place())).writes();
-            case NODE, LOST_NODE -> diskAt(copy).writes;
-            case SET_ASIDE ->
-                    diskAt(copy).setAside.entrySet().stream()
-                            .filter(kept -> kept.getKey().name().equals(copy.name()))
-                            .findFirst()
-                            .orElseThrow()
-                            .getValue();
+            // A member without an address has no files either.
+            case NODE, LOST_NODE ->
+                    HostPort.parse(copy.place()) == null ? Set.of() : diskAt(copy.place()).writes;
+            case SET_ASIDE -> setAside(diskAt(copy.place()), copy.name());
         };
     }
 
-    private DrillCluster.Disk diskAt(Copy copy) {
-        return cluster.disk(cluster.fake.at(Objects.requireNonNull(HostPort.parse(copy.place()))));
+    private DrillCluster.Disk diskAt(String address) {
+        return cluster.disk(cluster.fake.at(Objects.requireNonNull(HostPort.parse(address))));
     }
 
     @Override

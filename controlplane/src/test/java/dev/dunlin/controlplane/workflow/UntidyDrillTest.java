@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Untidy disasters in simulation. The advice, the plans, the steps and the journal are the real ones, and the nodes are a model.
 class UntidyDrillTest {
-    private static final int DRILLS = Repetition.of(200, 1000);
+    private static final int DRILLS = Integer.getInteger("drills", Repetition.of(200, 1000));
     private static final long FIRST = Long.getLong("drill", 1);
 
     @TempDir Path temp;
@@ -54,6 +54,8 @@ class UntidyDrillTest {
     @ParameterizedTest
     @CsvSource({
         "OLD_FILES_LOOK_NEW, a recovery has chosen older data",
+        "LOADS_ARE_FORGOTTEN, brings back only deleted keys",
+        "LOSSES_ARE_DENIED, an event denies a loss",
         "LOST_NODES_ARE_FORGOTTEN, neither served nor in a copy"
     })
     void givenAPlantedBug_whenDrilled_thenTheCheckerFindsIt(DrillCluster.Bug bug, String verdict)
