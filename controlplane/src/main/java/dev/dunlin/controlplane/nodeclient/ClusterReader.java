@@ -45,7 +45,8 @@ public final class ClusterReader {
     /// asked}
     ///
     /// A seed that knows no other node is used only if no other seed knows more: it may have been
-    /// removed from the cluster. Throws [NodeException] when no seed answers.
+    /// removed from the cluster. Among those, one with slots comes first: it may be the only survivor, beside a reinstalled server.
+    /// Throws [NodeException] when no seed answers.
     public ClusterSnapshot read(Collection<HostPort> seeds) throws NodeException {
         NodeException last = null;
         ClusterSnapshot alone = null;
@@ -55,7 +56,8 @@ public final class ClusterReader {
                 if (view.size() > 1) {
                     return readFromMember(view, seed);
                 }
-                if (alone == null) {
+                boolean hasSlots = view.stream().anyMatch(node -> !node.slots().isEmpty());
+                if (alone == null || (hasSlots && alone.topology().assigned().isEmpty())) {
                     alone = readFrom(view, seed);
                 }
             } catch (NodeException e) {
