@@ -77,7 +77,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} is in a shard that was started by accept-loss in the last hour"
+          summary: "{{ $labels.instance }} is in a shard that was started by accept-data-loss in the last hour"
           description: "Acknowledged writes may be lost. The control plane's audit log names the caller."
       - alert: DunlinReplicaLinkDown
         expr: |-

@@ -47,9 +47,13 @@ record Mention(List<String> words, List<String> rest) {
         int position = 0;
         for (int i = 2; i < clause.size(); i++) {
             String word = clause.get(i);
-            if (word.startsWith("-")) {
+            if (word.startsWith("-") || word.startsWith("'-")) {
                 OptionSpec option = command.optionsMap().get(word);
-                i += option == null ? 0 : option.arity().min();
+                int values = option == null ? 0 : option.arity().min();
+                if (i + values >= clause.size()) {
+                    return i;
+                }
+                i += values;
             } else if (!isParameter(
                     command,
                     position++,

@@ -14,7 +14,8 @@ public final class ShellWords {
     }
 
     private static String quoted(String word) {
-        if (word.matches("[\\w./=:,+@-]+")) {
+        // Punctuation at the end would be taken for that of a sentence.
+        if (word.matches("[\\w./=:,+@-]*([\\w/=+@-]|\\.\\.\\.)")) {
             return word;
         }
         var text = new StringBuilder("'");

@@ -7,6 +7,13 @@ import dev.dunlin.cli.Cli;
 import dev.dunlin.cli.Environment;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.remedy.Remedies;
+import dev.dunlin.cli.remedy.ShellWords;
+import dev.dunlin.controlplane.v1.CheckServiceGrpc;
+import dev.dunlin.controlplane.v1.Finding;
+import dev.dunlin.controlplane.v1.RunCheckRequest;
+import dev.dunlin.controlplane.v1.RunCheckResponse;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class RemediesTest {
@@ -50,6 +58,7 @@ class RemediesTest {
                 clusterctl recover --from backups^ loads them
                 clusterctl config set 'save=3600 1, clusterctl check'^ (quote it)
                 clusterctl name other^
+                clusterctl recover^ --from .
                 clusterctl locate^ -- -key
                 clusterctl call --stdin FUNCTION LOAD^ <FILE
                 clusterctl backup PLACE --seed other:1
@@ -92,6 +101,62 @@ class RemediesTest {
             String typed, String advised, String expected) {
         assertThat(after(typed).inText("clusterctl " + advised))
                 .isEqualTo("clusterctl " + expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "order:",
+                ".",
+                "a,",
+                "a b; c",
+                "it's",
+                "a\nb",
+                "\"",
+                "(x)",
+                "clusterctl check"
+            })
+    void givenAnOddArgument_whenItsLineIsCompleted_thenItStaysWhole(String value) {
+        String line =
+                ShellWords.line(
+                        List.of(
+                                "clusterctl",
+                                "restore",
+                                value,
+                                "--match=" + value,
+                                "--match",
+                                value));
+
+        assertThat(after("check --seed a:1").inText(line)).isEqualTo(line + " --seed a:1");
+    }
+
+    /// A follower reports to both clusters, so its advice may be about either.
+    @Test
+    void givenAdviceOfAStandbysFollower_whenChecked_thenItDoesNotGetTheCheckedCluster(
+            @TempDir Path temp) throws IOException {
+        var finding =
+                Finding.newBuilder()
+                        .setId("FOLLOWER_FAILING")
+                        .setObject("standby follower a (failing)")
+                        .setEvidence("Next: clusterctl standby end")
+                        .setNote("clusterctl standby promote --seed OTHER");
+        try (var controlPlane =
+                new OneService(
+                        new CheckServiceGrpc.CheckServiceImplBase() {
+                            @Override
+                            public void run(
+                                    RunCheckRequest request,
+                                    StreamObserver<RunCheckResponse> reply) {
+                                reply.onNext(
+                                        RunCheckResponse.newBuilder().addFindings(finding).build());
+                                reply.onCompleted();
+                            }
+                        })) {
+            assertThat(new Cli(temp).run("check", "--server", controlPlane.address()).out())
+                    .contains(
+                            "standby end --seed FOLLOWER_SEED",
+                            "standby promote --seed FOLLOWER_FROM");
+        }
     }
 
     @Test

@@ -108,7 +108,7 @@ public final class AcceptLoss {
                             + " is in the in-sync set of "
                             + name
                             + " and answers, so it is the better choice",
-                    "clusterctl check (if the keepers are gone for good: clusterctl accept-loss "
+                    "clusterctl check (if the keepers are gone for good: clusterctl accept-data-loss "
                             + member
                             + ")");
         }
