@@ -127,7 +127,8 @@ class StandbyTest {
         awaitEqual(second, west, east);
         assertThat(second.stop()).doesNotContain("copying");
 
-        assertThat(west.clusterctl(4, "standby", "end", "--yes")).contains("standby promote first");
+        assertThat(west.clusterctl(4, "standby", "end", "--yes"))
+                .contains("standby promote --seed " + west.address());
         west.clusterctl(0, "standby", "promote", "--accept-loss");
         for (TestServers cluster : List.of(east, west)) {
             cluster.clusterctl(0, "standby", "end", "--yes");
