@@ -19,7 +19,7 @@ import java.util.stream.LongStream;
 final class BackupChecks {
     private BackupChecks() {}
 
-    /// @param recover the command that finishes a recovery
+    /// @param recover the advice that finishes a recovery
     static List<Finding> run(ClusterSnapshot snapshot, Remedy recover) {
         var findings = new ArrayList<>(holds(snapshot, recover));
         findings.addAll(lastBackup(snapshot));
@@ -60,9 +60,7 @@ final class BackupChecks {
                             Severity.ERROR,
                             "slots " + waiting,
                             "clients get LOADING there until a backup is loaded",
-                            holds.areOfRestore()
-                                    ? restoreAgain(waiting)
-                                    : recover.noting("unless that command is still running")));
+                            holds.areOfRestore() ? restoreAgain(waiting) : recover));
         }
         var findings = new ArrayList<Finding>();
         for (ClusterNode node : holds.unreleased()) {

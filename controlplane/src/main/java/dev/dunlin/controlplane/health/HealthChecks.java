@@ -93,7 +93,13 @@ public final class HealthChecks {
         findings.collect(
                 "durability", () -> DurabilityChecks.run(snapshot, moving, checks.remedies));
         findings.collect("clients", () -> ClientChecks.run(snapshot));
-        findings.collect("backups", () -> BackupChecks.run(snapshot, checks.remedies.recover()));
+        findings.collect(
+                "backups",
+                () ->
+                        BackupChecks.run(
+                                snapshot,
+                                checks.remedies.recoverNoting(
+                                        "unless that command is still running")));
         findings.collect("standby and archive", () -> FeedChecks.run(snapshot));
         findings.collect("pair", () -> PairChecks.run(snapshot));
         findings.collect("machines and zones", () -> PlaceChecks.warnings(snapshot));

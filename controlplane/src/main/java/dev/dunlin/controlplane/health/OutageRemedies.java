@@ -33,6 +33,13 @@ final class OutageRemedies {
         return recover;
     }
 
+    /// If a recovery has to wait, the note that says why is kept.
+    Remedy recoverNoting(String note) {
+        return recover.arguments().equals(Remedy.WATCH.arguments())
+                ? recover
+                : recover.noting(note);
+    }
+
     /// {@return `recover` if the cluster cannot heal by itself, or else `otherwise`}
     Remedy recoverOr(Remedy otherwise) {
         return needsRecovery ? recover : otherwise;
@@ -50,7 +57,7 @@ final class OutageRemedies {
                     node.slots().isEmpty()
                             ? Remedy.clusterctl("replace-node", node.id(), empty.get())
                                     .noting("if its files are left, start it with them instead")
-                            : recover.noting(
+                            : recoverNoting(
                                     "wait until a replica takes over; recover only if none does"));
         }
         if (node.address() == null && node.slots().isEmpty()) {
@@ -70,7 +77,7 @@ final class OutageRemedies {
         }
         return recoverOr(
                 survivors.isDown(node)
-                        ? recover.noting(
+                        ? recoverNoting(
                                 "start it again, or wait until a replica takes over; recover only if it is gone for good and none does")
                         : Remedy.WATCH.noting("the other nodes do not report it as down yet"));
     }

@@ -415,4 +415,12 @@ class OutageAdviceTest {
 
         assertThat(plan.steps().getFirst().text()).isEqualTo("declare " + id(1) + " lost for good");
     }
+
+    @Test
+    void givenAFailedPrimaryThatItsReplicaReaches_whenChecked_thenTheAdviceSaysWhatToStop() {
+        lose(1);
+        reachesAll = 4;
+
+        assertThat(check().getFirst().remedy().note()).endsWith("or stop 192.0.2.1:6379");
+    }
 }
