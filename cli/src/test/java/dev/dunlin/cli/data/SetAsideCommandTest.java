@@ -98,4 +98,25 @@ class SetAsideCommandTest {
             assertThat(servers.run("GET gone")).isEqualTo("again");
         }
     }
+
+    @Test
+    void givenACopyThatABackupContains_whenARecoveryHasLoadedThat_thenCheckAdvisesNoMerge()
+            throws Exception {
+        try (TestServers servers = TestServers.ofOneShard(temp)) {
+            Path place = temp.resolve("backups");
+            // A node without replicas has no replication history before this.
+            servers.clusterctl(0, "backup", place);
+            servers.run("SET pending 1", "SETASIDE SAVE recovery");
+            String copy = awaitCopy(servers, "recovery");
+            servers.run("DEL pending", "SET paid 1");
+            servers.clusterctl(0, "backup", place);
+            servers.run("CLUSTER DURABILITY HOLD-SLOTS 1 0-16383");
+
+            servers.clusterctl(0, "recover", "--from", place, "--yes");
+
+            assertThat(servers.cli().run("check", "--seed", servers.address()).out())
+                    .contains("next: clusterctl set-aside delete " + servers.address() + " " + copy)
+                    .doesNotContain("set-aside merge");
+        }
+    }
 }

@@ -21,23 +21,24 @@ final class CopyChecks {
     }
 
     private static Finding setAside(Copy copy) {
+        Remedy delete = Remedy.clusterctl("set-aside delete", copy.place(), copy.name());
         return new Finding(
                 Check.DATA_SET_ASIDE,
                 Severity.WARN,
                 "node " + copy.place(),
                 copy.text() + " was set aside. " + verdict(copy),
                 copy.coverage() instanceof Coverage.Whole
-                        ? Remedy.clusterctl("set-aside delete", copy.place(), copy.name())
+                        ? delete.noting(
+                                "keep it if you may have to undo a later deletion, flush or restore")
                         : merge(copy, copy.place(), copy.name())
-                                .noting(
-                                        "if you do not need it, delete it with clusterctl set-aside delete"));
+                                .noting("if you do not need it, delete it with " + delete.line()));
     }
 
     private static String verdict(Copy copy) {
         String deleted = "A merge also brings back keys that were deleted since";
         return switch (copy.coverage()) {
             case Coverage.Whole() ->
-                    "The cluster has applied all its writes, so a merge would only bring back keys that were deleted since";
+                    "The cluster has applied all its writes, so a merge would only bring back keys that were deleted since, by clients or by a restore";
             case Coverage.Partial part ->
                     "The cluster may lack the writes in the last "
                             + part.tailBytes()

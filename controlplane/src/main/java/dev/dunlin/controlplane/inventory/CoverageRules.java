@@ -70,8 +70,10 @@ record CoverageRules(ClusterSnapshot snapshot) {
         long shared = Long.MAX_VALUE;
         SlotSet rest = slots;
         for (SlotOrigin loaded : lineage.recovered()) {
-            if (loaded.position().history().equals(history) && loaded.slots().intersects(rest)) {
-                shared = Math.min(shared, loaded.position().offset());
+            if (loaded.slots().intersects(rest)) {
+                // Data of another history may be older, and may have replaced these writes.
+                LogPosition end = loaded.position();
+                shared = Math.min(shared, end.history().equals(history) ? end.offset() : -1);
                 rest = rest.minus(loaded.slots());
             }
         }

@@ -64,16 +64,17 @@ class CopyAdviceTest {
             delimiter = '|',
             textBlock =
                     """
-                    recovery | recovered=0-16383,f,old@50000                   | 0    | applied all its writes | delete
-                    recovery | recovered=0-16000,f,old@50000                   | 0    | not known              | merge --dry-run
-                    recovery | recovered=0-16383,f,other@90000                 | 0    | not known              | merge --dry-run
-                    recovery | history=new@90000;history=old@50000             | 0    | not known              | merge --dry-run
-                    lost     | history=old@50000;recovered=0-16383,f,old@10000 | 0    | last 40000 bytes       | merge --dry-run
-                    replaced | history=new@90000;history=old@50000             | 0    | applied all its writes | delete
-                    replaced | history=new@90000;history=old@49940             | 1000 | last 60 bytes          | merge --dry-run
-                    replaced | history=new@90000;history=old@49940             | 10   | at least 985 were      | merge --match PATTERN --dry-run
-                    replaced | history=new@90000                               | 0    | not known              | merge --dry-run
-                    replaced | history=odd                                     | 0    | not known              | merge --dry-run
+                                recovery | recovered=0-16383,f,old@50000                   | 0    | applied all its writes | delete
+                                recovery | recovered=0-16000,f,old@50000                   | 0    | not known              | merge --dry-run
+                                recovery | recovered=0-16383,f,other@90000                 | 0    | not known              | merge --dry-run
+                                recovery | history=new@90000;history=old@50000             | 0    | not known              | merge --dry-run
+                                lost     | history=old@50000;recovered=0-16383,f,old@10000 | 0    | last 40000 bytes       | merge --dry-run
+                                replaced | history=new@90000;history=old@50000             | 0    | applied all its writes | delete
+                                replaced | history=new@90000;history=old@49940             | 1000 | last 60 bytes          | merge --dry-run
+                                replaced | history=new@90000;history=old@49940             | 10   | at least 985 were      | merge --match PATTERN --dry-run
+                                replaced | history=new@90000                               | 0    | not known              | merge --dry-run
+                                replaced | history=odd                                     | 0    | not known              | merge --dry-run
+                                lost     | history=old@50000;recovered=0-99,f,other@10000  | 0    | not known              | merge --dry-run
                     by-hand  | history=old@90000                               | 0    | not known              | merge --dry-run
                     """)
     void givenACopy_whenChecked_thenOnlyOffsetsDecideTheAdvice(

@@ -12,6 +12,7 @@ import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.base.Digests;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.SlotOrigin;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -327,6 +328,9 @@ public final class StoredBackup {
         private final SlotSet slots;
         private final Map<String, String> sums;
 
+        /// Known once it has been read.
+        private volatile List<SlotOrigin> origins = List.of();
+
         ShardInput(String file, SlotSet slots, Map<String, String> sums) {
             this.file = file;
             this.slots = slots;
@@ -351,6 +355,15 @@ public final class StoredBackup {
         @Override
         public void read(Replay replay, Progress.Phase phase) throws IOException {
             checked(phase, in -> replay.snapshot(in, bytes(), false));
+            origins =
+                    replay.position().stream()
+                            .map(end -> new SlotOrigin(slots, SlotOrigin.NO_FEED, end))
+                            .toList();
+        }
+
+        @Override
+        public List<SlotOrigin> origins() {
+            return origins;
         }
 
         long checked(Progress.Phase phase, Parallel.Task<InputStream, Long> reader)

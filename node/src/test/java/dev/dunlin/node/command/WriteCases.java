@@ -16,6 +16,7 @@ final class WriteCases {
                     "trimslots",
                     // They need a cluster. The trials of a standby check what they log.
                     "changefeed|archived",
+                    "changefeed|loaded",
                     "changefeed|off",
                     "changefeed|on",
                     "standby|apply",

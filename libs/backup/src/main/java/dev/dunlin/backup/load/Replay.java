@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import dev.dunlin.backup.log.CommandText;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.rdb.JsonRecord;
 import dev.dunlin.formats.rdb.RdbLimits;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,9 @@ public final class Replay {
 
     private final KeyWriter keys;
 
+    private String history = "";
+    private long offset = -1;
+
     Replay(Pass pass, Input input, Output out) {
         this.pass = pass;
         this.input = input;
@@ -61,6 +66,13 @@ public final class Replay {
 
     public LogReplay log() {
         return log;
+    }
+
+    /// {@return where the RDB file that was read stands in its source's log, if it says so}
+    public Optional<LogPosition> position() {
+        return history.isEmpty() || offset < 0
+                ? Optional.empty()
+                : Optional.of(new LogPosition(history, offset));
     }
 
     /// Reads an RDB file from a stream of so many bytes.
@@ -91,6 +103,12 @@ public final class Replay {
                 case RdbRecord.Aux(String name, String value)
                         when name.equals("repl-stream-db") && value.matches("\\d{1,9}") ->
                         log.select(Integer.parseInt(value));
+                case RdbRecord.Aux(String name, String value)
+                        when name.equals("repl-id") && value.matches("[0-9a-f]{40}") ->
+                        history = value;
+                case RdbRecord.Aux(String name, String value)
+                        when name.equals("repl-offset") && value.matches("\\d{1,18}") ->
+                        offset = Long.parseLong(value);
                 case RdbRecord.Aux(String name, String value)
                         when name.equals("used-mem") && value.matches("[1-9]\\d{0,17}") ->
                         out.sourceMemory(Long.parseLong(value));

@@ -11,6 +11,7 @@ import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedNotes;
+import dev.dunlin.base.feed.SlotOrigin;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -38,6 +39,9 @@ public final class SlotLoad {
     private final Staging staging;
     private SlotSet kept = SlotSet.EMPTY;
     private Load.@Nullable Checked checked;
+
+    /// Up to where the checked data has the writes of its source.
+    private List<SlotOrigin> origins = List.of();
 
     /// @param serial that of the hold
     /// @param slotsByNode the slots, such as `0-5460`, by the address of the primary that gets them
@@ -95,6 +99,9 @@ public final class SlotLoad {
         Load.Checked result =
                 load.check(target, inputs, log, log.isEmpty() || hidesLog(), staging, approval);
         checked = result;
+        origins =
+                (log.isEmpty() ? inputs : log)
+                        .stream().flatMap(input -> input.origins().stream()).toList();
         return result;
     }
 
@@ -161,28 +168,35 @@ public final class SlotLoad {
         if (evicted > 0) {
             progress.note("warning: " + evicted + " keys were evicted to make room");
         } else {
-            noteOrigins(shards, log);
+            noteOrigins(shards, !log.isEmpty());
         }
         StoredLibraries.reload(servers, shards, progress);
         return pass.tally();
     }
 
-    /// A standby that has no later write then copies the slots without asking (ADR 71).
-    private void noteOrigins(List<Shard> shards, List<? extends Input> log) throws IOException {
+    /// A standby that has no later write then copies the slots without asking (ADR 71), and `check` knows which copies are not needed (ADR 98).
+    private void noteOrigins(List<Shard> shards, boolean ofArchive) throws IOException {
         for (Shard shard : shards) {
-            List<byte[]> origins =
-                    log.stream()
-                            .flatMap(input -> input.origins().stream())
+            List<byte[]> words =
+                    origins.stream()
                             .map(origin -> origin.within(shard.slots().intersect(hold.slots())))
                             .filter(origin -> !origin.slots().isEmpty())
                             .limit(FeedNotes.RECOVERED_MAX)
                             .map(origin -> origin.toString().getBytes(StandardCharsets.US_ASCII))
                             .toList();
-            if (!origins.isEmpty()
-                    && servers.ask(
-                                    shard.address(),
-                                    link -> link.attempt("CHANGEFEED", "ON", "RECOVERED", origins))
-                            instanceof Link.Refusal refusal) {
+            if (words.isEmpty()) {
+                continue;
+            }
+            if (!ofArchive) {
+                // Redis and earlier releases refuse it. Then `check` says that it does not know.
+                var _ =
+                        servers.ask(
+                                shard.address(),
+                                link -> link.attempt("CHANGEFEED", "LOADED", words));
+            } else if (servers.ask(
+                            shard.address(),
+                            link -> link.attempt("CHANGEFEED", "ON", "RECOVERED", words))
+                    instanceof Link.Refusal refusal) {
                 progress.note(
                         "a standby will ask before it follows again, because "
                                 + shard.address()

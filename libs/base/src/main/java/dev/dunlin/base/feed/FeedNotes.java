@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 
 /// What is stored with a feed about other copies of its data. Earlier releases drop the parts that they do not know.
 ///
-/// @param recovered what a recovery has loaded into slots of this shard from an archive, the newest first
+/// @param recovered what a recovery has loaded into slots of this shard from an archive or a backup, the newest first
 /// @param claim the run of a switchover that alone may promote from the shard's generation; empty if there is none
 /// @param breaks the newest first
 public record FeedNotes(

@@ -5,6 +5,9 @@ import dev.dunlin.base.cluster.SlotSet;
 
 /// Says that a copy of some slots has all writes of a feed up to a position, and none after it.
 public record SlotOrigin(SlotSet slots, String feed, LogPosition position) {
+    /// The feed of a backup, which no follower has.
+    public static final String NO_FEED = "0";
+
     public SlotOrigin {
         if (!feed.matches("[0-9a-z]{1,40}") || !position.history().matches("[0-9a-z]{1,40}")) {
             throw new IllegalArgumentException("not an origin");

@@ -66,6 +66,7 @@ public final class FeedCommands {
                 command("changefeed|apply",     -2,    ApplyCommand::apply,    "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE, SKIP_SLOWLOG, SKIP_AUDIT).runningScripts(),
                 command("changefeed|archived",   3,    FeedCommands::archived, "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE, SKIP_AUDIT),
                 command("changefeed|help",       2,    FeedCommands::feedHelp, "",       LOADING, STALE),
+                command("changefeed|loaded",    -3,    FeedCommands::loaded,   "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts(),
                 command("changefeed|off",        2,    FeedCommands::off,      "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts(),
                 command("changefeed|on",        -2,    FeedCommands::on,       "",       ADMIN, NOSCRIPT, NO_MULTI, MAY_REPLICATE).runningScripts(),
                 command("changefeed|state",      2,    FeedCommands::state,    "",       ADMIN, NOSCRIPT, NO_MULTI, STALE, SKIP_AUDIT))),
@@ -159,21 +160,28 @@ public final class FeedCommands {
 
     private static void on(CommandContext ctx, Args args, ReplyWriter reply) {
         CommandException.check(
-                args.count() == 2
-                        || (args.is(2, "recovered")
-                                && args.count() > 3
-                                && args.count() <= 3 + FeedNotes.RECOVERED_MAX),
+                args.count() == 2 || (args.is(2, "recovered") && args.count() > 3),
                 RespError.SYNTAX);
-        List<SlotOrigin> recovered =
-                IntStream.range(3, args.count())
-                        .mapToObj(argument -> parsed(args, argument, SlotOrigin::parse))
-                        .toList();
+        List<SlotOrigin> recovered = origins(args, 3);
         ChangeFeed feed = changeable(ctx);
         feed.switchOn();
         if (!recovered.isEmpty()) {
             feed.note(notes -> notes.recovering(recovered));
         }
         changed(ctx, reply);
+    }
+
+    private static void loaded(CommandContext ctx, Args args, ReplyWriter reply) {
+        List<SlotOrigin> loaded = origins(args, 2);
+        changeable(ctx).note(notes -> notes.recovering(loaded));
+        changed(ctx, reply);
+    }
+
+    private static List<SlotOrigin> origins(Args args, int first) {
+        CommandException.check(args.count() <= first + FeedNotes.RECOVERED_MAX, RespError.SYNTAX);
+        return IntStream.range(first, args.count())
+                .mapToObj(argument -> parsed(args, argument, SlotOrigin::parse))
+                .toList();
     }
 
     private static void off(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -313,6 +321,8 @@ public final class FeedCommands {
                         "    Log times and the owners of slots, and keep a longer backlog. RECOVERED records which writes of a lost shard were loaded.",
                         "OFF",
                         "    Stop that. The shard must have no role in a pair of clusters.",
+                        "LOADED <origin> [<origin> ...]",
+                        "    Record which writes a recovery has loaded from a backup. The feed may be off.",
                         "ARCHIVED <unix-time-milliseconds>",
                         "    Record up to when the archive has the writes. 0 means that there is no archive.",
                         "APPLY [<db> <count> <word> ...]",
