@@ -326,7 +326,9 @@ public final class FeedCommands {
                         "ARCHIVED <unix-time-milliseconds>",
                         "    Record up to when the archive has the writes. 0 means that there is no archive.",
                         "APPLY [<db> <count> <word> ...]",
-                        "    Run writes of another log as a replica does. clusterctl restore and clusterctl import send it."));
+                        "    Run writes of another log as a replica does. clusterctl restore and clusterctl import send it.",
+                        "APPLY (KEEP-EXPIRED <unix-time-milliseconds>|OVERFILL)",
+                        "    While this connection is open, keep what expires from that time on; or let its writes exceed maxmemory by a sixteenth."));
     }
 
     private static void standbyHelp(CommandContext ctx, Args args, ReplyWriter reply) {
