@@ -255,10 +255,10 @@ public final class Results {
             case PARTIAL_SLOTS_HELD ->
                     "the target has a part of the data, and its clients get LOADING; the same command with --flush starts over, and clusterctl recover --accept-data-loss serves the keys that it has";
             case SLOTS_HELD ->
-                    "the target has all data, but nodes may still answer LOADING; clusterctl recover --accept-data-loss releases the slots with their keys";
+                    "the target has all data that was read, but nodes may still answer LOADING; clusterctl recover --accept-data-loss releases the slots with their keys";
             case TIMES_HELD ->
-                    "the target has all data, but some keys do not expire until you run clusterctl import --release-times";
-            case COMPLETE -> "the target has all data up to the end of the import";
+                    "the target has all data that was read, but some keys do not expire until you run clusterctl import --release-times";
+            case COMPLETE -> "the target has all data that was read";
         };
     }
 }
