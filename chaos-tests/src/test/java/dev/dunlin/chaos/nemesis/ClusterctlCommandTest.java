@@ -45,6 +45,7 @@ class ClusterctlCommandTest {
                     Map.entry("standby follow", "chaos standby runs it"),
                     Map.entry("standby switchover", "chaos standby runs it"),
                     Map.entry("standby promote", "it gives up acknowledged writes"),
+                    Map.entry("standby activate", "it is for a new cluster without a role"),
                     Map.entry("standby rejoin", "it follows a promote"),
                     Map.entry("standby end", "it ends the standby"));
 
