@@ -105,7 +105,6 @@ record PreviewView(
 
     private List<String> warnings() {
         List<String> warnings = new ArrayList<>();
-        source.cluster().mismatch(target).ifPresent(text -> warnings.add("the source " + text));
         if (source.kind() == LoadSource.Kind.FOLLOWED_SERVER && !changes.replaces()) {
             warnings.add(
                     "later writes of the source are not counted, and may change any key of the target");
@@ -116,6 +115,10 @@ record PreviewView(
                                 LoadSource.Kind.ARCHIVE,
                                 LoadSource.Kind.SET_ASIDE)
                         .contains(source.kind());
+        // The server of an import is always another one.
+        if (isOlderCopy) {
+            source.cluster().mismatch(target).ifPresent(text -> warnings.add("the source " + text));
+        }
         if (isOlderCopy && !changes.replaces() && !changes.keys().added().isNone()) {
             warnings.add(
                     "the added keys include any that were deleted or renamed on purpose since");
