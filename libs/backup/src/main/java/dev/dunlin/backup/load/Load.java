@@ -354,7 +354,7 @@ public final class Load {
         if (shifts) {
             ExpiryRestorer.check(target);
             progress.note(
-                    "warning: TTLs are shifted until the end, because the target is no Dunlin of this release, or the user lacks +changefeed|apply."
+                    "note: any TTLs are shifted until the end, because the target is no Dunlin of this release, or the user lacks +changefeed|apply."
                             + " If the import is killed, run clusterctl import --release-times");
         } else {
             target = target.greetedWith(ExpiryHold.SEE_EXPIRED);
