@@ -5,11 +5,11 @@ import dev.dunlin.backup.archive.ArchiveHistory;
 import dev.dunlin.backup.archive.RestoreTime;
 import dev.dunlin.backup.archive.WriteFilter;
 import dev.dunlin.backup.archive.WriteSearch;
-import dev.dunlin.backup.load.KeyPattern;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.command.options.OutputOptions;
 import dev.dunlin.cli.command.options.PlaceOptions;
 import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.command.transfer.KeyPatterns;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.HistoryResult;
 import dev.dunlin.cli.data.Results;
@@ -123,7 +123,7 @@ final class HistoryCommand implements Callable<Integer> {
                 new WriteSearch(
                         new WriteSearch.Query(
                                 new WriteFilter(
-                                        key == null ? null : new KeyPattern(key),
+                                        key == null ? null : KeyPatterns.parse(key),
                                         Set.copyOf(commands)),
                                 values,
                                 limit));

@@ -19,6 +19,7 @@ import dev.dunlin.cli.command.options.PlaceOptions;
 import dev.dunlin.cli.command.options.ReplayOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.transfer.DataOptions;
+import dev.dunlin.cli.command.transfer.KeyPatterns;
 import dev.dunlin.cli.command.transfer.RestoreConfigurationOptions;
 import dev.dunlin.cli.command.transfer.TargetOptions;
 import dev.dunlin.cli.command.transfer.UndoOptions;
@@ -125,7 +126,7 @@ final class RestoreCommand implements Callable<Integer> {
         Instant instant = time == null || time.equals("latest") ? null : RestoreTime.parse(time);
         ChosenSlots chosen = slots == null ? ChosenSlots.ALL : ChosenSlots.parse(slots);
         PointInTime.Undo undo = undone.undo(instant, match, target, onlyMissing);
-        KeyPattern keys = match == null ? null : new KeyPattern(match);
+        KeyPattern keys = match == null ? null : KeyPatterns.parse(match);
         Load load =
                 target.load(
                         session,
@@ -173,6 +174,13 @@ final class RestoreCommand implements Callable<Integer> {
                     .note(
                             "warning: this backup is partial: it has no keys of the slots "
                                     + missing);
+        }
+        if (point == null) {
+            new Catalog(store)
+                    .ownBackupWarning(
+                            backup,
+                            ClusterTag.ofSeeds(cluster.servers(session, run), run.progress()))
+                    .ifPresent(warning -> run.progress().note("warning: " + warning));
         }
         if (!configuration.isWanted()) {
             Results.Result result = data(load, backup, point, run);

@@ -2,7 +2,6 @@
 package dev.dunlin.cli.command;
 
 import dev.dunlin.backup.load.KeyChanges;
-import dev.dunlin.backup.load.KeyPattern;
 import dev.dunlin.backup.load.LoadOptions;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Servers;
@@ -15,6 +14,7 @@ import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.transfer.DataOptions;
+import dev.dunlin.cli.command.transfer.KeyPatterns;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.LoadSource;
 import dev.dunlin.cli.data.Preview;
@@ -187,6 +187,9 @@ final class SetAsideCommand implements Callable<Integer> {
                     "the memory of a lost node is not set aside yet",
                     "send it CLUSTER RESET HARD, then delete the copy that this makes");
         }
+        run.progress()
+                .note(
+                        "warning: a copy can have writes that the cluster lacks, even after a merge, which keeps the cluster's value of each key that both have");
         if (!dryRun) {
             confirm("Delete " + SetAsideResults.text(copy) + " for good", run);
             run.stateNow("the copy may be deleted in part");
@@ -226,7 +229,7 @@ final class SetAsideCommand implements Callable<Integer> {
                             "SetAsideMerge",
                             "Would set",
                             wanted,
-                            " aside, and merge that copy",
+                            " aside, and merge that copy. Without --dry-run and --yes, it counts the keys and asks before it writes any",
                             true));
         }
         run.stateNow("no key was written");
@@ -266,7 +269,7 @@ final class SetAsideCommand implements Callable<Integer> {
                 LoadOptions.ofAll(
                                 replace ? LoadOptions.Existing.MERGE : LoadOptions.Existing.KEEP,
                                 skipMemoryCheck)
-                        .withKeys(new KeyPattern(Objects.requireNonNullElse(match, "*")));
+                        .withKeys(KeyPatterns.parse(Objects.requireNonNullElse(match, "*")));
         var merge =
                 new CopyMerge(
                         servers,
@@ -288,9 +291,10 @@ final class SetAsideCommand implements Callable<Integer> {
         if (!yes && !(terminal.interactive() && confirmed(action + "?", run))) {
             throw new CliException(
                     ExitCode.NEEDS_APPROVAL,
-                    "confirmation is needed: " + action,
+                    (terminal.interactive() ? "not confirmed: " : "confirmation is needed: ")
+                            + action,
                     "nothing was changed",
-                    "the same with --yes");
+                    terminal.interactive() ? "" : "the same with --yes");
         }
     }
 

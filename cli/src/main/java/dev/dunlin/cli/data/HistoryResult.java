@@ -28,6 +28,12 @@ public record HistoryResult(
         List<String> commands,
         boolean values,
         Predicate<Instant> restorable) {
+    private static final String COMMAND_HINT =
+            """
+            Check the spelling of --command, or search with --key alone. The log has commands as they were replicated:
+            for example, EXPIRE as PEXPIREAT, GETDEL as DEL, and a script as its writes.
+            """;
+
     public Results.Result of(WriteSearch search, Instant since) {
         List<WriteSearch.Found> found = search.found();
         WriteSearch.Summary all = search.summary();
@@ -39,7 +45,12 @@ public record HistoryResult(
         document.put("matches", search.matches());
         document.put("undoArguments", undo(all.firstMs(), all));
         if (found.isEmpty()) {
-            return new Results.Result("No write since " + since + " matches\n", document);
+            return new Results.Result(
+                    "No write since "
+                            + since
+                            + " matches\n"
+                            + (commands.isEmpty() ? "" : COMMAND_HINT),
+                    document);
         }
         var table = new Table("TIME", "DB", "SLOTS", "COMMAND", values ? "ARGUMENTS" : "KEYS");
         found.forEach(write ->

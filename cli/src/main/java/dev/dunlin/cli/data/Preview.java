@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class Preview implements Approval {
     /// When a command without `--yes` needs an answer.
     public enum Rule {
-        /// If values may be lost. Without a terminal, only a load that deletes the target's keys first is refused.
+        /// If values may be lost, or the keys of two clusters would be mixed. Without a terminal, only a load that deletes the target's keys first is refused.
         BEFORE_A_LOSS,
         /// If any key may be written, also without a terminal.
         BEFORE_ANY_WRITE
@@ -89,7 +89,9 @@ public final class Preview implements Approval {
                     case BEFORE_A_LOSS ->
                             changes.replaces()
                                     ? !changes.before().isNone()
-                                    : terminal.interactive() && mayOverwrite(changes);
+                                    : terminal.interactive()
+                                            && (mayOverwrite(changes)
+                                                    || requireNonNull(shown).mixesClusters());
                     case BEFORE_ANY_WRITE ->
                             changes.mayLoseValues() || !changes.keys().added().isNone();
                 };
@@ -102,9 +104,10 @@ public final class Preview implements Approval {
                         () -> terminal.confirm(ClusterLabel.of(target, address), action + "?"))) {
             throw new CliException(
                     ExitCode.NEEDS_APPROVAL,
-                    "confirmation is needed: " + action,
+                    (terminal.interactive() ? "not confirmed: " : "confirmation is needed: ")
+                            + action,
                     question.stateBefore,
-                    "the same with --yes");
+                    terminal.interactive() ? "" : "the same with --yes");
         }
     }
 

@@ -28,6 +28,7 @@ record PreviewView(
         boolean advisesBackup,
         Instant now) {
     private static final String BACKUP_PLACE = "before-load";
+    private static final int ID_DIGITS = 8;
 
     String text() {
         KeyChanges.Difference keys = changes.keys();
@@ -103,25 +104,37 @@ record PreviewView(
                 + (keys.deleted().isNone() ? "" : ", delete " + number(keys.deleted()));
     }
 
+    /// {@return whether it adds keys from a copy of another cluster to the target's own}
+    boolean mixesClusters() {
+        return isOlderCopy()
+                && source.cluster().mismatch(target).isPresent()
+                && !changes.before().isNone()
+                && !changes.keys().added().isNone();
+    }
+
+    private boolean isOlderCopy() {
+        return EnumSet.of(
+                        LoadSource.Kind.BACKUP, LoadSource.Kind.ARCHIVE, LoadSource.Kind.SET_ASIDE)
+                .contains(source.kind());
+    }
+
     private List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         if (source.kind() == LoadSource.Kind.FOLLOWED_SERVER && !changes.replaces()) {
             warnings.add(
                     "later writes of the source are not counted, and may change any key of the target");
         }
-        boolean isOlderCopy =
-                EnumSet.of(
-                                LoadSource.Kind.BACKUP,
-                                LoadSource.Kind.ARCHIVE,
-                                LoadSource.Kind.SET_ASIDE)
-                        .contains(source.kind());
         // The server of an import is always another one.
-        if (isOlderCopy) {
+        if (isOlderCopy()) {
             source.cluster().mismatch(target).ifPresent(text -> warnings.add("the source " + text));
         }
-        if (isOlderCopy && !changes.replaces() && !changes.keys().added().isNone()) {
+        if (isOlderCopy() && !changes.replaces() && !changes.keys().added().isNone()) {
             warnings.add(
                     "the added keys include any that were deleted or renamed on purpose since");
+        }
+        if (source.kind() == LoadSource.Kind.SET_ASIDE && changes.keys().kept().count() > 0) {
+            warnings.add(
+                    "values are not compared: the copy may have updates of the kept keys that the cluster has lost; --replace with --match PATTERN takes the copy's values");
         }
         if (source.kind() == LoadSource.Kind.ARCHIVE
                 && (changes.flushed().count() > 0 || loadsNothing())) {
@@ -153,15 +166,16 @@ record PreviewView(
                 : keys.added().isNone() && keys.kept().isNone() && !changes.mayLoseValues();
     }
 
-    /// In the source's own location, the new backup would be the one that the next attempt restores.
+    /// In the source's own location, the new backup would be the one that the next attempt restores. So would that of another
+    /// cluster in a shared location.
     private List<String> backup() {
         if (!advisesBackup || !changes.mayLoseValues() || changes.equals(KeyChanges.UNKNOWN)) {
             return List.of();
         }
+        String place =
+                BACKUP_PLACE + (target.isKnown() ? "-" + target.id().substring(0, ID_DIGITS) : "");
         return List.of(
-                "clusterctl",
-                "backup",
-                BACKUP_PLACE + (source.name().contains(BACKUP_PLACE + "/") ? "-2" : ""));
+                "clusterctl", "backup", place + (source.name().contains(place + "/") ? "-2" : ""));
     }
 
     private Optional<Instant> time() {

@@ -189,7 +189,7 @@ public final class Results {
                                 ? ""
                                 : "; "
                                         + Words.count(kept, "key")
-                                        + " of the target stayed as they were")
+                                        + " of the target stayed unchanged")
                         + (skipped == 0 ? "" : "; " + skipped + " left out")
                         + "\n";
         var document = Document.of(kind);

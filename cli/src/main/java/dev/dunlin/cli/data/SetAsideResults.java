@@ -103,7 +103,11 @@ public final class SetAsideResults {
         long kept = counts.kept().sum();
         long expired = counts.expired().sum();
         long skipped = counts.skipped().sum();
-        return (kept == 0 ? "" : "; left " + Words.count(kept, "key") + " that the cluster has")
+        return (kept == 0
+                        ? ""
+                        : "; left "
+                                + Words.count(kept, "key")
+                                + " that the cluster has, whose values may differ from the copy's")
                 + (expired == 0 ? "" : "; " + Words.count(expired, "key") + " had expired")
                 + (skipped == 0 ? "" : "; " + skipped + " did not match");
     }

@@ -115,7 +115,7 @@ class PreviewTest {
     void givenOnlyMissing_whenRestoredAtATerminal_thenNothingIsAskedOrOverwritten()
             throws Exception {
         var result =
-                other.cli()
+                shop.cli()
                         .runInteractive(
                                 "",
                                 Programs.words(
@@ -123,12 +123,57 @@ class PreviewTest {
                                         place,
                                         "--only-missing",
                                         "--seed",
-                                        other.address()));
+                                        shop.address()));
 
         assertThat(result.status()).as(result.err()).isZero();
         assertThat(result.err()).doesNotContain("no copy");
-        assertThat(other.call("GET", ODD_KEY) + other.run("GET order")).isEqualTo("1paid");
-        other.clusterctl(2, "restore", place, "--only-missing", "--flush");
+        assertThat(shop.call("GET", ODD_KEY) + shop.run("GET order")).isEqualTo("1paid");
+        shop.clusterctl(2, "restore", place, "--only-missing", "--flush");
+    }
+
+    @Test
+    void givenBackupsOfTwoClusters_whenTheOthersIsNewest_thenTheOwnIsNamedAndOnlyATerminalIsAsked()
+            throws Exception {
+        Path mixed = temp.resolve("mixed");
+        shop.clusterctl(0, "backup", mixed);
+        String own = preview(shop, "restore", mixed, "--merge").at("/source/name").asText();
+        other.run("SET foreign 1");
+        other.clusterctl(0, "backup", mixed);
+
+        var declined =
+                shop.cli()
+                        .runInteractive(
+                                "n\n",
+                                Programs.words(
+                                        "restore",
+                                        mixed,
+                                        "--only-missing",
+                                        "--seed",
+                                        shop.address()));
+
+        assertThat(declined.status()).as(declined.err()).isEqualTo(10);
+        assertThat(declined.err())
+                .contains("instead, name " + own, "not confirmed")
+                .doesNotContain("--yes");
+        assertThat(shop.clusterctl(0, "restore", mixed, "--only-missing")).contains("Wrote 1 key");
+        assertThat(preview(shop, "restore", mixed, "--merge").at("/backupArguments/2").asText())
+                .isNotEqualTo(
+                        preview(other, "restore", mixed, "--merge")
+                                .at("/backupArguments/2")
+                                .asText());
+    }
+
+    @Test
+    void givenAPatternThatTheLocaleCannotDecode_whenRestoring_thenItIsRefused() {
+        assertThat(
+                        shop.clusterctl(
+                                2,
+                                "restore",
+                                place,
+                                "--merge",
+                                "--match",
+                                Character.toString(0xFFFD)))
+                .contains("LC_ALL=C.UTF-8");
     }
 
     @Test
@@ -151,6 +196,7 @@ class PreviewTest {
         JsonNode preview = preview(other, "set-aside", "merge", shop.address(), copy);
 
         assertThat(preview.at("/warnings/0").asText()).contains("is of another cluster");
+        assertThat(preview.path("warnings").toString()).contains("updates of the kept keys");
         assertThat(shop.run("CLUSTER INFO"))
                 .contains("cluster_id:" + preview.at("/source/clusterId").asText("?"));
         assertThat(preview.at("/added/names/0").asText()).isEqualTo("\"lock\"");
@@ -187,6 +233,8 @@ class PreviewTest {
 
         assertThat(shop.clusterctl(10, "restore", archive, "--to-time", "latest", "--flush"))
                 .contains("After:      about 1 key", "has deleted about 2 keys", "an earlier time");
+        assertThat(shop.cli().run("history", archive.toString(), "--command", "expire").out())
+                .contains("EXPIRE as PEXPIREAT");
 
         shop.run("CLUSTER DURABILITY HOLD-SLOTS 1000 3300");
         String plan = shop.clusterctl(0, "recover", "--from", archive, "--dry-run");

@@ -58,7 +58,7 @@ class SetAsideCommandTest {
             servers.clusterctl(0, merge, "--to", fetched);
             servers.clusterctl(4, merge, "--to", fetched);
             String[] delete = {"set-aside", "delete", merge[2], merge[3]};
-            servers.clusterctl(10, (Object[]) delete);
+            assertThat(servers.clusterctl(10, (Object[]) delete)).contains("even after a merge");
             servers.clusterctl(0, delete, "--dry-run");
             var asked =
                     servers.cli()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import dev.dunlin.base.ShellWord;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,11 +44,6 @@ public record Remedy(List<String> arguments, String note) {
 
     /// {@return the command, quoted for a shell}
     public String line() {
-        return arguments.stream()
-                .map(word ->
-                        word.matches("[\\w./=:,+@-]+")
-                                ? word
-                                : "'" + word.replace("'", "'\\''") + "'")
-                .collect(Collectors.joining(" "));
+        return arguments.stream().map(ShellWord::quoted).collect(Collectors.joining(" "));
     }
 }

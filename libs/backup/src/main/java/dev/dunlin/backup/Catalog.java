@@ -29,6 +29,7 @@ public final class Catalog {
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z/'", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
     private static final int LISTINGS_AT_ONCE = 8;
+    private static final int MANIFESTS_SEARCHED_MAX = 32;
 
     private final Store store;
 
@@ -131,6 +132,23 @@ public final class Catalog {
                     "name another one as PLACE/NAME; clusterctl backup PLACE --list shows all");
         }
         return chosen;
+    }
+
+    /// {@return a warning, if `chosen` is of another cluster and one of the recent backups is the target's own}
+    public Optional<String> ownBackupWarning(StoredBackup chosen, ClusterTag target)
+            throws IOException {
+        if (!target.isKnown() || chosen.cluster().mismatch(target).isEmpty()) {
+            return Optional.empty();
+        }
+        for (StoredBackup backup :
+                all().reversed().stream().limit(MANIFESTS_SEARCHED_MAX).toList()) {
+            if (backup.cluster().id().equals(target.id()) && backup.hasData()) {
+                return Optional.of(
+                        "this location has backups of several clusters; to load the target's own newest one instead, name "
+                                + backup.address());
+            }
+        }
+        return Optional.empty();
     }
 
     /// {@return the time of the backup that the store's path names, or else of the newest whole one with data; empty if there is none}

@@ -114,6 +114,12 @@ public record BackupRecovery(
                                         .stream()
                                         .toList())
                         .addAllWarnings(
+                                new Catalog(store)
+                                                .ownBackupWarning(
+                                                        backup, ClusterLabel.tag(plan.getCluster()))
+                                                .stream()
+                                                .toList())
+                        .addAllWarnings(
                                 load.keptSlots().isEmpty()
                                         ? List.of()
                                         : List.of(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import dev.dunlin.base.ShellWord;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.CopyAge;
 import dev.dunlin.base.cluster.DataLineage;
@@ -90,7 +91,7 @@ final class DataChoice {
                                                     : " has restarted without keys"))
                             + "; start a node that is down if you can, load a backup with --from PLACE, or give their keys up with --accept-data-loss",
                     "clusterctl recover "
-                            + source.map(copy -> "--from " + copy.place())
+                            + source.map(copy -> "--from " + ShellWord.quoted(copy.place()))
                                     .orElse("--accept-data-loss"));
         }
         if (request.missing() == Recover.Missing.EMPTY) {
@@ -113,7 +114,7 @@ final class DataChoice {
                             + " is newer than "
                             + Objects.requireNonNull(found.survivor()).text()
                             + "; load it, or recover without it with --accept-data-loss",
-                    "clusterctl recover --from " + newer.get().place());
+                    "clusterctl recover --from " + ShellWord.quoted(newer.get().place()));
         }
     }
 
@@ -146,8 +147,13 @@ final class DataChoice {
         } else if (survivors.lacksKeepers(shard) && !leader.isPrimary()) {
             warn(
                     found,
-                    leader.name()
-                            + " has every acknowledged write, unless only the lost keepers knew that it had left the in-sync set");
+                    "acknowledged writes may be lost. "
+                            + Optional.ofNullable(found.survivor())
+                                    .filter(copy -> copy.place().equals(leader.name()))
+                                    .map(Copy::text)
+                                    .orElse(leader.name())
+                            + " has them all, unless only the lost keepers knew that it had left the in-sync set."
+                            + " That is likely if it was down or cut off before they failed; then start one of them instead, if you can");
         }
     }
 
