@@ -223,6 +223,15 @@ class OutageAdviceTest {
     }
 
     @Test
+    void givenLostKeepers_whenRecovered_thenThePlanBeginsWithThePossibleLoss() throws Refused {
+        lossless = true;
+        lose(1, 2);
+
+        assertThat(String.join("\n", plan(Recover.Missing.REFUSE).warnings()))
+                .contains("slots 0-5460: acknowledged writes may be lost. 192.0.2.4:6379 (");
+    }
+
+    @Test
     void givenAPrimaryThatCannotDropItsReplica_whenChecked_thenTheKeepersComeBeforeTheWait() {
         lossless = true;
         keepers = List.of(3, 4, 5);
