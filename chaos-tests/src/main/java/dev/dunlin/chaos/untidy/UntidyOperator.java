@@ -24,7 +24,7 @@ final class UntidyOperator {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final Duration PAUSE = Duration.ofSeconds(2);
     private static final Pattern CANCEL =
-            Pattern.compile("clusterctl (workflow cancel wf-\\d+.*?), then");
+            Pattern.compile("clusterctl (workflow cancel wf-\\d+.*?)(?:,| #) then");
 
     private static final Pattern LOSS =
             Pattern.compile("slots ([-0-9 ]+): [^\"]*(are lost|unless only)");

@@ -189,11 +189,25 @@ final class CheckCommand implements Callable<Integer> {
                                             + (result.getChecksRun() - failed)
                                             + " of "
                                             + result.getChecksRun()
-                                            + " checks found nothing")
+                                            + " checks found nothing"
+                                            + warnings(result))
                     .append('\n');
             session.print(common.output, text.toString(), Document.ofFindings(result, !unhealthy));
             return (unhealthy ? ExitCode.FINDINGS : ExitCode.OK).status();
         }
+    }
+
+    /// Some warnings are about the only copy of writes, so the last line must not hide them.
+    private static String warnings(RunCheckResponse result) {
+        long count =
+                result.getFindingsList().stream()
+                        .filter(finding -> finding.getSeverity() == Severity.SEVERITY_WARN)
+                        .count();
+        return count == 0
+                ? ""
+                : ", but read the "
+                        + Words.count(count, "warning")
+                        + " above; --fail-on warn fails on any";
     }
 
     /// {@return whether the operator has to choose among copies}

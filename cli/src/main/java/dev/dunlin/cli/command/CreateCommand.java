@@ -88,7 +88,7 @@ final class CreateCommand implements Callable<Integer> {
             name.ifPresent(wanted -> shown.addSteps("name the cluster " + wanted));
             if (flow.run(shown.build(), "the same with --yes") == ChangeFlow.Outcome.DONE) {
                 name.ifPresent(wanted -> NameOptions.giveToNew(connection, wanted));
-                session.note("next: clusterctl check --seed " + addresses.getFirst());
+                session.note("next: clusterctl check");
             }
         }
         return ExitCode.OK.status();

@@ -5,6 +5,7 @@ import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.service.FollowerService;
 import dev.dunlin.backup.standby.PairStatus;
+import dev.dunlin.backup.standby.PairWarnings;
 import dev.dunlin.backup.standby.Promotion;
 import dev.dunlin.backup.standby.Rejoin;
 import dev.dunlin.backup.standby.StandbyFollower;
@@ -265,19 +266,22 @@ final class StandbyCommand implements Callable<Integer> {
     }
 
     private Results.Result status(DataRun run) throws IOException {
-        PairStatus own = PairStatus.read(cluster.servers(session, run));
+        Servers servers = cluster.servers(session, run);
+        PairStatus own = PairStatus.read(servers);
+        List<String> warnings = PairWarnings.read(servers, own);
         try {
             return StandbyResults.status(
                     own,
                     partner.isGiven()
                             ? Optional.of(PairStatus.read(partner.servers(session, cluster, run)))
-                            : Optional.empty());
+                            : Optional.empty(),
+                    warnings);
         } catch (BackupException e) {
             if (!e.mayPass()) {
                 throw e;
             }
             run.progress().note("warning: the other cluster does not answer: " + e.getMessage());
-            return StandbyResults.status(own, Optional.empty());
+            return StandbyResults.status(own, Optional.empty(), warnings);
         }
     }
 
@@ -294,7 +298,13 @@ final class StandbyCommand implements Callable<Integer> {
                     warnings.addAll(plan.warnings());
                     String question =
                             warnings.isEmpty() ? "Continue?" : "Continue with weaker durability?";
-                    confirm(run, StandbyResults.switchoverPlan(plan), "--yes", question);
+                    String problems =
+                            StandbyResults.warningLines(PairWarnings.read(own, plan.standby()));
+                    confirm(
+                            run,
+                            (StandbyResults.switchoverPlan(plan) + "\n" + problems).stripTrailing(),
+                            "--yes",
+                            question);
                 };
         try {
             return StandbyResults.switched(

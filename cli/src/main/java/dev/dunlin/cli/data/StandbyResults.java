@@ -21,21 +21,47 @@ public final class StandbyResults {
     private StandbyResults() {}
 
     /// @param other empty without `--from`, or if that cluster does not answer
-    public static Results.Result status(PairStatus own, Optional<PairStatus> other) {
+    public static Results.Result status(
+            PairStatus own, Optional<PairStatus> other, List<String> warnings) {
         var document = Document.of("Standby");
-        document.put("status", document(own));
+        var fields = document(own);
+        if (!warnings.isEmpty()) {
+            fields.put("warnings", warnings);
+        }
+        document.put("status", fields);
         other.ifPresent(status -> document.put("other", document(status)));
         return new Results.Result(
                 text("This cluster", own)
-                        + other.map(status -> "\n" + text("The other cluster", status)).orElse(""),
+                        + advice(own).map(next -> "Next: " + next + "\n").orElse("")
+                        + warningLines(warnings)
+                        + other.map(status ->
+                                        "\n"
+                                                + text("The other cluster", status)
+                                                + (advice(status).isEmpty()
+                                                        ? ""
+                                                        : "Next: clusterctl standby status --seed OTHER\n"))
+                                .orElse(""),
                 document);
+    }
+
+    public static String warningLines(List<String> warnings) {
+        return String.join(
+                "",
+                warnings.stream().map(text -> "warning: " + Words.printable(text) + "\n").toList());
+    }
+
+    /// {@return commands that are right only for the cluster of this status}
+    private static Optional<String> advice(PairStatus status) {
+        return status.isFenced()
+                ? Optional.of(
+                        "clusterctl standby rejoin --from HOST:PORT makes it the standby; standby end makes it independent.")
+                : Optional.ofNullable(status.kept()).map(PairStatus.Kept::advice);
     }
 
     private static String text(String subject, PairStatus status) {
         if (status.isFenced()) {
             return subject
-                    + " is fenced: it has no role, and refuses writes because its partner was active.\n"
-                    + "Next: clusterctl standby rejoin makes it the standby; standby end makes it independent.\n";
+                    + " is fenced: it has no role, and refuses writes because its partner was active.\n";
         }
         if (status.generation() == 0) {
             return subject + " is not a standby, and has no standby.\n";
@@ -84,13 +110,11 @@ public final class StandbyResults {
                 : """
                 The slots %s get no writes, because the source may lack writes that they have.
                 They keep %s, with the writes up to %s.
-                Next: %s
                 """
                         .formatted(
                                 kept.slots(),
                                 Words.count(kept.keys(), "key"),
-                                time(kept.untilMs()),
-                                kept.advice());
+                                time(kept.untilMs()));
     }
 
     private static String time(long unixMs) {
@@ -208,7 +232,7 @@ public final class StandbyResults {
                 + """
                 Locks and idempotency keys may be among the missing writes, and fencing tokens may repeat.
                 The old cluster is not asked. Until it hears of this promotion, it accepts writes and passes the check /active.
-                So send no client there. It steps down when clusterctl standby follow reaches both clusters.\
+                So send no client there. It steps down when a follower reaches both clusters: with standby-remote-demotion no, only its own.\
                 """;
     }
 

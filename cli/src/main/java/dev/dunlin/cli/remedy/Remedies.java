@@ -46,6 +46,9 @@ public record Remedies(
             Pattern.compile(
                     "\"(?:[^\"\\\\\\n]|\\\\.)*+\"|(?<![^\\s(`])(?<!\\b(?:another|by|of|running|wait for|that|if) )clusterctl ([a-z][a-z-]*+)(?! will )");
 
+    /// A shell would take it as a part of the last option. So the rest of the line becomes a comment.
+    private static final Pattern PUNCTUATION = Pattern.compile("[,.:](?!\\S)");
+
     private static final Set<String> VERBS_WITH_PARTNER =
             Set.of("follow", "status", "switchover", "rejoin");
 
@@ -70,16 +73,15 @@ public record Remedies(
                     Optional.ofNullable(found.group(1)).flatMap(commands).orElse(null);
             if (command != null) {
                 Mention mention = Mention.read(text, found.start(), command);
-                completed
-                        .append(text, copied, found.start())
-                        .append(
-                                String.join(
-                                        " ",
-                                        complete(
-                                                mention,
-                                                command,
-                                                word -> ShellWords.line(List.of(word)))));
+                List<String> words =
+                        complete(mention, command, word -> ShellWords.line(List.of(word)));
+                completed.append(text, copied, found.start()).append(String.join(" ", words));
                 copied = found.start() + String.join(" ", mention.words()).length();
+                Matcher mark = PUNCTUATION.matcher(text).region(copied, text.length());
+                if (!words.equals(mention.words()) && mark.lookingAt()) {
+                    copied = mark.end();
+                    completed.append(text.startsWith(" ", copied) ? " #" : "");
+                }
             }
         }
         return completed.append(text, copied, text.length()).toString();
@@ -149,7 +151,8 @@ public record Remedies(
                 || !Collections.disjoint(named, Route.ADDRESSES)) {
             return mention.words();
         }
-        Route route = other ? partner : mention.isElsewhere() ? Route.UNKNOWN : own;
+        Route second = partner.equals(Route.UNKNOWN) ? own.placeholder() : partner;
+        Route route = other ? second : mention.isElsewhere() ? own.placeholder() : own;
         var added =
                 new ArrayList<>(
                         route.arguments(command, usesNodes(command, words), this::seedList));
@@ -159,6 +162,16 @@ public record Remedies(
                 && (remove(words, "--from", Route.SOME_ADDRESS)
                         || Collections.disjoint(named, Route.AS_SOURCE.values()))) {
             added.addAll((other ? own : partner).sourceArguments());
+        }
+        if (own.hasContext()) {
+            if (command.name().equals("standby") && remove(words, "--from", Route.SOME_ADDRESS)) {
+                added.addAll(
+                        List.of(
+                                "--from-context",
+                                mention.isElsewhere() ? "ITS_PARTNER" : Route.SOME_CONTEXT));
+            } else if (remove(words, "--from", "STANDBY")) {
+                added.addAll(List.of("--from-context", "STANDBY"));
+            }
         }
         List<String> missing = withoutOptionsOf(words, added);
         words.addAll(

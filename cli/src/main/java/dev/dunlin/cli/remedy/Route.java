@@ -62,6 +62,7 @@ public record Route(Map<String, String> options, boolean direct) {
                     "--from-tls-key");
 
     static final String SOME_ADDRESS = "HOST:PORT";
+    static final String SOME_CONTEXT = "OTHER";
 
     /// For a cluster that only the operator can name. A command with it fails until the address is filled in.
     public static final Route UNKNOWN = new Route(Map.of("--seed", SOME_ADDRESS), true);
@@ -72,6 +73,15 @@ public record Route(Map<String, String> options, boolean direct) {
 
     public boolean hasAddress() {
         return ADDRESSES.stream().anyMatch(options::containsKey);
+    }
+
+    boolean hasContext() {
+        return options.containsKey("--context");
+    }
+
+    /// {@return a route to another cluster, for the operator to fill in} Unlike an address, a context brings its login.
+    Route placeholder() {
+        return hasContext() ? new Route(Map.of("--context", SOME_CONTEXT), true) : UNKNOWN;
     }
 
     boolean isOnlyControlPlane() {

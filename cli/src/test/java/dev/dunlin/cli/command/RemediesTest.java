@@ -7,6 +7,7 @@ import dev.dunlin.cli.Cli;
 import dev.dunlin.cli.Environment;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.remedy.Remedies;
+import dev.dunlin.cli.remedy.Route;
 import dev.dunlin.cli.remedy.ShellWords;
 import dev.dunlin.controlplane.v1.CheckServiceGrpc;
 import dev.dunlin.controlplane.v1.Finding;
@@ -72,7 +73,9 @@ class RemediesTest {
             String completed = remedies.inText(text.replace("^", ""));
 
             assertThat(completed)
-                    .isEqualTo(text.replace("^", " --seed a:1,b:1 --password-file 'it'\\''s'"));
+                    .isEqualTo(
+                            text.replaceAll("\\^[,.]", "^ #")
+                                    .replace("^", " --seed a:1,b:1 --password-file 'it'\\''s'"));
             assertThat(remedies.inText(completed)).isEqualTo(completed);
         }
     }
@@ -83,6 +86,8 @@ class RemediesTest {
             value = {
                 "check | recover | recover",
                 "check --dir d | up | up --dir d",
+                "check --dir d | up. | up --dir d",
+                "check | up, or wait. | up, or wait.",
                 "check --seed a:1 | down --wipe | down --wipe --dir DIR",
                 "up --dir d --password-file p | check | check --dir d",
                 "create a:1 b:1 --user u | workflow retry wf-1 | workflow retry wf-1 --seed a:1 --user u",
@@ -128,6 +133,24 @@ class RemediesTest {
                                 value));
 
         assertThat(after("check --seed a:1").inText(line)).isEqualTo(line + " --seed a:1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "standby rejoin --from HOST:PORT, standby rejoin --context a --from-context OTHER",
+        "standby rejoin --seed OTHER, standby rejoin --context OTHER --from-context a",
+        "import --from STANDBY --seed OTHER, import --context OTHER --from-context STANDBY"
+    })
+    void givenAContext_whenAdviceNeedsAnUnknownCluster_thenItAsksForAContext(
+            String advised, String expected) {
+        var remedies =
+                new Remedies(
+                        new Route(Map.of("--context", "a"), true),
+                        Route.UNKNOWN,
+                        after("check").commands(),
+                        List::of);
+
+        assertThat(remedies.inText("clusterctl " + advised)).isEqualTo("clusterctl " + expected);
     }
 
     /// A follower reports to both clusters, so its advice may be about either.

@@ -183,6 +183,7 @@ class PairMembersTest {
                 .hasMessageContainingAll("READONLY", "clusterctl standby activate");
         assertThat(east.cli().run("check", "--seed", east.address()).out())
                 .contains("PARTNER_UNREACHED", "refuse writes", "standby activate");
+        assertThat(east.clusterctl(0, "standby", "status")).contains("wait for a role");
         assertThat(active(http)).isEqualTo(503);
 
         east.clusterctl(0, "standby", "activate", "--yes");
@@ -191,7 +192,11 @@ class PairMembersTest {
 
         east.run("STANDBY PAIR ,none,0,false ANSWER has-data");
         assertThatThrownBy(() -> east.run("SET a 2")).hasMessageContaining("READONLY");
-        assertThat(east.clusterctl(4, "standby", "activate", "--yes")).contains("standby end");
+        assertThat(east.clusterctl(4, "standby", "activate", "--yes"))
+                .contains(
+                        "standby promote --seed HOST:PORT",
+                        "rejoin --from HOST:PORT",
+                        "standby end");
         east.clusterctl(0, "standby", "end", "--yes");
         east.run("SET a 2");
     }

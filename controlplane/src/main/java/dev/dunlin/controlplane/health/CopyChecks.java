@@ -76,7 +76,8 @@ final class CopyChecks {
                             "if its files are left, start it where it can reach the other nodes"));
         }
         String reuse =
-                "to use the node again, send it CLUSTER RESET HARD and add it with clusterctl add-node";
+                "to use the node again, send it CLUSTER RESET HARD and add it with "
+                        + Remedy.clusterctl("add-node", copy.place()).line();
         return new Finding(
                 Check.LOST_NODE_RETURNED,
                 Severity.WARN,

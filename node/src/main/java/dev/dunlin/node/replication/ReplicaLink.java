@@ -346,7 +346,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         socket = new PeerSocket(connecting.channel());
         connecting.addListener(done -> {
             if (!done.isSuccess()) {
-                close("cannot connect: " + done.cause(), false);
+                close("cannot connect: " + done.cause().getMessage(), false);
             }
         });
     }

@@ -86,10 +86,14 @@ public record NodeProbe(
         if (lost) {
             throw refusalOfLost();
         }
-        String what = null;
         if (knownNodes > 1) {
-            what = "belongs to a cluster of " + knownNodes + " nodes";
-        } else if (keys > 0) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    address + " is not empty: it belongs to a cluster of " + knownNodes + " nodes",
+                    "check the address; to move the node, take it out of its cluster with remove-node first, then send it CLUSTER RESET HARD");
+        }
+        String what = null;
+        if (keys > 0) {
             what = "holds " + keys + " keys";
         } else if (slots > 0) {
             what = "owns " + slots + " slots";

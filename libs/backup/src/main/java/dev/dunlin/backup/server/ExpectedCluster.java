@@ -113,6 +113,6 @@ final class ExpectedCluster {
         return new BackupException(
                 seen ? BackupException.Kind.UNSETTLED : BackupException.Kind.PRECONDITION,
                 "the context is for the cluster " + expected.label() + ", but " + what,
-                "check the address; if the cluster was built again, repeat clusterctl context set with --replace");
+                "check the address; if the cluster was built again, repeat clusterctl context set with --replace, and restart the followers that use the context");
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.service;
 
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Notices;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Task;
@@ -80,6 +81,7 @@ final class Reporter implements Closeable {
 
     /// Open connections outlast their password and certificate. Without this, only the next failover would show that.
     private void checkLogin() {
+        String next = "check the follower's password and TLS files; it reads them again by itself";
         Optional<String> failure =
                 cluster.credentials()
                         .problem()
@@ -87,17 +89,21 @@ final class Reporter implements Closeable {
         if (failure.isEmpty()
                 && (failures > 0 || System.nanoTime() - loginNs >= LOGIN_PERIOD.toNanos())) {
             loginNs = System.nanoTime();
-            failure = links.tryNewConnection().map(e -> "new connections fail: " + e.getMessage());
+            Optional<BackupException> refusal = links.tryNewConnection();
+            // The address may lead to another cluster now, and a context is read only once.
+            next =
+                    refusal.filter(e ->
+                                    cluster.isForOneCluster()
+                                            && e.kind() == BackupException.Kind.UNSETTLED)
+                            .map(BackupException::next)
+                            .orElse(next);
+            failure = refusal.map(e -> "new connections fail: " + e.getMessage());
         }
         failures = failure.isEmpty() ? 0 : Math.min(failures + 1, FAILURES_MIN);
         if (failure.isEmpty()) {
             notices.clear("login " + name);
         } else if (failures == FAILURES_MIN) {
-            notices.raise(
-                    "login " + name,
-                    Problem.Kind.ERROR,
-                    failure.get(),
-                    "check the follower's password and TLS files; it reads them again by itself");
+            notices.raise("login " + name, Problem.Kind.ERROR, failure.get(), next);
         }
     }
 

@@ -58,7 +58,8 @@ record Acceptance(long untilMs, long storedMs) {
     /// {@return the ways on for a standby whose newest write has this time}
     static String advice(long newestWriteMs) {
         return "clusterctl standby promote makes the standby active, with its data."
-                + " Or save it with clusterctl backup PLACE on the standby, or copy keys to the source with clusterctl import --from STANDBY --merge --seed OTHER."
+                + " Or save it with clusterctl backup PLACE on the standby."
+                + " Or copy keys to an active source: clusterctl import --from STANDBY --merge --seed OTHER."
                 + " To give it up, run clusterctl standby follow --accept-source-until "
                 + Instant.ofEpochMilli(newestWriteMs);
     }

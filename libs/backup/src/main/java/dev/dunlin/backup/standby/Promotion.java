@@ -45,7 +45,7 @@ public final class Promotion {
                 throw new BackupException(
                         BackupException.Kind.PRECONDITION,
                         "this cluster is not a standby, and has none of the other cluster's data",
-                        "clusterctl standby rejoin makes it the standby; clusterctl standby end makes it independent");
+                        "clusterctl standby rejoin --from HOST:PORT makes it the standby; clusterctl standby end makes it independent");
             }
             if (role.role() == Pairing.Role.ACTIVE && PairRules.isUniform(report)) {
                 return PairStatus.of(report);
@@ -102,7 +102,8 @@ public final class Promotion {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "the other cluster has answered, and has the data",
-                    "clusterctl standby rejoin makes this one the standby; clusterctl standby end makes it independent");
+                    "unless that one is active, run clusterctl standby promote --seed OTHER first;"
+                            + " clusterctl standby rejoin --from HOST:PORT makes this one the standby; clusterctl standby end makes it independent");
         }
     }
 

@@ -36,9 +36,7 @@ record SwitchoverView(ClusterReport standby, ClusterReport old) {
     /// Throws if no switchover in this direction leads to these roles.
     Stage stage() throws BackupException {
         if (!MemberRules.arePair(standby, old)) {
-            throw refusal(
-                    "the two clusters are not a pair",
-                    "clusterctl standby follow --from HOST:PORT");
+            throw refusal("the two clusters are not a pair", adviceWithoutPair());
         }
         if (has(standby, Role.DEMOTED)) {
             throw refusal(
@@ -57,6 +55,15 @@ record SwitchoverView(ClusterReport standby, ClusterReport old) {
             throw refusal("the standby is not in sync: a shard has no role yet", CHECK_FOLLOWER);
         }
         return has(old, Role.DEMOTED) ? Stage.BEGUN : Stage.NOT_BEGUN;
+    }
+
+    private String adviceWithoutPair() {
+        if (has(standby, Role.STANDBY)) {
+            return "check which cluster you have named; if this standby's source is lost or was built again: clusterctl standby promote";
+        }
+        return PairRules.roleOf(standby).isInPair() || PairRules.roleOf(old).isInPair()
+                ? "clusterctl standby status --from HOST:PORT"
+                : "clusterctl standby follow --from HOST:PORT";
     }
 
     /// {@return the new role of the standby, once that is decided} If a failover has lost it, the old cluster shows it.

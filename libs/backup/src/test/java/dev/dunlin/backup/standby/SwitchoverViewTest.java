@@ -47,7 +47,8 @@ class SwitchoverViewTest {
                 "p,active,2,true | p,standby,2,true | FINISHED",
                 "p,demoted,1,false | p,standby,1,false | this cluster is demoted",
                 "p,standby,1,false ,none,0,false | p,demoted,1,false | the standby is not in sync",
-                "p,standby,1,false | q,active,1,false | the two clusters are not a pair"
+                "p,standby,1,false | q,active,1,false | the two clusters are not a pair: check which cluster",
+                ",none,0,false | p,standby,1,false | the two clusters are not a pair: clusterctl standby status"
             })
     void givenTheRolesOfBothClusters_whenASwitchoverStarts_thenItGoesOnOnlyWithoutALoss(
             String standby, String old, String expected) {
@@ -55,7 +56,7 @@ class SwitchoverViewTest {
         try {
             answer = new SwitchoverView(cluster(7000, standby), cluster(8000, old)).stage().name();
         } catch (BackupException e) {
-            answer = e.getMessage();
+            answer = e.getMessage() + ": " + e.next();
         }
 
         assertThat(answer).startsWith(expected);

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.standby;
+
+import dev.dunlin.backup.server.Link;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.feed.FeedStatus;
+import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.service.Problem;
+import dev.dunlin.base.service.ServiceReport;
+import dev.dunlin.base.service.ServiceStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// What the roles do not show: shards that wait for one, and the problems that followers have reported.
+///
+/// Thread: the caller's.
+public final class PairWarnings {
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
+
+    private PairWarnings() {}
+
+    /// Asks the primaries of `status`.
+    public static List<String> read(Servers cluster, PairStatus status) {
+        List<Map<String, String>> infos = new ArrayList<>();
+        try (Servers servers = cluster.impatient(SILENCE_MAX)) {
+            for (PairStatus.Shard shard : status.shards()) {
+                HostPort address = HostPort.parse(shard.address());
+                if (address != null) {
+                    infos.add(servers.ask(address, Link::info).fields());
+                }
+            }
+        } catch (IOException _) {
+            // A missing warning must not stop the command, and each node has the same reports.
+        }
+        return of(infos);
+    }
+
+    static List<String> of(List<Map<String, String>> infos) {
+        List<String> warnings = new ArrayList<>();
+        if (infos.stream().anyMatch(PairWarnings::awaitsRole)) {
+            warnings.add("shards of this cluster wait for a role, and refuse writes");
+        }
+        for (ServiceReport report :
+                ServiceStatus.of(infos).current(ServiceReport.Service.STANDBY)) {
+            for (Problem problem : report.problems()) {
+                warnings.add(
+                        "the follower "
+                                + report.process()
+                                + " reports: "
+                                + withoutAdvice(problem.what()));
+            }
+        }
+        return warnings.stream().map(text -> text + "; see clusterctl check").toList();
+    }
+
+    private static boolean awaitsRole(Map<String, String> info) {
+        return FeedStatus.of(info).role() == Pairing.Role.NONE
+                && "READONLY".equals(info.get("write_refusal"));
+    }
+
+    /// A follower reports to both clusters, so its commands may be meant for the other one.
+    private static String withoutAdvice(String text) {
+        return text.split("Next:|clusterctl ", 2)[0].replaceFirst("[.;: ]+$", "");
+    }
+}
