@@ -16,9 +16,9 @@ public record Gossip(List<GossipEntry> entries, List<PingExtension> extensions) 
         extensions = List.copyOf(extensions);
     }
 
-    /// {@return the sender's cluster, if this is a Dunlin node's answer to a node that it does not know}
+    /// {@return the sender's cluster, if it is a Dunlin node that has not completed both handshakes with us}
     public @Nullable ClusterSummaryExt summary() {
-        return !extensions.isEmpty() && extensions.getFirst() instanceof ClusterSummaryExt summary
+        return !extensions.isEmpty() && extensions.getLast() instanceof ClusterSummaryExt summary
                 ? summary
                 : null;
     }

@@ -13,6 +13,8 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Two clusters on one network, and an operator who confuses their addresses.
 class TwoClustersTest {
@@ -115,12 +117,43 @@ class TwoClustersTest {
     }
 
     @Test
-    void givenTwoIdsAndDifferentSlots_whenTheyMeet_thenTheyFormOneCluster() {
+    void givenAnEmptyNode_whenItMeetsTwoClustersAtOnce_thenItJoinsOneOfThem() {
+        for (int seed = 1; seed <= SEEDS; seed++) {
+            var random = new SplittableRandom(seed);
+            SimCluster network = SimCluster.forSeveralClusters(seed);
+            List<List<SimNode>> both =
+                    List.of(form(network, 1), form(network, random.nextInt(1, 4)));
+            List<SimNode> others = List.copyOf(network.nodes());
+            List<String> before = states(others);
+            SimNode empty = network.addUnknownNode();
+
+            for (List<SimNode> cluster : both) {
+                SimNode member = cluster.get(random.nextInt(cluster.size()));
+                if (random.nextBoolean()) {
+                    network.meet(empty, member);
+                } else {
+                    network.meet(member, empty);
+                }
+                network.runFor(random.nextInt(4));
+            }
+            network.runFor(10_000);
+
+            assertThat(states(others)).as("seed %d", seed).isEqualTo(before);
+            assertThat(both)
+                    .as("seed %d", seed)
+                    .filteredOn(TwoClustersTest::areOneCluster)
+                    .hasSize(1);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "0, 2", "1, 1", "2, 0", "2, 2"})
+    void givenTwoIdsAndDifferentSlots_whenTheyMeet_thenTheyFormOneCluster(int one, int other) {
         SimCluster network = SimCluster.forSeveralClusters(1);
         List<SimNode> lower = form(network, List.of(SimCluster.share(0, 2)));
         List<SimNode> upper = form(network, List.of(SimCluster.share(1, 2)));
 
-        network.meet(lower.getLast(), upper.getFirst());
+        network.meet(lower.get(one), upper.get(other));
         network.runFor(15_000);
 
         assertThat(areOneCluster(network.nodes())).isTrue();

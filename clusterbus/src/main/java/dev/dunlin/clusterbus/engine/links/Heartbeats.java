@@ -2,13 +2,12 @@
 package dev.dunlin.clusterbus.engine.links;
 
 import dev.dunlin.base.cluster.NodeFlags;
-import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Link;
 import dev.dunlin.clusterbus.engine.state.Node;
+import dev.dunlin.clusterbus.engine.state.OwnCluster;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
-import dev.dunlin.clusterbus.model.IdentityRecord;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.wire.BusHeader;
@@ -120,22 +119,18 @@ public final class Heartbeats {
                 headers.header()
                         .withMessageFlags(
                                 core.lost.contains(asker.sender()) ? MessageFlags.LOST : 0);
-        core.outbox.send(link, new Pong(header, new Gossip(entries, summaryFor(asker))));
+        core.outbox.send(
+                link,
+                new Pong(
+                        header,
+                        new Gossip(
+                                entries, summary(asker.messageFlags().has(MessageFlags.KEEPER)))));
     }
 
     /// Lets the asker see that this is another cluster, before it admits us or uses our gossip.
-    private List<PingExtension> summaryFor(BusHeader asker) {
-        IdentityRecord identity = core.identity;
-        if (identity == null || !asker.messageFlags().has(MessageFlags.KEEPER)) {
-            return List.of();
-        }
-        List<NodeId> members =
-                core.table.nodes().stream()
-                        .filter(node -> !node.isMyself() && node.head().slotCount() > 0)
-                        .limit(ClusterSummaryExt.MEMBERS_MAX)
-                        .map(Node::id)
-                        .toList();
-        return List.of(new ClusterSummaryExt(identity, core.table.ownedSlots(), members));
+    private List<PingExtension> summary(boolean understood) {
+        ClusterSummaryExt summary = understood ? OwnCluster.summary(core) : null;
+        return summary == null ? List.of() : List.of(summary);
     }
 
     /// Sends a PONG without having been asked, to tell a node our current view. It does not answer.
@@ -325,6 +320,10 @@ public final class Heartbeats {
         }
         if (receiver.header.isKeeperCapable) {
             extensions.add(new IdentityExt(core.identity));
+        }
+        // Its own handshake with us may not have ended yet.
+        if (receiver.gossip.metByUs && receiver.details.announcedMs == 0) {
+            extensions.addAll(summary(receiver.header.isKeeperCapable));
         }
         return extensions;
     }

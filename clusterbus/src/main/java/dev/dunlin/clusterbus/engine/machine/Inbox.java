@@ -315,7 +315,7 @@ final class Inbox {
     }
 
     private void finishHandshake(Node target, BusMessage.Heartbeat answer, Link link) {
-        membership.completeHandshake(target, answer.header(), link);
+        membership.completeHandshake(target, answer, link);
         if (core.table.contains(target)) {
             pong(link, target, answer);
         }

@@ -124,7 +124,7 @@ public final class GossipRules {
         boolean replicated = sender.details.replicates();
         sender.details.history = null;
         // A Dunlin node announces nothing about itself until it has heard from us.
-        boolean announces = !gossip.extensions().isEmpty() && gossip.summary() == null;
+        boolean announces = gossip.extensions().size() > (gossip.summary() == null ? 0 : 1);
         if (!sender.header.isKeeperCapable || announces) {
             sender.details.announcedMs = core.nowMs;
         }

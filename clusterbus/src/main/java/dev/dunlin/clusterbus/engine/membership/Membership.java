@@ -12,9 +12,10 @@ import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Link;
 import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.engine.state.NumericAddress;
-import dev.dunlin.clusterbus.model.IdentityRecord;
+import dev.dunlin.clusterbus.engine.state.OwnCluster;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.wire.BusHeader;
+import dev.dunlin.clusterbus.wire.BusMessage;
 import dev.dunlin.clusterbus.wire.GossipEntry;
 import dev.dunlin.clusterbus.wire.ext.ClusterSummaryExt;
 import java.util.List;
@@ -70,7 +71,8 @@ public final class Membership {
     }
 
     /// The other side of a handshake has told us its id.
-    public void completeHandshake(Node node, BusHeader header, Link link) {
+    public void completeHandshake(Node node, BusMessage.Heartbeat answer, Link link) {
+        BusHeader header = answer.header();
         // CLUSTER MEET names only one port for clients.
         NodeAddress met = node.address;
         node.address =
@@ -94,6 +96,7 @@ public final class Membership {
         node.lookup.lookupPending = false;
         node.gossip.newUntilMs = core.nowMs + NEW_MEMBER_MS;
         node.gossip.metByUs = true;
+        node.gossip.clusterAtHandshake = core.identity == null ? answer.gossip().summary() : null;
         node.clear(NodeFlags.HANDSHAKE | NodeFlags.MEET | NodeFlags.PRIMARY);
         node.set(header.isPrimary() ? NodeFlags.PRIMARY : NodeFlags.REPLICA);
         core.outbox.save();
@@ -149,12 +152,12 @@ public final class Membership {
     /// @return whether the node was refused
     public boolean refusesOtherCluster(Link link, @Nullable ClusterSummaryExt theirs) {
         Node node = link.id.inbound() ? null : link.node;
-        IdentityRecord ours = core.identity;
+        ClusterSummaryExt ours = theirs == null ? null : OwnCluster.summary(core);
         if (node == null
                 || theirs == null
                 || ours == null
-                || ours.identity().isSameCluster(theirs.record().identity())
-                || !core.table.ownedSlots().intersects(theirs.slots())
+                || ours.record().identity().isSameCluster(theirs.record().identity())
+                || !ours.slots().intersects(theirs.slots())
                 || theirs.members().stream().anyMatch(this::holdsSlotsHere)) {
             return false;
         }
@@ -166,10 +169,14 @@ public final class Membership {
                 "node of another cluster refused, because both clusters own the same slots; to move a node, remove it from its cluster and send it CLUSTER RESET HARD address="
                         + node.address
                         + " ourCluster="
-                        + ours.identity().label()
+                        + ours.record().identity().label()
                         + " itsCluster="
                         + theirs.record().identity().label());
-        if (node.inHandshake()) {
+        boolean hasNotJoined =
+                core.nowMs < node.gossip.newUntilMs
+                        && node.details.announcedMs == 0
+                        && node.slotCount() == 0;
+        if (node.inHandshake() || hasNotJoined) {
             forget(node);
         } else {
             lostAddress(node);

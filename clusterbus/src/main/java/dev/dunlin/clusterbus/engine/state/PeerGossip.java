@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.state;
 
+import dev.dunlin.clusterbus.wire.ext.ClusterSummaryExt;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// What `Heartbeats` still has to tell one node.
 public final class PeerGossip {
@@ -10,6 +12,9 @@ public final class PeerGossip {
 
     /// Whether it has become a member by a handshake with us, so that the other nodes depend on us to hear of it.
     public boolean metByUs;
+
+    /// What it has said of its cluster in a handshake, while we had no cluster id.
+    public @Nullable ClusterSummaryExt clusterAtHandshake;
 
     /// When we last sent it a complete gossip section.
     public long fullGossipSentMs;

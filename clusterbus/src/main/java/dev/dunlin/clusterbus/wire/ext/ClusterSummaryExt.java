@@ -6,7 +6,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.IdentityRecord;
 import java.util.List;
 
-/// The sender's cluster, in the answer to a Dunlin node that the sender does not know. That answer has no other extension.
+/// The sender's cluster, for a Dunlin node that the sender does not know or has just met. It is the last extension.
 ///
 /// @param slots those that have an owner in that cluster
 /// @param members up to [#MEMBERS_MAX] nodes of shards with slots, without the sender
