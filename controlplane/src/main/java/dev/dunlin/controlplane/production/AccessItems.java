@@ -38,7 +38,7 @@ final class AccessItems {
                                 _ -> true,
                                 "NO_PASSWORD",
                                 "the user " + ItemText.text(user.getKey()) + " needs no password",
-                                givePassword(check, user.getKey())));
+                                givePassword(check, user.getKey(), members)));
         Predicate<Member> sentinel =
                 node -> node.listensOn("sentinel-port") || node.listensOn("tls-sentinel-port");
         Remedy remedy = Remedy.NONE.noting("set sentinel-password, if your clients can send one");
@@ -69,10 +69,14 @@ final class AccessItems {
                                         && !rule.equals("+ping"));
     }
 
-    private static Remedy givePassword(Inspection check, String user) {
+    private static Remedy givePassword(Inspection check, String user, List<Member> members) {
         if (!user.equals("default")) {
             return Remedy.clusterctl("user set", ItemText.text(user), "--new-password-file", "FILE")
                     .noting("give its clients the password first");
+        }
+        if (members.stream().anyMatch(node -> usersWithoutPassword(node).noneMatch(user::equals))) {
+            return Remedy.NONE.noting(
+                    "give each named node the requirepass of the others, with CONFIG SET and in its configuration file; its replicas need it as masterauth first");
         }
         return check.orInChart(
                 Remedy.NONE.noting(

@@ -32,12 +32,15 @@ final class CapacityItems {
                         Remedy.clusterctl("config set appendonly=yes"),
                         "persistence.appendonly=true",
                         "a release with persistence.enabled=false must be installed again"));
+        // The remedy reaches all nodes, and must weaken none.
+        boolean always =
+                check.withSettings().stream().anyMatch(node -> node.has("appendfsync", "always"));
         check.failIf(
                 check.withSettings(),
                 node -> node.has("appendfsync", "no"),
                 "AOF_NOT_SYNCED",
                 "with appendfsync no, a power failure loses all that the kernel has not written",
-                check.setting("appendfsync=everysec"));
+                check.setting(always ? "appendfsync=always" : "appendfsync=everysec"));
         check.failIf(
                 check.withSettings(),
                 node ->

@@ -22,7 +22,29 @@ final class RedundancyItems {
 
     private RedundancyItems() {}
 
+    /// An open link outlasts its password. A node that accepts its own masterauth shows that the nodes share one.
+    private static void replicaLogins(Inspection check) {
+        var strict =
+                check.members().stream()
+                        .filter(node ->
+                                "1".equals(node.info().get("login_required"))
+                                        && "1".equals(node.info().get("masterauth_set")))
+                        .toList();
+        if (strict.stream().anyMatch(node -> "1".equals(node.info().get("masterauth_accepted")))) {
+            check.failIf(
+                    strict,
+                    node ->
+                            !node.node().isPrimary()
+                                    && "0".equals(node.info().get("masterauth_accepted")),
+                    "WRONG_MASTERAUTH",
+                    "a replica with a wrong masteruser or masterauth cannot replicate from the new primary after a failover",
+                    Remedy.NONE.noting(
+                            "give it the masterauth of the other nodes, with CONFIG SET and in its configuration file"));
+        }
+    }
+
     static void failover(Inspection check) {
+        replicaLogins(check);
         ClusterSnapshot snapshot = check.snapshot();
         List<Member> members = check.withSettings();
         check.failIf(

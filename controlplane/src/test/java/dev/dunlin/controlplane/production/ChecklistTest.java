@@ -48,6 +48,7 @@ class ChecklistTest {
     private String hostname = "";
     private long rehearsedMs = NOW_MS;
     private ServiceReport.Result rehearsed = ServiceReport.Result.NONE;
+    private Map<String, String> ofOneReplica = Map.of();
     private int down = -1;
     private int denying = -1;
     private Reply probe = probe();
@@ -99,14 +100,20 @@ class ChecklistTest {
                         ServiceReport.State.EXITED,
                         List.of(),
                         rehearsed);
-        Reply config =
-                array(
-                        settings.entrySet().stream()
-                                .flatMap(each -> Stream.of(each.getKey(), each.getValue())));
+
         Reply denied = new Reply.Failed("NOPERM");
         for (int node = 0; node < places.size(); node++) {
             HostPort address = Objects.requireNonNull(view(node).get(node).address());
             var own = new HashMap<>(info);
+            var directives = new HashMap<>(settings);
+            if (node == 4) {
+                own.putAll(ofOneReplica);
+                directives.putAll(ofOneReplica);
+            }
+            Reply config =
+                    array(
+                            directives.entrySet().stream()
+                                    .flatMap(each -> Stream.of(each.getKey(), each.getValue())));
             own.put("announced_location", places.get(node));
             own.putIfAbsent(
                     "service_0", new ReceivedReport(rehearsal, rehearsedMs, rehearsedMs).encode());
@@ -153,6 +160,21 @@ class ChecklistTest {
                 .filter(Remark::fails)
                 .map(remark -> remark.remedy().line())
                 .toList();
+    }
+
+    @Test
+    void givenOneNodeThatDoesNotSync_whenChecked_thenTheRemedyWeakensNoOther() {
+        settings.put("appendfsync", "always");
+        ofOneReplica = pairs("appendfsync=no");
+        assertThat(remedies()).containsExactly("clusterctl config set appendfsync=always");
+    }
+
+    @Test
+    void givenAReplicaWithAWrongRunningPassword_whenChecked_thenFailoverIsOpen() {
+        info.putAll(pairs("login_required=1 masterauth_set=1 masterauth_accepted=1"));
+        assertThat(open()).isEmpty();
+        ofOneReplica = pairs("masterauth_accepted=0");
+        assertThat(open()).isEqualTo("failover:WRONG_MASTERAUTH");
     }
 
     @ParameterizedTest
