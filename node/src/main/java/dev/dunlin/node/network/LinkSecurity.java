@@ -90,6 +90,21 @@ public final class LinkSecurity {
                     .filter(host -> !each.serverFacts().names(host))
                     .forEach(host -> results.add(new ProbeResult(Kind.ADDRESS_UNNAMED, host, "")));
         }
+        hosts.stream()
+                .filter(this::losesName)
+                .map(host ->
+                        "the certificate in use names "
+                                + host
+                                + ", but the one in the files does not")
+                .forEach(fault -> results.add(new ProbeResult(Kind.CERTIFICATE_UNFIT, "", fault)));
         return results.stream().distinct().toList();
+    }
+
+    private boolean losesName(String host) {
+        TlsContexts inUse = network.tlsInUse();
+        return tls != null
+                && inUse != null
+                && inUse.serverFacts().names(host)
+                && !tls.serverFacts().names(host);
     }
 }

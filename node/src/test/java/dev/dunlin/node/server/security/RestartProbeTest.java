@@ -115,7 +115,9 @@ class RestartProbeTest {
         Files.writeString(temp.resolve("b"), SECRET);
 
         servers.authority.issue("b", "DNS:other");
-        assertThat(probe(replica)).contains("ADDRESS_UNNAMED").doesNotContain("FAILS");
+        assertThat(probe(replica))
+                .contains("ADDRESS_UNNAMED", "CERTIFICATE_UNFIT", "in use names")
+                .doesNotContain("FAILS");
 
         Path certificate =
                 servers.authority
