@@ -14,6 +14,8 @@ import dev.dunlin.cli.command.session.ChangeFlow;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.session.WorkflowWatcher;
 import dev.dunlin.cli.data.DataRun;
+import dev.dunlin.cli.output.Words;
+import dev.dunlin.cli.remedy.ShellWords;
 import dev.dunlin.controlplane.v1.CancelWorkflowRequest;
 import dev.dunlin.controlplane.v1.GetStatusRequest;
 import dev.dunlin.controlplane.v1.Plan;
@@ -130,6 +132,7 @@ final class RecoverCommand implements Callable<Integer> {
             if (!plan.hasHold()) {
                 session.note(
                         "note: every slot has a surviving copy that is not known to be older, so the backup is not used");
+                warnOfEmptyShards(place, connection);
                 flow.run(plan, commandWithYes());
                 return ExitCode.OK.status();
             }
@@ -155,6 +158,36 @@ final class RecoverCommand implements Callable<Integer> {
                                                                     null,
                                                                     run)));
         }
+    }
+
+    /// A primary without replicas that has lost its data files serves its slots empty, so no plan includes them.
+    private void warnOfEmptyShards(String place, Connection connection) {
+        var slots =
+                connection
+                        .call(c -> c.cluster().getStatus(GetStatusRequest.getDefaultInstance()))
+                        .getNodesList()
+                        .stream()
+                        .filter(node -> node.hasKeys() && node.getKeys() == 0)
+                        .flatMap(node -> node.getSlotsList().stream())
+                        .toList();
+        if (slots.isEmpty()) {
+            return;
+        }
+        String ranges = Words.ranges(slots).replace(" ", ",");
+        session.note(
+                "warning: the slots "
+                        + ranges
+                        + " are empty, and the backup may have their keys; restore counts and loads them (for an archive, add --to-time latest)");
+        session.note(
+                "next: "
+                        + ShellWords.line(
+                                List.of(
+                                        "clusterctl",
+                                        "restore",
+                                        place,
+                                        "--slots",
+                                        ranges,
+                                        "--dry-run")));
     }
 
     /// {@return the plan that compares the survivors with the place}

@@ -64,6 +64,22 @@ class PreviewTest {
     }
 
     @Test
+    void givenAnEmptyShardThatServes_whenRecovered_thenARestoreIsAdvised() throws Exception {
+        var recover =
+                Programs.words("recover", "--from", place, "--dry-run", "--seed", shop.address());
+        assertThat(shop.cli().runInteractive("", recover).err()).doesNotContain("are empty");
+        shop.empty();
+
+        assertThat(shop.cli().runInteractive("", recover).err())
+                .contains(
+                        "the slots 0-16383 are empty",
+                        "restore " + place + " --slots 0-16383 --dry-run",
+                        "--seed " + shop.address());
+        assertThat(counts(preview(shop, "restore", place, "--slots", "0-16383")))
+                .isEqualTo("2 0 0 2");
+    }
+
+    @Test
     void givenEachCommand_whenItIsADryRun_thenItCountsWhatWouldChange() throws Exception {
         assertThat(counts(preview(other, "restore", place, "--flush"))).isEqualTo("1 1 1 2");
         assertThat(counts(preview(other, "restore", place, "--merge"))).isEqualTo("1 1 0 3");
