@@ -21,17 +21,30 @@ final class CopyChecks {
     }
 
     private static Finding setAside(Copy copy) {
-        Remedy delete = Remedy.clusterctl("set-aside delete", copy.place(), copy.name());
         return new Finding(
                 Check.DATA_SET_ASIDE,
                 Severity.WARN,
                 "node " + copy.place(),
                 copy.text() + " was set aside. " + verdict(copy),
-                copy.coverage() instanceof Coverage.Whole
-                        ? delete.noting(
-                                "keep it if you may have to undo a later deletion, flush or restore")
-                        : merge(copy, copy.place(), copy.name())
-                                .noting("if you do not need it, delete it with " + delete.line()));
+                settle(copy));
+    }
+
+    private static Remedy settle(Copy copy) {
+        Remedy delete = Remedy.clusterctl("set-aside delete", copy.place(), copy.name());
+        if (copy.coverage() instanceof Coverage.Whole) {
+            return delete.noting(
+                    "keep it if you may have to undo a later deletion, flush or restore");
+        }
+        String otherwise = "if you do not need it, delete it with " + delete.line();
+        if (copy.isDamaged()) {
+            return Remedy.clusterctl(
+                            "set-aside merge", copy.place(), copy.name(), "--to", "DIRECTORY")
+                    .noting(
+                            "this only fetches the copy, because a merge refuses damaged files; for an AOF, run dunlin-node check-aof --fix on its manifest,"
+                                    + " then clusterctl set-aside merge --file DIRECTORY --dry-run; "
+                                    + otherwise);
+        }
+        return merge(copy, copy.place(), copy.name()).noting(otherwise);
     }
 
     private static String verdict(Copy copy) {

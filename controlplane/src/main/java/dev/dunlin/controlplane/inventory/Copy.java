@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.inventory;
 
 import dev.dunlin.base.ShellWord;
+import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -52,6 +53,12 @@ public record Copy(
 
     public boolean isReadable() {
         return kind != Kind.LAST_SIZE && (state == State.READABLE || state == State.RESTARTED);
+    }
+
+    /// {@return whether it is files that were set aside as damaged} The name of a copy has its reason.
+    public boolean isDamaged() {
+        return name.startsWith(SetAsideCopy.DAMAGED + "-")
+                || name.endsWith("." + SetAsideCopy.DAMAGED);
     }
 
     /// {@return whether `recover --from` can load it}

@@ -63,12 +63,17 @@ public final class Inventory {
                 && wasHeardServing(one) != wasHeardServing(other)) {
             return wasHeardServing(one) ? one : other;
         }
+        // A spare that has only heard of a lost replica does not know its shard.
+        if (one.kind() == KnownCopy.Kind.LOST_NODE
+                && one.slots().isEmpty() != other.slots().isEmpty()) {
+            return one.slots().isEmpty() ? other : one;
+        }
         return other.timeMs() > one.timeMs() ? other : one;
     }
 
     /// Only a primary that serves announces its size. Without that, the time is that of any heartbeat or of the recovery, and says nothing about writes.
     private static boolean wasHeardServing(KnownCopy lost) {
-        return lost.keysIn(SlotSet.ALL) >= 0;
+        return !lost.slots().isEmpty() && lost.keysIn(SlotSet.ALL) >= 0;
     }
 
     /// {@return the Unix time by the nodes' clocks}
@@ -113,7 +118,7 @@ public final class Inventory {
                                 lost.place(),
                                 "",
                                 wasHeardServing(lost) ? lost.timeMs() : -1,
-                                lost.keysIn(lost.slots())));
+                                wasHeardServing(lost) ? lost.keysIn(lost.slots()) : -1));
             } else if (answer != null && answer.declaredLost()) {
                 copies.add(
                         new Copy(

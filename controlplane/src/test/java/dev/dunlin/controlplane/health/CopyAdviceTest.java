@@ -21,6 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What `check` says of a copy with 1,000 keys, whose last write is at offset 50,000 of the history `old`.
 class CopyAdviceTest {
@@ -49,13 +50,17 @@ class CopyAdviceTest {
     }
 
     private void declareLost(long timeMs, long keys) {
+        declareLost(timeMs, keys, SlotSet.ALL);
+    }
+
+    private void declareLost(long timeMs, long keys, SlotSet slots) {
         info.put(
                 KnownCopy.FIELD_PREFIX + info.size(),
                 new KnownCopy(
                                 KnownCopy.Kind.LOST_NODE,
                                 LOST.toString(),
                                 timeMs,
-                                List.of(new KnownCopy.Part(SlotSet.ALL, keys)))
+                                List.of(new KnownCopy.Part(slots, keys)))
                         .toString());
     }
 
@@ -131,5 +136,30 @@ class CopyAdviceTest {
         declareLost(2000, 7);
         assertThat(finding(Map.of()).evidence())
                 .contains("7 keys, writes up to 1970-01-01T00:00:02Z");
+    }
+
+    @Test
+    void givenASpareThatKnowsNoSlotsOfALostNode_whenChecked_thenThatNodeIsNotCalledEmpty() {
+        declareLost(30_000, -1, SlotSet.EMPTY);
+        assertThat(finding(Map.of()).evidence()).startsWith(LOST + " was declared lost");
+
+        declareLost(1000, -1);
+        assertThat(finding(Map.of()).evidence()).contains("of the slots 0-16383");
+
+        declareLost(2000, 7);
+        assertThat(finding(Map.of()).evidence()).contains("7 keys");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"damaged-20260301-101500", "appendonlydir.damaged"})
+    void givenADamagedCopy_whenChecked_thenItIsRepairedBeforeAMerge(String name) {
+        info.put(
+                "set_aside_0",
+                new SetAsideCopy(name, SetAsideCopy.DAMAGED, 2, 1, -1, 1, SlotSet.ALL).toString());
+
+        Remedy remedy = finding(Map.of()).remedy();
+
+        assertThat(remedy.arguments()).endsWith(name, "--to", "DIRECTORY");
+        assertThat(remedy.note()).contains("check-aof --fix", "--file DIRECTORY --dry-run");
     }
 }
