@@ -160,7 +160,7 @@ final class SetAsideCommand implements Callable<Integer> {
         if (holder == null) {
             return file == null
                     ? SetAsideResults.list(CopySearch.run(servers))
-                    : merge(servers, resolve(file), LoadSource.ofFiles(file.toString()), run);
+                    : merge(servers, resolve(file), LoadSource.ofFetchedCopy(file.toString()), run);
         }
         var source = new CopyHolder(servers, holder, run.progress());
         if (verb == Verb.list) {

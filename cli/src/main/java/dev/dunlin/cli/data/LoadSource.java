@@ -29,6 +29,10 @@ public record LoadSource(Kind kind, String name, ClusterTag cluster, Optional<In
                 : new LoadSource(Kind.BACKUP, backup.address(), backup.cluster(), backup.time());
     }
 
+    public static LoadSource ofFetchedCopy(String path) {
+        return new LoadSource(Kind.SET_ASIDE, path, ClusterTag.NONE, Optional.empty());
+    }
+
     public static LoadSource ofFiles(String names) {
         return new LoadSource(Kind.FILE, names, ClusterTag.NONE, Optional.empty());
     }

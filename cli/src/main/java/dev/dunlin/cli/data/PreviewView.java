@@ -179,7 +179,9 @@ record PreviewView(
     }
 
     private Optional<Instant> time() {
-        return source.kind() == LoadSource.Kind.FILE ? changes.savedAt() : source.time();
+        return source.kind() == LoadSource.Kind.FILE || source.kind() == LoadSource.Kind.SET_ASIDE
+                ? source.time().or(changes::savedAt)
+                : source.time();
     }
 
     private long ageMs(Instant time) {

@@ -67,6 +67,10 @@ class SetAsideCommandTest {
             assertThat(asked.out()).as(asked.err()).startsWith("Deleted by-hand-");
             servers.clusterctl(3, (Object[]) merge);
 
+            servers.run("DEL number");
+            assertThat(servers.clusterctl(0, "set-aside", "merge", "--file", fetched, "--dry-run"))
+                    .contains("deleted or renamed on purpose")
+                    .doesNotContain("an unknown time");
             servers.clusterctl(0, "set-aside", "merge", "--file", fetched, "--replace", "--yes");
             assertThat(servers.contents()).isEqualTo(before);
         }
