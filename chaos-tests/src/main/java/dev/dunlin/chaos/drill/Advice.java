@@ -26,7 +26,8 @@ public record Advice(String health, String cause, List<String> command) {
     /// {@return the JSON in a command's output, which may have other lines around it; a missing node if there is none}
     public static JsonNode document(String output) {
         try {
-            return JSON.readTree(output.substring(Math.max(0, output.indexOf('{'))));
+            // Braces inside earlier lines may be hash tags.
+            return JSON.readTree(output.substring(Math.max(0, ("\n" + output).indexOf("\n{"))));
         } catch (JsonProcessingException _) {
             // The command has failed, and clusterctl.log has its message.
             return JSON.missingNode();

@@ -221,6 +221,21 @@ public final class Clusterctl implements AutoCloseable {
         return execute(words, () -> {});
     }
 
+    /// Runs `dunlin-node check-aof --fix`, and agrees to its question.
+    public Result fixAof(Path manifest) {
+        Path log = reportDir.resolve("check-aof.log");
+        List<String> command =
+                List.of(
+                        "sh",
+                        "-c",
+                        "echo y | \"$0\" check-aof --fix \"$1\"",
+                        home().resolve("dunlin-node").toString(),
+                        manifest.toString());
+        try (Tool tool = cluster.target().startTool(log, command)) {
+            return new Result(tool.await(Duration.ofMillis(COMMAND_MS)), read(log));
+        }
+    }
+
     /// Starts an advised command, and kills it and the control plane after this time.
     public void interrupt(List<String> words, Duration after) {
         try (Running command = begin(List.of(), words)) {

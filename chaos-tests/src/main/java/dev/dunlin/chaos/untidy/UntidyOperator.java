@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.drill.Advice;
 import dev.dunlin.chaos.nemesis.Clusterctl;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -170,13 +171,8 @@ final class UntidyOperator {
                 continue;
             }
             UntidyRules.Contents before = contents.get();
-            JsonNode preview = Advice.document(require(with(words, "-o", "json"))).path("preview");
-            require(words.stream().map(word -> word.replace("--dry-run", "--yes")).toList());
-            var said =
-                    new UntidyRules.Preview(
-                            preview.at("/added/count").asLong(),
-                            preview.at("/overwritten/count").asLong(),
-                            preview.path("warnings").toString().contains("deleted"));
+            UntidyRules.Preview said =
+                    merge(words.contains("--to") ? fetchAndRepair(words) : words);
             broken.addAll(
                     UntidyRules.judgeMerge(
                             before,
@@ -184,6 +180,39 @@ final class UntidyOperator {
                             contents.get(),
                             words.get(3).contains("recovery") && !migrated));
         }
+    }
+
+    /// {@return the dry run that merges what is left of a damaged copy}
+    private List<String> fetchAndRepair(List<String> fetch) {
+        commands.add("check-aof");
+        Path directory = clusterctl.file("fetched-" + commands.size());
+        require(
+                fetch.stream()
+                        .map(word -> word.replace("DIRECTORY", directory.toString()))
+                        .toList());
+        Clusterctl.Result repair = clusterctl.fixAof(directory.resolve("appendonly.aof.manifest"));
+        if (!repair.isDone()) {
+            broken.add("the advised check-aof has failed: " + repair.summary());
+        }
+        List<String> connection = fetch.subList(fetch.indexOf("DIRECTORY") + 1, fetch.size());
+        return Stream.concat(
+                        Stream.of(
+                                "set-aside", "merge", "--file", directory.toString(), "--dry-run"),
+                        connection.stream())
+                .toList();
+    }
+
+    /// Runs a dry run, and then its merge. {@return what was said before the first write}
+    private UntidyRules.Preview merge(List<String> dryRun) {
+        List<String> words = with(dryRun, "-o", "json");
+        JsonNode planned = Advice.document(require(words));
+        JsonNode done =
+                Advice.document(
+                        require(
+                                words.stream()
+                                        .map(word -> word.replace("--dry-run", "--yes"))
+                                        .toList()));
+        return UntidyRules.Preview.of(planned, done);
     }
 
     private String require(List<String> words) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.untidy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +22,20 @@ final class UntidyRules {
     /// @param deleted the keys whose deletion the cluster has applied
     record Contents(Map<String, String> values, Set<String> deleted) {}
 
-    /// What the dry run of a merge has said. A count that it has not given is 0.
-    record Preview(long added, long overwritten, boolean warnsOfDeletedKeys) {}
+    /// What the preview of a merge has said. A count that it has not given is 0.
+    record Preview(long added, long overwritten, boolean warnsOfDeletedKeys) {
+        /// A dry run cannot read the memory of a lost node. The merge then shows the counts before it asks.
+        static Preview of(JsonNode dryRun, JsonNode merge) {
+            boolean unread =
+                    dryRun.at("/spec/copy/metadata/name").asText().equals("memory")
+                            && dryRun.at("/preview/added/accuracy").asText().equals("unknown");
+            JsonNode counted = unread ? merge : dryRun;
+            return new Preview(
+                    counted.at("/preview/added/count").asLong(),
+                    counted.at("/preview/overwritten/count").asLong(),
+                    dryRun.at("/preview/warnings").toString().contains("deleted"));
+        }
+    }
 
     private UntidyRules() {}
 

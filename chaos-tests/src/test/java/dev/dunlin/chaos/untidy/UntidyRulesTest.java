@@ -4,6 +4,7 @@ package dev.dunlin.chaos.untidy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.chaos.cluster.Durability;
+import dev.dunlin.chaos.drill.Advice;
 import dev.dunlin.chaos.untidy.UntidyPlan.Fate;
 import dev.dunlin.chaos.untidy.UntidyPlan.Harm;
 import dev.dunlin.chaos.untidy.UntidyPlan.Return;
@@ -91,5 +92,24 @@ class UntidyRulesTest {
 
         assertThat(UntidyRules.judgeLoss(outcome, true, List.of(true, false))).isEmpty();
         assertThat(UntidyRules.judgeLoss(outcome, false, List.of(false))).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"memory, unknown, 1", "memory, exact, 0", "lost-1, unknown, 0"})
+    void givenADryRun_whenJudged_thenOnlyUnreadMemoryIsCountedByTheMerge(
+            String copy, String accuracy, int added) {
+        String dryRun =
+                """
+                {"spec": {"copy": {"metadata": {"name": "%s"}}}, "preview": {"added": {"accuracy": "%s"}}}
+                """
+                        .formatted(copy, accuracy);
+        String merge =
+                """
+                Add: 1 key: "{s0}pending:2"
+                {"preview": {"added": {"count": 1}, "warnings": ["deleted"]}}
+                """;
+
+        assertThat(UntidyRules.Preview.of(Advice.document(dryRun), Advice.document(merge)))
+                .isEqualTo(new UntidyRules.Preview(added, 0, false));
     }
 }
