@@ -100,6 +100,13 @@ class SetAsideCommandTest {
 
             assertThat(servers.run("LRANGE queue 0 -1").strip()).isEqualTo("b");
             assertThat(servers.run("GET gone")).isEqualTo("again");
+
+            Path fetched = temp.resolve("fetched");
+            String[] merge = {"set-aside", "merge"};
+            servers.clusterctl(
+                    0, merge, servers.address(), awaitCopy(servers, "edited"), "--to", fetched);
+            assertThat(servers.clusterctl(0, merge, "--file", fetched, "--dry-run"))
+                    .contains("an unknown time");
         }
     }
 

@@ -26,6 +26,11 @@ public interface Input {
         return false;
     }
 
+    /// {@return whether a temporary node has made its snapshot} The time in that says nothing about the age of the data.
+    default boolean isStaged() {
+        return false;
+    }
+
     /// Passes everything to `replay`, and counts the bytes in `phase`.
     void read(Replay replay, Progress.Phase phase) throws IOException;
 

@@ -113,7 +113,9 @@ public final class Replay {
                         when name.equals("used-mem") && value.matches("[1-9]\\d{0,17}") ->
                         out.sourceMemory(Long.parseLong(value));
                 case RdbRecord.Aux(String name, String value)
-                        when name.equals("ctime") && value.matches("\\d{1,10}") ->
+                        when name.equals("ctime")
+                                && !input.isStaged()
+                                && value.matches("\\d{1,10}") ->
                         out.sourceTime(Long.parseLong(value) * 1000);
                 case RdbRecord.Aux(String name, String _) when name.equals("valkey-ver") ->
                         log.ofValkey();

@@ -87,6 +87,11 @@ final class StagedInput implements Input, Closeable {
     }
 
     @Override
+    public boolean isStaged() {
+        return true;
+    }
+
+    @Override
     public void read(Replay replay, Progress.Phase phase) throws IOException {
         for (int part = 0; part < parts.size(); part++) {
             Input result = parts.size() == 1 && last != null ? last : stage(part);
