@@ -268,14 +268,15 @@ final class StandbyCommand implements Callable<Integer> {
     private Results.Result status(DataRun run) throws IOException {
         Servers servers = cluster.servers(session, run);
         PairStatus own = PairStatus.read(servers);
-        List<String> warnings = PairWarnings.read(servers, own);
+        List<String> warnings = new ArrayList<>(PairWarnings.read(servers, own));
         try {
-            return StandbyResults.status(
-                    own,
+            Optional<PairStatus> other =
                     partner.isGiven()
                             ? Optional.of(PairStatus.read(partner.servers(session, cluster, run)))
-                            : Optional.empty(),
-                    warnings);
+                            : Optional.empty();
+            other.ifPresent(status ->
+                    warnings.addAll(PairWarnings.ofRoles(own.pairing(), status.pairing())));
+            return StandbyResults.status(own, other, warnings);
         } catch (BackupException e) {
             if (!e.mayPass()) {
                 throw e;

@@ -222,7 +222,8 @@ class StandbyTest {
         follower = open.add(west.start(service)).awaitOutput("--accept-source-until");
 
         assertThat(follower.output())
-                .contains("may lack writes of the slots 8192-16383", "is an earlier one");
+                .contains("may lack writes of the slots 8192-16383", "is an earlier one")
+                .contains("--only-missing --slots 8192-16383 --seed " + east.address());
         follower.await("other slots go on", () -> west.run("GET b").equals("2"));
         follower.await(
                 "the status asks too",

@@ -89,9 +89,10 @@ final class ServiceChecks {
                     case DAMAGE -> Check.ARCHIVE_DAMAGED;
                     case LIMIT -> Check.ARCHIVE_STORE_LIMITED;
                 };
+        Severity usual = problem.kind() == Problem.Kind.LIMIT ? Severity.INFO : Severity.WARN;
         return new Finding(
                 check,
-                problem.kind() == Problem.Kind.LIMIT ? Severity.INFO : Severity.WARN,
+                problem.isBothActive() ? Severity.ERROR : usual,
                 report.service().word()
                         + " follower "
                         + report.process()

@@ -18,6 +18,7 @@ class ServiceHealthTest {
     @CsvSource({
         "archive, stalled, error, 5, 40000, WARN FOLLOWER_FAILING",
         "standby, working, error, 5, -1, WARN FOLLOWER_FAILING",
+        "standby, stalled, error/both+clusters+accept+writes+, 5, -1, ERROR FOLLOWER_FAILING",
         "archive, working, damage, 5, 0, WARN ARCHIVE_DAMAGED",
         "archive, working, limit, 5, 0, INFO ARCHIVE_STORE_LIMITED",
         "archive, exited, error, 90, -1, WARN ARCHIVE_EMPTY",
@@ -34,8 +35,12 @@ class ServiceHealthTest {
             throws Exception {
         FakeCluster cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
         String report =
-                "received=%d;since=1;service=%s;process=p;state=%s;problem=%s/the+cause/reboot"
-                        .formatted((1000 - ageSeconds) * 1000, service, state, kind);
+                "received=%d;since=1;service=%s;process=p;state=%s;problem=%sthe+cause/reboot"
+                        .formatted(
+                                (1000 - ageSeconds) * 1000,
+                                service,
+                                state,
+                                kind.contains("/") ? kind : kind + "/");
         cluster.at(WorkflowFaultTest.at(7004))
                 .moreInfo
                 .put("service_0", report + ";restored=0;duration=0;keys=0");

@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 ///
 /// @param untilMs a Unix time of the source; -1 if nothing is given up
 /// @param storedMs the time that `--accept-source` means; -1 without that option
-record Acceptance(long untilMs, long storedMs) {
-    static final Acceptance NONE = new Acceptance(-1, -1);
+/// @param standby where the standby is, as the follower sees it
+record Acceptance(long untilMs, long storedMs, PairRules.Side standby) {
+    static final Acceptance NONE = new Acceptance(-1, -1, PairRules.Side.OWN);
 
     private static final String FIELD = "accepted";
 
@@ -28,12 +29,13 @@ record Acceptance(long untilMs, long storedMs) {
                 options.acceptsSource()
                         ? stored(standby).orElse(standby.rules().newestTimeMs(SlotSet.ALL))
                         : -1;
-        return new Acceptance(Math.max(storedMs, options.acceptsUntilMs()), storedMs);
+        return new Acceptance(
+                Math.max(storedMs, options.acceptsUntilMs()), storedMs, PairRules.Side.OWN);
     }
 
     /// {@return that of a follower in the other region} It gives up nothing, and leaves the stored time as it is.
     static Acceptance ofRemote(ClusterReport standby) {
-        return new Acceptance(-1, stored(standby).orElse(-1));
+        return new Acceptance(-1, stored(standby).orElse(-1), PairRules.Side.OTHER);
     }
 
     private static OptionalLong stored(ClusterReport standby) {
@@ -55,12 +57,20 @@ record Acceptance(long untilMs, long storedMs) {
         return storedMs < 0 ? cursors : cursors + ";" + new Fields().add(FIELD, storedMs).encode();
     }
 
-    /// {@return the ways on for a standby whose newest write has this time}
-    static String advice(long newestWriteMs) {
-        return "clusterctl standby promote makes the standby active, with its data."
-                + " Or save it with clusterctl backup PLACE on the standby."
-                + " Or copy keys to an active source: clusterctl import --from STANDBY --merge --seed OTHER."
-                + " To give it up, run clusterctl standby follow --accept-source-until "
+    /// {@return the ways on for stopped slots whose newest write has this time} The restore is safe while clients write to the source.
+    String advice(String slots, long newestWriteMs) {
+        String atStandby = standby == PairRules.Side.OWN ? "" : " --seed OTHER";
+        String atSource = standby == PairRules.Side.OWN ? " --seed OTHER" : "";
+        return "save the standby: clusterctl backup PLACE"
+                + atStandby
+                + "; add its keys to an active source: clusterctl restore PLACE --only-missing --slots "
+                + slots.replace(' ', ',')
+                + atSource
+                + "; or stop the writers, then clusterctl standby promote"
+                + atStandby
+                + "; to give it up, run clusterctl standby follow"
+                + atStandby
+                + " --from HOST:PORT --accept-source-until "
                 + Instant.ofEpochMilli(newestWriteMs);
     }
 }

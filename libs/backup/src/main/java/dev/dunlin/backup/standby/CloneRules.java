@@ -8,6 +8,7 @@ import dev.dunlin.backup.standby.PairRules.RoleChange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FollowerNote;
 import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.service.Problem;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +56,8 @@ final class CloneRules {
                 changes.stream().filter(change -> change.side() == PairRules.Side.OWN).toList();
         return rest.isEmpty()
                 ? new Decision.Wait(
-                        "both clusters accept writes. This follower does not demote the other one, because "
+                        Problem.BOTH_ACTIVE
+                                + ". This follower does not demote the other one, because "
                                 + doubt.get()
                                 + ". Next: if this cluster is a clone, stop this follower and run clusterctl standby end;"
                                 + " else start the other cluster's own follower, or run clusterctl standby rejoin --seed OTHER --save PLACE")

@@ -9,6 +9,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.PartnerAnswer;
 import dev.dunlin.base.feed.StandbyPosition;
+import dev.dunlin.base.service.Problem;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -247,7 +248,7 @@ public final class PairRules {
         }
         if (theirs.role() == Pairing.Role.ACTIVE && !isMember) {
             return new Decision.Wait(
-                    "both clusters accept writes, and are no pair. Next: " + TAKE_PLACE);
+                    Problem.BOTH_ACTIVE + ", and are no pair. Next: " + TAKE_PLACE);
         }
         if (!options.enrolls() && !(theirs.refusesWrites() && hasData(other))) {
             return new Decision.Wait("this cluster has no standby yet", Need.NOTHING);
@@ -374,6 +375,16 @@ public final class PairRules {
                 wasSwitchedOver(shard.pairing(), next)
                         ? new StandbyPosition("", List.of(equal))
                         : StandbyPosition.NONE);
+    }
+
+    /// {@return the way on for two active clusters of a pair} The later generation stays active.
+    static String bothActiveAdvice(Pairing mine, Pairing theirs) {
+        if (mine.generation() == theirs.generation()) {
+            return "clusterctl standby rejoin on the one whose data does not count";
+        }
+        return mine.generation() < theirs.generation()
+                ? "unless the other cluster is a clone, move the writers to it, then run clusterctl standby rejoin --save PLACE"
+                : "unless this cluster is a clone, move the writers to it, then run clusterctl standby rejoin --seed OTHER --save PLACE";
     }
 
     private static String withoutStandby(Pairing mine, Pairing theirs) {

@@ -35,7 +35,7 @@ public record PairStatus(
     /// @param untilMs the Unix time up to which they have writes
     public record Kept(String slots, long keys, long untilMs) {
         public String advice() {
-            return Acceptance.advice(untilMs);
+            return Acceptance.NONE.advice(slots, untilMs);
         }
     }
 

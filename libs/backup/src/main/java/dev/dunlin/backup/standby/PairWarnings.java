@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// What the roles do not show: shards that wait for one, and the problems that followers have reported.
+/// What needs an operator: two active clusters, shards that wait for a role, and the problems that followers have reported.
 ///
 /// Thread: the caller's.
 public final class PairWarnings {
@@ -37,6 +37,16 @@ public final class PairWarnings {
             // A missing warning must not stop the command, and each node has the same reports.
         }
         return of(infos);
+    }
+
+    /// {@return a warning if both clusters of a pair are active}
+    public static List<String> ofRoles(Pairing mine, Pairing theirs) {
+        return mine.role() == Pairing.Role.ACTIVE
+                        && theirs.role() == Pairing.Role.ACTIVE
+                        && mine.id().equals(theirs.id())
+                ? List.of(
+                        Problem.BOTH_ACTIVE + ". Next: " + PairRules.bothActiveAdvice(mine, theirs))
+                : List.of();
     }
 
     static List<String> of(List<Map<String, String>> infos) {

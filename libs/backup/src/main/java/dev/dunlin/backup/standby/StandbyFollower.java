@@ -230,7 +230,10 @@ public final class StandbyFollower {
             case REPAIR -> notices.blocked(wait.reason());
             case ACCEPTANCE ->
                     notices.blocked(
-                            wait.reason() + " Next: " + Acceptance.advice(newestWriteMs(mine)));
+                            wait.reason()
+                                    + " Next: "
+                                    + acceptance.advice(
+                                            SlotSet.ALL.toString(), newestWriteMs(mine)));
         }
     }
 

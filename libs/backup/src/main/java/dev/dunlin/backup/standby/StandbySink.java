@@ -287,7 +287,7 @@ final class StandbySink implements Sink {
                 + ". These slots keep their keys, and get no more writes."
                 + (acceptance.untilMs() < 0 ? "" : " The loss that was accepted is an earlier one.")
                 + " Next: "
-                + Acceptance.advice(rules.newestTimeMs(slots));
+                + acceptance.advice(slots.toString(), rules.newestTimeMs(slots));
     }
 
     private long countKeys(SlotSet slots) throws IOException {

@@ -9,6 +9,7 @@ import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.Pairing.Role;
+import dev.dunlin.base.service.Problem;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -91,6 +92,11 @@ record SwitchoverView(ClusterReport standby, ClusterReport old) {
                     "no switchover to this cluster has left these roles",
                     "if one to the other cluster has not ended, run this command there;"
                             + " else clusterctl standby promote on the cluster whose data counts");
+        }
+        if (has(standby, Role.ACTIVE) && all(old, role -> role.role() == Role.ACTIVE)) {
+            throw refusal(
+                    Problem.BOTH_ACTIVE,
+                    PairRules.bothActiveAdvice(promoted, PairRules.roleOf(old)));
         }
         if (!oldFits) {
             throw refusal(

@@ -3,6 +3,7 @@ package dev.dunlin.backup.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.service.Problem;
 import dev.dunlin.base.service.ServiceReport;
 import dev.dunlin.base.service.ServiceStatus;
@@ -29,5 +30,17 @@ class PairWarningsTest {
         assertThat(PairWarnings.of(List.of(info, info)))
                 .containsExactly(
                         "the follower a reports: the source has no role; see clusterctl check");
+    }
+
+    @Test
+    void givenTwoActiveClusters_whenCompared_thenTheEarlierOneMustRejoin() {
+        Pairing old = Pairing.parse("p,active,1,false");
+        Pairing promoted = Pairing.parse("p,active,2,true");
+
+        assertThat(PairWarnings.ofRoles(old, promoted).getFirst())
+                .startsWith("both clusters accept writes")
+                .endsWith("rejoin --save PLACE");
+        assertThat(PairWarnings.ofRoles(promoted, old).getFirst()).contains("rejoin --seed OTHER");
+        assertThat(PairWarnings.ofRoles(old, old.as(Pairing.Role.STANDBY))).isEmpty();
     }
 }

@@ -44,6 +44,8 @@ class SwitchoverViewTest {
                 "p,active,2,true p,standby,1,false | p,demoted,1,false | no switchover to this cluster",
                 "p,active,2,true | p,demoted,1,false | one cluster has stepped down",
                 "p,active,2,false | p,demoted,1,false p,active,1,false | one cluster has stepped down",
+                "p,active,1,false | p,active,2,true | both clusters accept writes: unless the other cluster",
+                "p,active,2,true | p,active,1,false | both clusters accept writes: unless this cluster",
                 "p,active,2,true | p,standby,2,true | FINISHED",
                 "p,demoted,1,false | p,standby,1,false | this cluster is demoted",
                 "p,standby,1,false ,none,0,false | p,demoted,1,false | the standby is not in sync",

@@ -72,4 +72,11 @@ public record Problem(Kind kind, String what, String next) {
                 + "/"
                 + URLEncoder.encode(next, UTF_8);
     }
+
+    /// {@return whether a follower has found two active clusters} It is no [Kind], because earlier releases report only the text.
+    public boolean isBothActive() {
+        return what.contains(BOTH_ACTIVE);
+    }
+
+    public static final String BOTH_ACTIVE = "both clusters accept writes";
 }
