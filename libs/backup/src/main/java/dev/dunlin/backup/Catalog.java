@@ -193,9 +193,11 @@ public final class Catalog {
 
     /// Deletes the backups before `latest` that `retention` does not keep. {@return their names}
     ///
-    /// A partial backup does not count as a newer one, so it never replaces another.
+    /// A partial backup does not count as a newer one, so it never replaces another. Those of another cluster are left alone: after a
+    /// rebuild, they may be the only copy of its data.
     public List<String> prune(Retention retention, StoredBackup latest) throws IOException {
         List<String> deleted = new ArrayList<>();
+        ClusterTag own = latest.cluster();
         int newer = 0;
         for (StoredBackup backup : all().reversed()) {
             Duration age =
@@ -203,7 +205,7 @@ public final class Catalog {
                             timeOf(backup.name() + "/").orElseThrow(),
                             timeOf(latest.name() + "/").orElseThrow());
             // A backup from a clock that was ahead must not push out the one that was just made.
-            if (age.isNegative()) {
+            if (age.isNegative() || isOfAnother(backup, own)) {
                 continue;
             }
             if (!retention.keeps(backup.isComplete(), newer, age)) {
@@ -216,5 +218,10 @@ public final class Catalog {
             }
         }
         return deleted;
+    }
+
+    private static boolean isOfAnother(StoredBackup backup, ClusterTag own) throws IOException {
+        ClusterTag cluster = backup.cluster();
+        return cluster.isKnown() && !cluster.id().equals(own.id());
     }
 }

@@ -28,6 +28,10 @@ class CatalogTest {
     }
 
     private String add(int hour, boolean partial) throws IOException {
+        return add(hour, partial, SHOP);
+    }
+
+    private String add(int hour, boolean partial, ClusterTag cluster) throws IOException {
         Path folder =
                 Files.createDirectory(
                         place.resolve(
@@ -37,8 +41,8 @@ class CatalogTest {
         byte[] manifest =
                 new Manifest(
                                 Manifest.FORMAT,
-                                SHOP.id(),
-                                SHOP.name(),
+                                cluster.id(),
+                                cluster.name(),
                                 1,
                                 List.of(shard),
                                 Manifest.NO_ARCHIVE)
@@ -87,6 +91,19 @@ class CatalogTest {
                 .containsExactly(oldPartial);
 
         assertThat(catalog().all()).map(StoredBackup::name).containsExactly(whole, partial, newest);
+    }
+
+    @Test
+    void givenBackupsOfAnotherCluster_whenPruned_thenTheyStayAndDoNotCount() throws IOException {
+        var staging = new ClusterTag("b".repeat(40), "staging");
+        String withoutId = add(1, false, ClusterTag.NONE);
+        add(2, false, staging);
+        add(3, false);
+        add(4, false, staging);
+        add(5, false);
+
+        assertThat(catalog().prune(new Retention(2, Duration.ZERO), catalog().chosen()))
+                .containsExactly(withoutId);
     }
 
     @Test
