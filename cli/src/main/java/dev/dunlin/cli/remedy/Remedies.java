@@ -169,8 +169,6 @@ public record Remedies(
                         List.of(
                                 "--from-context",
                                 mention.isElsewhere() ? "ITS_PARTNER" : Route.SOME_CONTEXT));
-            } else if (remove(words, "--from", "STANDBY")) {
-                added.addAll(List.of("--from-context", "STANDBY"));
             }
         }
         List<String> missing = withoutOptionsOf(words, added);

@@ -138,8 +138,7 @@ class RemediesTest {
     @ParameterizedTest
     @CsvSource({
         "standby rejoin --from HOST:PORT, standby rejoin --context a --from-context OTHER",
-        "standby rejoin --seed OTHER, standby rejoin --context OTHER --from-context a",
-        "import --from STANDBY --seed OTHER, import --context OTHER --from-context STANDBY"
+        "standby rejoin --seed OTHER, standby rejoin --context OTHER --from-context a"
     })
     void givenAContext_whenAdviceNeedsAnUnknownCluster_thenItAsksForAContext(
             String advised, String expected) {

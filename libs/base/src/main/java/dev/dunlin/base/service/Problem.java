@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 ///
 /// @param next the next step; may be empty
 public record Problem(Kind kind, String what, String next) {
+    public static final String BOTH_ACTIVE = "both clusters accept writes";
+
     private static final int CHARACTERS_MAX = 600;
 
     /// Each has its own finding.
@@ -77,6 +79,4 @@ public record Problem(Kind kind, String what, String next) {
     public boolean isBothActive() {
         return what.contains(BOTH_ACTIVE);
     }
-
-    public static final String BOTH_ACTIVE = "both clusters accept writes";
 }
