@@ -129,10 +129,10 @@ class SentinelDifferentialTest {
         Side dunlin = dunlin();
         for (Side side : List.of(redis, dunlin)) {
             Await.until(
-                    "both replicas are in sync",
+                    "both replicas are in sync, and both other Sentinels are connected",
                     () ->
                             count(side.ask("REPLICAS"), "link-status $ok") == 2
-                                    && count(side.ask("SENTINELS"), "$flags") == 2);
+                                    && count(side.ask("SENTINELS"), "$flags $sentinel ") == 2);
         }
         assertThat(dunlin.transcript()).containsExactlyElementsOf(redis.transcript());
 
