@@ -205,7 +205,7 @@ public final class Catalog {
                             timeOf(backup.name() + "/").orElseThrow(),
                             timeOf(latest.name() + "/").orElseThrow());
             // A backup from a clock that was ahead must not push out the one that was just made.
-            if (age.isNegative() || isOfAnother(backup, own)) {
+            if (age.isNegative() || backup.cluster().mismatch(own).isPresent()) {
                 continue;
             }
             if (!retention.keeps(backup.isComplete(), newer, age)) {
@@ -218,10 +218,5 @@ public final class Catalog {
             }
         }
         return deleted;
-    }
-
-    private static boolean isOfAnother(StoredBackup backup, ClusterTag own) throws IOException {
-        ClusterTag cluster = backup.cluster();
-        return cluster.isKnown() && !cluster.id().equals(own.id());
     }
 }
