@@ -43,6 +43,10 @@ final class SnapshotEvents {
     List<Event> next(ClusterSnapshot now, long unixMs, boolean changing) {
         var events = new ArrayList<Event>();
         ClusterSnapshot earlier = before;
+        if (earlier != null && now.isOfNoCluster()) {
+            // Such a node says nothing about the members.
+            return events;
+        }
         for (ClusterNode node : now.topology().nodes()) {
             if (earlier != null) {
                 membership(earlier, now, node, unixMs).ifPresent(events::add);

@@ -460,8 +460,7 @@ public final class HealthChecks {
     }
 
     private boolean isBlank() {
-        return topology.nodes().size() == 1
-                && topology.assigned().isEmpty()
+        return snapshot.isOfNoCluster()
                 && Info.keys(snapshot.infoOf(topology.nodes().getFirst())) == 0;
     }
 

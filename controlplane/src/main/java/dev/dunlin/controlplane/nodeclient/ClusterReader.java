@@ -13,6 +13,7 @@ import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,11 +35,22 @@ public final class ClusterReader {
 
     private final NodeClient client;
     private final Round round;
+    private final Set<NodeId> unasked;
 
     /// `threads` provides the threads for each round of requests.
     public ClusterReader(NodeClient client, Supplier<ExecutorService> threads) {
+        this(client, new Round(threads), Set.of());
+    }
+
+    private ClusterReader(NodeClient client, Round round, Set<NodeId> unasked) {
         this.client = client;
-        this.round = new Round(threads);
+        this.round = round;
+        this.unasked = unasked;
+    }
+
+    /// {@return a reader that does not ask these members, because they were declared lost} A frozen one would delay each read by a timeout.
+    public ClusterReader without(Set<NodeId> lost) {
+        return new ClusterReader(client, round, Set.copyOf(lost));
     }
 
     /// {@return the cluster that the first of `seeds` to answer belongs to; all its members are
@@ -72,6 +84,32 @@ public final class ClusterReader {
             throw new IllegalArgumentException("no node to ask");
         }
         throw last;
+    }
+
+    /// Throws unless a node answers at each of these addresses.
+    ///
+    /// @param stranger the node in no cluster that has answered, for the message
+    public void requireAnswers(Collection<HostPort> addresses, String stranger)
+            throws NodeException {
+        Optional<NodeException> failure =
+                round.ask(addresses, this::failure).values().stream()
+                        .flatMap(Optional::stream)
+                        .min(Comparator.comparing(found -> found.reason() != Reason.DENIED));
+        if (failure.isPresent()) {
+            throw failure.get()
+                    .adding(
+                            "; " + stranger + " answers, but is in no cluster",
+                            "start the members that are down; only if all their files are gone, create a new cluster and restore a backup");
+        }
+    }
+
+    private Optional<NodeException> failure(HostPort address) {
+        try {
+            var _ = client.clusterNodes(address);
+            return Optional.empty();
+        } catch (NodeException e) {
+            return Optional.of(e);
+        }
     }
 
     /// {@return whether the node with this `CLUSTER INFO` has heard that a recovery declared it lost}
@@ -192,6 +230,9 @@ public final class ClusterReader {
     /// A node that lost its volume comes back at its old address with another id, and knows nothing
     /// about the cluster. Then the member that we expected there counts as unreachable.
     private Report report(HostPort address, Set<NodeId> expected) {
+        if (unasked.containsAll(expected)) {
+            return new Report.Silent(new NodeException(address, Reason.UNREACHABLE, DECLARED_LOST));
+        }
         try {
             var view = new ArrayList<ClusterNode>();
             for (ClusterNode node : client.clusterNodes(address)) {

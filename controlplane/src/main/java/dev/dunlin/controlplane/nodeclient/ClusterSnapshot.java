@@ -136,6 +136,11 @@ public record ClusterSnapshot(
         return identity().filter(found -> expected != null && !found.isSameCluster(expected));
     }
 
+    /// {@return whether it shows only a node that knows no other and has no slots, such as a new, wiped or removed one}
+    public boolean isOfNoCluster() {
+        return topology.nodes().size() == 1 && topology.assigned().isEmpty();
+    }
+
     /// {@return a member's `INFO`; empty if it did not answer}
     public Map<String, String> infoOf(ClusterNode node) {
         return answerOf(node).map(Report.Answered::info).orElse(Map.of());

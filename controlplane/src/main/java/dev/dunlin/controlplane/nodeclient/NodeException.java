@@ -140,6 +140,12 @@ public final class NodeException extends Exception {
                 && !withoutKey(text()).contains("connecting");
     }
 
+    /// {@return the same failure with a longer text, and with this advice unless it has its own}
+    NodeException adding(String more, String otherwise) {
+        return new NodeException(
+                node, reason, text().substring((node + ": ").length()) + more, adviceOr(otherwise));
+    }
+
     /// {@return the same failure, with the name of the key that was sent}
     public NodeException naming(byte[] key) {
         String name =

@@ -10,8 +10,11 @@ import dev.dunlin.controlplane.nodeclient.ClusterReader;
 import dev.dunlin.controlplane.workflow.known.KnownNodes;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KnownNodesTest {
     @Test
@@ -72,5 +75,50 @@ class KnownNodesTest {
         }
 
         assertThatThrownBy(() -> portsFromSeed(temp, cluster)).hasMessageContaining("7006");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void givenNoMemberRuns_whenAWipedOrRemovedNodeAnswers_thenItIsNotTakenForTheCluster(
+            boolean wiped, @TempDir Path temp) throws Exception {
+        FakeCluster cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+        try (var harness = new Harness(temp, cluster)) {
+            if (wiped) {
+                var _ = harness.known.snapshot();
+                cluster.loseVolume(cluster.at(7006));
+            } else {
+                harness.complete(harness.changes.removeNode("127.0.0.1:7006"));
+                var _ = harness.known.snapshot();
+            }
+        }
+        IntStream.rangeClosed(7001, 7005).forEach(port -> cluster.at(port).up = false);
+
+        try (var harness = new Harness(temp, cluster)) {
+            assertThatThrownBy(harness.changes::snapshot)
+                    .hasMessageContaining("7006 answers, but is in no cluster");
+            assertThatThrownBy(() -> portsFromSeed(temp, cluster))
+                    .hasMessageContaining("7006 answers, but is in no cluster");
+
+            cluster.at(7002).up = true;
+            assertThat(harness.changes.snapshot().topology().assigned()).isEqualTo(SlotSet.ALL);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 6})
+    void givenAClusterThatIsGone_whenSomeOfItsServersFormANewOne_thenThatIsAccepted(
+            int servers, @TempDir Path temp) throws Exception {
+        FakeCluster cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+        try (var harness = new Harness(temp, cluster)) {
+            var _ = harness.known.snapshot();
+            List.copyOf(cluster.nodes.values()).forEach(cluster::reinstall);
+            assertThat(harness.known.snapshot().topology().assigned().isEmpty()).isTrue();
+            List<HostPort> used = List.copyOf(cluster.nodes.keySet()).subList(0, servers);
+            cluster.nodes.values().forEach(node -> node.up = used.contains(node.address));
+
+            harness.complete(harness.changes.createCluster(used, 0));
+
+            assertThat(harness.known.snapshot().reports()).containsOnlyKeys(used);
+        }
     }
 }

@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.workflow.context;
 
 import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
@@ -15,6 +16,7 @@ import dev.dunlin.controlplane.workflow.plan.RollingRestart;
 import dev.dunlin.controlplane.workflow.plan.Step;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// @param slotsPerSecondMax the limit of the moves as it is now, 0 for none
 /// @param paused whether an operator has paused the workflow
 /// @param step the one that runs; null between steps
+/// @param lost the members that earlier steps have declared lost, and that are no longer asked
 public record StepContext(
         NodeClient client,
         KnownNodes known,
@@ -38,7 +41,8 @@ public record StepContext(
         CountDownLatch cancelled,
         IntSupplier slotsPerSecondMax,
         BooleanSupplier paused,
-        @Nullable Step step)
+        @Nullable Step step,
+        Set<NodeId> lost)
         implements Preconditions.Cluster {
     /// Something a step waits for.
     @FunctionalInterface
@@ -48,7 +52,7 @@ public record StepContext(
     }
 
     /// {@return the context in which [#await] checks the [Preconditions] of this step}
-    public StepContext of(Step next) {
+    public StepContext of(Step next, Set<NodeId> declaredLost) {
         return new StepContext(
                 client,
                 known,
@@ -60,12 +64,13 @@ public record StepContext(
                 cancelled,
                 slotsPerSecondMax,
                 paused,
-                next);
+                next,
+                declaredLost);
     }
 
     @Override
     public ClusterSnapshot snapshot() throws NodeException {
-        return known.snapshot();
+        return known.snapshotWithout(lost);
     }
 
     @Override

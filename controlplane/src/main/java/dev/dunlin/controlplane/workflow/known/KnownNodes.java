@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.workflow.known;
 import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.inventory.Inventory;
@@ -93,7 +94,7 @@ public final class KnownNodes {
     }
 
     /// The file counts only if the seeds are down or blank, and only if it leads to the cluster in which they were last seen.
-    private ClusterSnapshot readFromSeeds() throws NodeException {
+    private ClusterSnapshot readFromSeeds(ClusterReader reader) throws NodeException {
         var others = new ArrayList<>(addresses());
         others.removeAll(seeds());
         ClusterSnapshot ofSeeds;
@@ -102,7 +103,7 @@ public final class KnownNodes {
         } catch (NodeException e) {
             return findKnownCluster(others).orElseThrow(() -> e);
         }
-        if (ofSeeds.topology().nodes().size() == 1 && ofSeeds.topology().assigned().isEmpty()) {
+        if (ofSeeds.isOfNoCluster()) {
             return findKnownCluster(others).orElse(ofSeeds);
         }
         if (!isKnownCluster(ofSeeds)) {
@@ -118,7 +119,7 @@ public final class KnownNodes {
 
     /// Another cluster is accepted only if the known one is gone, and then only through a seed, or if it has nodes of the known one. The
     /// same nodes get a new id after a rollback and a second upgrade.
-    private ClusterSnapshot readFromAny() throws NodeException {
+    private ClusterSnapshot readFromAny(ClusterReader reader) throws NodeException {
         List<HostPort> addresses = addresses();
         ClusterSnapshot found = reader.read(addresses);
         Optional<ClusterIdentity> other = found.otherThan(cluster.identity());
@@ -191,12 +192,33 @@ public final class KnownNodes {
     ///
     /// Throws [NodeException] when no known node answers.
     public ClusterSnapshot snapshot() throws NodeException {
-        var snapshot = seedsDecide ? readFromSeeds() : readFromAny();
+        return snapshotWithout(Set.of());
+    }
+
+    /// Same, but these members are not asked, because they were declared lost.
+    public ClusterSnapshot snapshotWithout(Set<NodeId> lost) throws NodeException {
+        ClusterSnapshot snapshot = read(reader.without(lost));
+        List<HostPort> members = snapshot.isOfNoCluster() ? lastMembers() : List.of();
+        if (!members.isEmpty()) {
+            // The cluster is gone only if no member can return with its files.
+            reader.requireAnswers(members, snapshot.topology().nodes().getFirst().name());
+            // One may have started since the first read.
+            snapshot = read(reader.without(lost));
+        }
         Optional<ClusterIdentity> identity = snapshot.identity();
         identity.ifPresent(cluster::set);
         lastSeen = identity.orElse(null);
         learn(snapshot);
         return reader.withEmptyNodes(places.learn(snapshot));
+    }
+
+    private ClusterSnapshot read(ClusterReader reader) throws NodeException {
+        return seedsDecide ? readFromSeeds(reader) : readFromAny(reader);
+    }
+
+    /// {@return the addresses of the cluster that was last seen; none if there never was one}
+    private synchronized List<HostPort> lastMembers() {
+        return places.isEmpty() ? List.of() : learned;
     }
 
     /// {@return the copies of the cluster's data} It asks the nodes that were declared lost, which takes seconds if their machines are gone.

@@ -49,6 +49,10 @@ final class KnownPlaces {
         }
     }
 
+    synchronized boolean isEmpty() {
+        return places.isEmpty();
+    }
+
     /// {@return whether one of these members has answered before}
     synchronized boolean knowsAnyOf(ClusterSnapshot snapshot) {
         return snapshot.topology().nodes().stream()

@@ -13,6 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -221,5 +223,19 @@ public record Plan(
 
     public int slotsToMove() {
         return moves().stream().mapToInt(move -> move.slots().count()).sum();
+    }
+
+    /// {@return the nodes that all others know to be lost when the step with this index begins}
+    ///
+    /// Other servers and earlier releases only forget such nodes, so with them a node can still return.
+    public Set<NodeId> lostBefore(int index) {
+        return !stepsOf(Step.ForgetNode.class).isEmpty()
+                ? Set.of()
+                : steps.subList(0, index).stream()
+                        .filter(Step.DeclareLost.class::isInstance)
+                        .map(Step.DeclareLost.class::cast)
+                        .flatMap(declared -> declared.nodes().stream())
+                        .map(Step.Member::id)
+                        .collect(Collectors.toSet());
     }
 }

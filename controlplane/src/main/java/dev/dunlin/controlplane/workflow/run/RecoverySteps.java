@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow.run;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
@@ -15,6 +16,8 @@ import dev.dunlin.controlplane.workflow.journal.Failure;
 import dev.dunlin.controlplane.workflow.plan.Step;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,13 +30,15 @@ final class RecoverySteps {
     static void declareLost(StepContext context, Step.DeclareLost step)
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         LOG.warn("{}", step.text());
+        Set<NodeId> ids = step.nodes().stream().map(Step.Member::id).collect(Collectors.toSet());
         context.await(
                 step.text(),
                 () -> {
-                    ClusterSnapshot snapshot = context.snapshot();
+                    // The preconditions have just asked these nodes.
+                    ClusterSnapshot snapshot = context.known().snapshotWithout(ids);
                     for (ClusterNode node : snapshot.topology().nodes()) {
                         HostPort address = node.address();
-                        if (step.nodes().stream().anyMatch(lost -> lost.id().equals(node.id()))) {
+                        if (ids.contains(node.id())) {
                             continue;
                         }
                         if (address == null || snapshot.answerOf(node).isEmpty()) {

@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.workflow.run;
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.LinkRefusal;
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.OpenSlot;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +40,9 @@ final class StepRunner {
 
     private StepRunner() {}
 
-    static void run(StepContext workflow, Step step)
+    static void run(StepContext workflow, Step step, Set<NodeId> lost)
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
-        StepContext context = workflow.of(step);
+        StepContext context = workflow.of(step, lost);
         switch (step) {
             case Step.AssignSlots assign -> assignSlots(context, assign);
             case Step.SetEpoch set -> setEpoch(context, set);

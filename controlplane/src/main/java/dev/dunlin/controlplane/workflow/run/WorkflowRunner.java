@@ -427,7 +427,8 @@ public final class WorkflowRunner implements AutoCloseable {
                         workflow.cancelled(),
                         () -> workflow.status().slotsPerSecondMax(),
                         () -> workflow.status().paused(),
-                        null);
+                        null,
+                        Set.of());
         try {
             for (int i = status.stepsDone(); i < plan.steps().size(); i++) {
                 context.awaitResumed();
@@ -436,7 +437,7 @@ public final class WorkflowRunner implements AutoCloseable {
                 }
                 Step step = plan.steps().get(i);
                 meter.stepStarted(step.text());
-                StepRunner.run(context, step);
+                StepRunner.run(context, step, plan.lostBefore(i));
                 store.append(status.id(), new WorkflowStore.Entry.StepDone(i, pacer.nowMs()));
                 meter.stepDone();
                 workflow.stepDone(i + 1);
