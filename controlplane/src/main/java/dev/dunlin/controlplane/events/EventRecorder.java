@@ -63,6 +63,7 @@ public final class EventRecorder {
 
     public void workflowChanged(Workflow.Status workflow) {
         workflowChanged.set(true);
+        LossEvents.of(workflow, unixMs.getAsLong()).forEach(log::add);
         Order order = workflow.order();
         String kind = workflow.plan().kind().name();
         String outcome =

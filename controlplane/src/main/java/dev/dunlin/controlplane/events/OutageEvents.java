@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.events;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Holds;
 import dev.dunlin.controlplane.nodeclient.Survivors;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +36,7 @@ final class OutageEvents {
     }
 
     Optional<Event> next(ClusterSnapshot now, long unixMs) {
-        SlotSet unserved = now.served().complement();
+        SlotSet unserved = now.served().complement().union(new Holds(now).refused());
         if (unserved.isEmpty()) {
             hasServed = true;
             Optional<Event> up = Optional.ofNullable(down).map(start -> up(start, unixMs));

@@ -5,6 +5,7 @@ import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.v1.ClusterDurability;
 import dev.dunlin.controlplane.v1.InSyncSet;
 import java.util.List;
@@ -58,7 +59,12 @@ final class DurabilityMapper {
                 .addAllMemberIds(newest.members().stream().map(NodeId::value).toList())
                 .addAllKeeperIds(newest.keepers().stream().map(NodeId::value).toList())
                 .setComplete(shard.missing().isEmpty())
-                .setWaitsFor(shard.waitsFor(snapshot.topology()))
+                .setWaitsFor(
+                        shard.waitsFor(snapshot.topology())
+                                + (shard.isStopped()
+                                                && !new Survivors(snapshot).knowsInSyncSet(shard)
+                                        ? ". Most keepers are down, so the in-sync set that is shown may be out of date"
+                                        : ""))
                 .setLossesAccepted(newest.lossesAccepted());
         DurabilityStatus primary = shard.atPrimary();
         if (primary.commitSamples() > 0) {

@@ -56,6 +56,25 @@ record RecoveryAdvice(Survivors survivors, Inventory inventory) {
             return Remedy.clusterctl("recover").noting(note + otherCopies(shards, null));
         }
         Copy source = doubtful.getFirst().source(inventory.isUpToDate()).orElse(null);
+        boolean survivorsAreNewer =
+                source != null
+                        && waiting.isEmpty()
+                        && doubtful.stream().allMatch(RecoveryAdvice::hasNewestSurvivor);
+        // Restarted nodes may not know of the latest backup, nor any node how far an archive's log
+        // goes.
+        if (source != null
+                && survivorsAreNewer
+                && inventory.isUpToDate()
+                && doubtful.getFirst().all().stream()
+                        .noneMatch(copy -> copy.kind() == Copy.Kind.ARCHIVE)) {
+            return Remedy.clusterctl("recover")
+                    .noting(
+                            note
+                                    + "; the survivors are newer than "
+                                    + source.text()
+                                    + ". If you have a later backup, add --from PLACE"
+                                    + otherCopies(shards, null));
+        }
         Remedy command =
                 source != null
                         ? Remedy.clusterctl("recover --from", source.place())
@@ -74,8 +93,19 @@ record RecoveryAdvice(Survivors survivors, Inventory inventory) {
                         + (command.arguments().contains("--from")
                                 ? ""
                                 : "; with a backup, use --from PLACE instead")
+                        + (survivorsAreNewer
+                                ? "; that place may have newer data than the nodes know of. The command keeps the data of a survivor that is newer"
+                                : "")
                         + (spares == 0 ? "" : "; HOST:PORT is an empty node")
                         + otherCopies(shards, source));
+    }
+
+    private static boolean hasNewestSurvivor(ShardCopies shard) {
+        Copy survivor = shard.survivor();
+        return survivor != null
+                && survivor.timeMs() > 0
+                && !shard.hasNoCopy()
+                && shard.newerThanNodes().stream().noneMatch(Copy::isLoadable);
     }
 
     /// The primaries are a majority among themselves. Nodes that may still run must not be one under the present setting.

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Collects what the nodes know of each shard's copies. Pure.
 public final class Inventory {
@@ -109,7 +110,7 @@ public final class Inventory {
         for (KnownCopy lost : known(KnownCopy.Kind.LOST_NODE).toList()) {
             HostPort address = HostPort.parse(lost.place());
             FormerMember answer = address == null ? null : formerMembers.get(address);
-            if (answer == null && addresses.contains(address)) {
+            if (answer == null && addresses.contains(address) && !isOfMember(address)) {
                 copies.add(
                         new Copy(
                                 lost.slots(),
@@ -134,6 +135,25 @@ public final class Inventory {
             }
         }
         return copies;
+    }
+
+    /// A member that is down is listed with its shard. It may be the lost node that has joined again.
+    private boolean isOfMember(@Nullable HostPort address) {
+        return snapshot.topology().nodes().stream()
+                .anyMatch(node -> node.address() != null && node.address().equals(address));
+    }
+
+    /// {@return the newest backup or archive, with its keys in these slots}
+    public Optional<Copy> newestStored(SlotSet slots) {
+        return stored().stream()
+                .max(Comparator.comparingLong(KnownCopy::timeMs))
+                .map(copy -> ofStored(copy, slots));
+    }
+
+    private static Copy ofStored(KnownCopy copy, SlotSet slots) {
+        Copy.Kind kind =
+                copy.kind() == KnownCopy.Kind.ARCHIVE ? Copy.Kind.ARCHIVE : Copy.Kind.BACKUP;
+        return copy(copy, kind, Copy.State.READABLE, slots);
     }
 
     /// {@return what members and former members have set aside}
@@ -207,11 +227,7 @@ public final class Inventory {
                                 slots.containsAll(copy.slots()) ? copy.keys() : -1));
             }
         }
-        for (KnownCopy copy : stored) {
-            Copy.Kind kind =
-                    copy.kind() == KnownCopy.Kind.ARCHIVE ? Copy.Kind.ARCHIVE : Copy.Kind.BACKUP;
-            all.add(copy(copy, kind, Copy.State.READABLE, slots));
-        }
+        stored.forEach(copy -> all.add(ofStored(copy, slots)));
         standby.ifPresent(note ->
                 all.add(
                         new Copy(
@@ -233,7 +249,8 @@ public final class Inventory {
         boolean complete =
                 survivor != null
                         && survivor.state() == Copy.State.RESTARTED
-                        && !shard.durability().inSync().isEmpty();
+                        && !shard.durability().inSync().isEmpty()
+                        && survivors.knowsInSyncSet(shard.durability());
         boolean damaged =
                 shard.durability().nodes().stream()
                         .map(snapshot::infoOf)

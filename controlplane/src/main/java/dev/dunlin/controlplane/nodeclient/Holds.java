@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.nodeclient;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.SlotHold;
+import dev.dunlin.base.cluster.SlotSet;
 import java.util.List;
 
 /// Which slots wait for a backup, according to all nodes that answer (ADR 58).
@@ -26,6 +27,13 @@ public record Holds(ClusterSnapshot snapshot) {
 
     public SlotHold at(ClusterNode node) {
         return SlotHold.of(snapshot.infoOf(node));
+    }
+
+    /// {@return the slots whose owners hold them, so that clients get LOADING}
+    public SlotSet refused() {
+        return snapshot.topology().primaries().stream()
+                .map(owner -> at(owner).slots().intersect(owner.slots()))
+                .reduce(SlotSet.EMPTY, SlotSet::union);
     }
 
     /// {@return the nodes that still hold slots, because they have missed the release}

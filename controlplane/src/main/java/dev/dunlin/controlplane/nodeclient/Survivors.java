@@ -179,6 +179,15 @@ public record Survivors(ClusterSnapshot snapshot) {
         return !hasKeepersWithout(shard, this::isDown);
     }
 
+    /// {@return whether the in-sync set that the shard's survivors name is known to be the newest}
+    ///
+    /// Otherwise only the keepers and the primary that are down may know that a survivor was dropped from it.
+    public boolean knowsInSyncSet(ShardDurability shard) {
+        return !lacksKeepers(shard)
+                || (answers(shard.primary())
+                        && !CopyAge.of(snapshot.infoOf(shard.primary())).fromFiles());
+    }
+
     /// While the keepers are being changed, the old and the new ones count as one list.
     public boolean hasKeepersWithout(ShardDurability shard, Predicate<ClusterNode> down) {
         List<NodeId> keepers = shard.newest().keepers();

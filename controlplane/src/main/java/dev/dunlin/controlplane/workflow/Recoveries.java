@@ -5,7 +5,10 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SetAsideCopy;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Holds;
+import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.workflow.plan.NodeProbe;
 import dev.dunlin.controlplane.workflow.plan.Plan;
@@ -13,7 +16,9 @@ import dev.dunlin.controlplane.workflow.plan.Recover;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.plan.Step;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +49,30 @@ public record Recoveries(Changes changes) {
                 Recover.plan(
                         snapshot,
                         Plan.Kind.RECOVER,
-                        new Recover.Request(missing, blank, null, backupMs)));
+                        new Recover.Request(
+                                missing,
+                                blank,
+                                null,
+                                backupMs,
+                                missing == Recover.Missing.EMPTY ? heldKeys(snapshot) : Map.of())));
+    }
+
+    /// {@return how many keys the best copy of each shard has in its slots that wait for a backup}
+    private Map<NodeId, Long> heldKeys(ClusterSnapshot snapshot) {
+        SlotSet waiting = new Holds(snapshot).newest().slots();
+        Map<NodeId, Long> keys = new HashMap<>();
+        for (Survivors.Shard shard : new Survivors(snapshot).shards()) {
+            SlotSet slots = waiting.intersect(shard.primary().slots());
+            ClusterNode best = shard.best();
+            try {
+                if (!slots.isEmpty() && best != null && best.address() != null) {
+                    keys.put(best.id(), changes.client().countKeys(best.address(), slots));
+                }
+            } catch (NodeException _) {
+                // The plan says that the number is not known.
+            }
+        }
+        return keys;
     }
 
     /// Another workflow cannot end by itself while it needs the nodes that are down.

@@ -382,4 +382,34 @@ class EventsTest {
         assertThat(log.await(35, 0)).extracting(Event::text).containsExactly("last");
         assertThat(Files.size(temp.resolve("events.1.jsonl"))).isLessThan(10_000);
     }
+
+    @Test
+    void givenARecovery_whenItsSlotsStillWaitForTheBackup_thenTheOutageGoesOn() throws Exception {
+        var log = new EventLog(temp);
+        var recorder = new EventRecorder(log, () -> 1);
+        ClusterNode node = node(A, null, SlotSet.ALL);
+        recorder.polled(snapshot(Map.of(node, Map.of("held_slots_serial", "0"))), false);
+        recorder.unanswered();
+
+        recorder.polled(
+                snapshot(Map.of(node, Map.of("held_slots_serial", "1", "held_slots", "0-9"))),
+                false);
+        assertThat(texts(log)).noneMatch(text -> text.contains("serves all slots"));
+
+        recorder.polled(snapshot(Map.of(node, Map.of("held_slots_serial", "1"))), false);
+        assertThat(texts(log).getLast()).contains("serves all slots");
+    }
+
+    @Test
+    void givenOnlyAnEmptyNodeAnswers_whenPolled_thenNoMemberHasJoinedOrLeft() {
+        var events = new SnapshotEvents();
+        ClusterSnapshot empty =
+                snapshot(
+                        Map.of(
+                                node(new NodeId("c".repeat(40)), null, SlotSet.EMPTY),
+                                Map.of("run_id", "1")));
+
+        assertThat(Stream.of(healthy(), empty, healthy()))
+                .allMatch(poll -> events.next(poll, 1, false).isEmpty());
+    }
 }

@@ -14,9 +14,11 @@ import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.health.Finding.Check;
+import dev.dunlin.controlplane.inventory.Inventory;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
 import dev.dunlin.controlplane.nodeclient.NodeException;
+import dev.dunlin.controlplane.nodeclient.Survivors;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Recover;
 import dev.dunlin.controlplane.workflow.plan.Refused;
@@ -292,6 +294,7 @@ class OutageAdviceTest {
             throws Refused {
         restartFourWithFilesOf(60_000);
 
+        assertAdvice(Check.NODE_UNREACHABLE, "clusterctl recover");
         assertThat(planFromBackup().stepsOf(Step.HoldSlots.class)).isEmpty();
         assertThat(plan(Recover.Missing.REFUSE).warnings())
                 .anyMatch(text ->
@@ -431,5 +434,52 @@ class OutageAdviceTest {
         reachesAll = 4;
 
         assertThat(check().getFirst().remedy().note()).endsWith("or stop 192.0.2.1:6379");
+    }
+
+    @Test
+    void givenOnlyRestartedNodes_whenTheirBackupIsOlder_thenThePlaceIsReadForALaterOne() {
+        restartFourWithFilesOf(60_000);
+        infoOfAll = new HashMap<>(infoOfAll);
+        infoOfAll.put(CopyAge.FROM_FILES_FIELD, "1");
+
+        assertAdvice(Check.NODE_UNREACHABLE, "clusterctl recover --from /backups");
+        assertThat(
+                        new RecoveryAdvice(new Survivors(snapshot()), new Inventory(snapshot()))
+                                .remedy()
+                                .note())
+                .contains("keeps the data of a survivor");
+    }
+
+    @Test
+    void givenLostKeepers_whenAStaleSurvivorCallsItselfInSync_thenThatIsNotBelieved()
+            throws Refused {
+        lossless = true;
+        restartFourWithFilesOf(10_000);
+        lose(2);
+
+        assertAdvice(Check.KEEPERS_LOST, "clusterctl recover --from /backups");
+        assertThat(planFromBackup().stepsOf(Step.HoldSlots.class))
+                .map(step -> step.slots().toString())
+                .containsExactly("0-5460");
+        assertThat(planFromBackup().copies())
+                .filteredOn(copy -> copy.slots().contains(0))
+                .isNotEmpty()
+                .noneMatch(Plan.Copy::member);
+    }
+
+    @Test
+    void givenALostNodeThatHasJoinedAgain_whenItIsDown_thenItIsListedOnlyAsAMember() {
+        infoOfAll =
+                Map.of(
+                        "known_copy_0",
+                        new KnownCopy(
+                                        KnownCopy.Kind.LOST_NODE,
+                                        "192.0.2.4:6379",
+                                        1,
+                                        List.of(new KnownCopy.Part(SlotSet.ALL, -1)))
+                                .toString());
+        lose(4);
+
+        assertThat(new Inventory(snapshot()).lostNodes()).isEmpty();
     }
 }

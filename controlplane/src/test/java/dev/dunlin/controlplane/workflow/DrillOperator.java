@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.workflow;
 import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.base.cluster.SlotHold;
 import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.controlplane.events.Event;
 import dev.dunlin.controlplane.events.EventLog;
 import dev.dunlin.controlplane.events.EventRecorder;
 import dev.dunlin.controlplane.health.Finding;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Does only what `check` and the refusals of commands advise. Each command has a control plane of its own, as with `--seed`.
@@ -185,19 +187,22 @@ final class DrillOperator {
     private @Nullable Plan run(Planning planning) throws Exception {
         var client = new FakeNodeClient(cluster.fake);
         try (var harness = new Harness(directory, cluster.fake, client)) {
+            harness.runner.onChange(recorder::workflowChanged);
             finishEarlierRecovery(harness);
             Plan plan = planning.plan(harness.changes);
             log.add("  " + plan.steps().stream().map(Step::text).toList() + " " + plan.warnings());
-            plan.warnings().stream()
-                    .flatMap(text -> LOSS.matcher(text).results())
-                    .forEach(loss -> warned = warned.union(SlotSet.parse(loss.group(1))));
-            plan.stepsOf(Step.HoldSlots.class).forEach(hold -> warned = warned.union(hold.slots()));
+            warned = warned.union(givenUp(plan));
             if (interruptAt > 0) {
                 client.crashAfter(interruptAt);
                 interruptAt = 0;
             }
             Workflow.Status status = harness.run(plan);
             log.add("  " + status.state() + " " + status.failure());
+            // The runner tells its listener under the lock that this call takes.
+            if (harness.runner.list(1).getFirst().state() == Workflow.State.SUCCEEDED
+                    && !recorded(status.id()).containsAll(givenUp(plan))) {
+                wrong.add("no event records the loss of " + status.id());
+            }
             return status.state() == Workflow.State.SUCCEEDED ? plan : null;
         } catch (FakeNodeClient.Crash _) {
             log.add("  interrupted before its start");
@@ -213,6 +218,22 @@ final class DrillOperator {
             }
         }
         return null;
+    }
+
+    private static SlotSet givenUp(Plan plan) {
+        return Stream.concat(
+                        plan.warnings().stream()
+                                .flatMap(text -> LOSS.matcher(text).results())
+                                .map(loss -> SlotSet.parse(loss.group(1))),
+                        plan.stepsOf(Step.HoldSlots.class).stream().map(Step.HoldSlots::slots))
+                .reduce(SlotSet.EMPTY, SlotSet::union);
+    }
+
+    private SlotSet recorded(String workflow) {
+        return events.latest(event -> event.object().equals(workflow), 100).stream()
+                .filter(event -> event.kind() == Event.Kind.LOSS_ACCEPTED)
+                .map(event -> SlotSet.parse(event.details().getOrDefault("slots", "")))
+                .reduce(SlotSet.EMPTY, SlotSet::union);
     }
 
     /// As `clusterctl recover` does.

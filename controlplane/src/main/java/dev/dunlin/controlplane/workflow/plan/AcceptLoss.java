@@ -53,7 +53,9 @@ public final class AcceptLoss {
         return plan(
                         snapshot,
                         steps,
-                        "acknowledged writes that "
+                        "slots "
+                                + shard.primary().slots()
+                                + ": acknowledged writes that "
                                 + node.name()
                                 + " does not have are lost for good; the other nodes of its shard will discard them when they return")
                 .withWarnings(warnings)
@@ -82,7 +84,11 @@ public final class AcceptLoss {
                         new Step.AttachReplica(
                                 node.member(), SlotChanges.departed(shard.primary())),
                         new Step.AcceptLoss(node.member())),
-                "all data of " + shard.primary().slots().count() + " slots is lost for good");
+                "slots "
+                        + shard.primary().slots()
+                        + ": all data of "
+                        + shard.primary().slots().count()
+                        + " slots is lost for good");
     }
 
     private static void requireStopped(

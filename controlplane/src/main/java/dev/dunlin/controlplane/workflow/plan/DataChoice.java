@@ -8,7 +8,9 @@ import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.DataPosition;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.SetAsideCopy;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.inventory.Copy;
+import dev.dunlin.controlplane.inventory.Inventory;
 import dev.dunlin.controlplane.inventory.ShardCopies;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Survivors;
@@ -98,6 +100,24 @@ final class DataChoice {
             warn(found, "all keys are lost" + lastSize(found));
         }
         warnOfNewerCopies(found);
+    }
+
+    /// For slots whose load was interrupted, and that go on with the keys that `leader` has.
+    void giveUpLoad(SlotSet slots, ClusterNode leader) {
+        Long keys = request.heldKeys().get(leader.id());
+        warnings.add(
+                "slots "
+                        + slots
+                        + ": the keys that were not loaded yet are lost. These slots go on with "
+                        + (keys == null
+                                ? "an unknown number of keys"
+                                : keys + (keys == 1 ? " key" : " keys"))
+                        + new Inventory(survivors.snapshot())
+                                .newestStored(slots)
+                                .filter(copy -> copy.keys() >= 0)
+                                .map(copy -> ". Compare that with their part of " + copy.text())
+                                .orElse(
+                                        ". It is not known how many are missing; a restore with --slots and --dry-run counts them"));
     }
 
     private void requireNoNewerBackup(ShardCopies found) throws Refused {

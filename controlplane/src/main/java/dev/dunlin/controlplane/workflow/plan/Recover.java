@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow.plan;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.OpenSlot;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.inventory.Inventory;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -52,8 +54,21 @@ public final class Recover {
     /// @param spares blank nodes for such shards
     /// @param leader the node that is to lead its shard in place of the best copy; or null
     /// @param backupMs up to which Unix time the backup has the writes. It also replaces survivors that are older; 0 for none
+    /// @param heldKeys how many keys nodes have in their slots that wait for a backup, as far as they were counted
     public record Request(
-            Missing missing, List<NodeProbe> spares, @Nullable ClusterNode leader, long backupMs) {
+            Missing missing,
+            List<NodeProbe> spares,
+            @Nullable ClusterNode leader,
+            long backupMs,
+            Map<NodeId, Long> heldKeys) {
+        public Request(
+                Missing missing,
+                List<NodeProbe> spares,
+                @Nullable ClusterNode leader,
+                long backupMs) {
+            this(missing, spares, leader, backupMs, Map.of());
+        }
+
         public Request(Missing missing, List<NodeProbe> spares, @Nullable ClusterNode leader) {
             this(missing, spares, leader, 0);
         }
@@ -191,7 +206,7 @@ public final class Recover {
             if (request.missing() == Missing.BACKUP) {
                 hold.load(shard.best(), waiting);
             } else if (request.missing() == Missing.EMPTY) {
-                warnings.add("slots " + waiting + ": the keys that were not loaded yet are lost");
+                data.giveUpLoad(waiting, shard.best());
             }
         }
         warnings.addAll(hold.warnings());
@@ -225,7 +240,7 @@ public final class Recover {
                                         ? survivors.copyOf(shard, node).position()
                                         : null,
                                 Info.keys(survivors.snapshot().infoOf(node)),
-                                shard.inSync().contains(node),
+                                shard.inSync().contains(node) && survivors.knowsInSyncSet(shard),
                                 node.equals(chosen)))
                 .toList();
     }

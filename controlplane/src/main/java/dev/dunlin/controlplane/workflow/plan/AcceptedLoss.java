@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow.plan;
+
+import dev.dunlin.base.cluster.SlotSet;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// What an operator gives up by starting a plan.
+///
+/// A plan keeps it as a warning, so that the record has the words that were confirmed, and earlier releases can read the journal.
+public record AcceptedLoss(SlotSet slots, String text) {
+    private static final Pattern WARNING =
+            Pattern.compile("^slots ([-0-9 ]+): (.*\\b(?:is|are|may be) lost\\b.*)");
+
+    public static List<AcceptedLoss> of(Plan plan) {
+        Stream<AcceptedLoss> warned =
+                plan.warnings().stream()
+                        .flatMap(warning -> WARNING.matcher(warning).results())
+                        .map(found ->
+                                new AcceptedLoss(SlotSet.parse(found.group(1)), found.group(2)));
+        // Only clusterctl reads the backup, so it adds the warning with its time itself.
+        Stream<AcceptedLoss> replaced =
+                plan.stepsOf(Step.HoldSlots.class).stream()
+                        .filter(hold -> !hold.slots().isEmpty())
+                        .map(hold ->
+                                new AcceptedLoss(
+                                        hold.slots(),
+                                        "their keys come from a backup or an archive, and any writes that it lacks are lost"));
+        return Stream.concat(warned, replaced).toList();
+    }
+}
