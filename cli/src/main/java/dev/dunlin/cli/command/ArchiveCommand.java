@@ -133,6 +133,12 @@ final class ArchiveCommand implements Callable<Integer> {
             FollowerService.endArchive(servers);
             return Results.line("Archive", "The cluster has no archive any more");
         }
+        ServiceOptions.watch(
+                session.environment(),
+                session.context(),
+                servers,
+                "an archive belongs to one cluster",
+                run);
         run.stateNow("the archive keeps what it has");
         return service.run(
                         run,

@@ -6,15 +6,19 @@ import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.options.CommonOptions;
 import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.command.transfer.PartnerProbe;
 import dev.dunlin.cli.command.view.ChecklistView;
 import dev.dunlin.cli.command.view.DurabilityView;
 import dev.dunlin.cli.command.view.InventoryView;
 import dev.dunlin.cli.command.view.StatusView;
+import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Health;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
+import dev.dunlin.cli.remedy.ShellWords;
 import dev.dunlin.controlplane.v1.ChecklistItem;
+import dev.dunlin.controlplane.v1.Finding;
 import dev.dunlin.controlplane.v1.GetChecklistRequest;
 import dev.dunlin.controlplane.v1.ListNodesRequest;
 import dev.dunlin.controlplane.v1.PlaceLoss;
@@ -146,7 +150,10 @@ final class CheckCommand implements Callable<Integer> {
 
     private int health() {
         try (Connection connection = session.connect(common)) {
-            var result = connection.call(c -> c.checks().run(RunCheckRequest.getDefaultInstance()));
+            var result =
+                    withPartner(
+                            connection.call(
+                                    c -> c.checks().run(RunCheckRequest.getDefaultInstance())));
             var text =
                     new StringBuilder(
                             StatusView.findings(session.terminal(), result.getFindingsList()));
@@ -185,29 +192,61 @@ final class CheckCommand implements Callable<Integer> {
                                             + result.getChecksRun()
                                             + " checks found something; the cluster is "
                                             + Health.of(result.getFindingsList()).text()
-                                    : "OK     "
-                                            + (result.getChecksRun() - failed)
-                                            + " of "
-                                            + result.getChecksRun()
-                                            + " checks found nothing"
-                                            + warnings(result))
+                                    : passed(result, failed))
                     .append('\n');
             session.print(common.output, text.toString(), Document.ofFindings(result, !unhealthy));
             return (unhealthy ? ExitCode.FINDINGS : ExitCode.OK).status();
         }
     }
 
-    /// Some warnings are about the only copy of writes, so the last line must not hide them.
-    private static String warnings(RunCheckResponse result) {
-        long count =
+    /// Some warnings are about the only copy of writes, so the last line says OK only without any.
+    private static String passed(RunCheckResponse result, long failed) {
+        List<String> warnings =
                 result.getFindingsList().stream()
                         .filter(finding -> finding.getSeverity() == Severity.SEVERITY_WARN)
-                        .count();
-        return count == 0
-                ? ""
-                : ", but read the "
-                        + Words.count(count, "warning")
-                        + " above; --fail-on warn fails on any";
+                        .map(Finding::getId)
+                        .distinct()
+                        .toList();
+        String clean =
+                (result.getChecksRun() - failed)
+                        + " of "
+                        + result.getChecksRun()
+                        + " checks found nothing";
+        return warnings.isEmpty()
+                ? "OK     " + clean
+                : "WARN   "
+                        + clean
+                        + ", but see "
+                        + String.join(", ", warnings)
+                        + " above; --fail-on warn fails on any warning";
+    }
+
+    /// Without a follower that reaches both clusters, no node knows whether the partner is active too.
+    private RunCheckResponse withPartner(RunCheckResponse result) {
+        List<String> found = result.getFindingsList().stream().map(Finding::getId).toList();
+        if (!found.contains("STANDBY_MISSING")
+                || found.contains("BOTH_ACTIVE")
+                || !new DataRun(session.terminal())
+                        .query(run -> PartnerProbe.findsBothActive(session, common.seed, run))) {
+            return result;
+        }
+        List<String> remedy =
+                session.terminal()
+                        .remedies()
+                        .inArguments(List.of("clusterctl", "standby", "status"));
+        return result.toBuilder()
+                .addFindings(
+                        0,
+                        Finding.newBuilder()
+                                .setId("BOTH_ACTIVE")
+                                .setSeverity(Severity.SEVERITY_ERROR)
+                                .setObject("pair")
+                                .setEvidence(
+                                        "both clusters accept writes: the partner says that it is active too")
+                                .setRemedy(ShellWords.line(remedy))
+                                .addAllRemedyArguments(remedy)
+                                .setNote("that prints the next steps"))
+                .build();
     }
 
     /// {@return whether the operator has to choose among copies}

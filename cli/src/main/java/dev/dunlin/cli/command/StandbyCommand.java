@@ -21,10 +21,12 @@ import dev.dunlin.cli.command.options.StoreOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.transfer.DataOptions;
 import dev.dunlin.cli.command.transfer.PartnerOptions;
+import dev.dunlin.cli.command.transfer.PartnerProbe;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.Results;
 import dev.dunlin.cli.data.StandbyResults;
 import dev.dunlin.cli.output.Words;
+import dev.dunlin.cli.remedy.Remedies;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -228,6 +230,12 @@ final class StandbyCommand implements Callable<Integer> {
                         acceptSourceUntil == null ? -1 : acceptSourceUntil.toEpochMilli(),
                         keys -> approveFlush(run, keys));
         Servers own = cluster.servers(session, run);
+        String obstacle =
+                flush || acceptSource || acceptSourceUntil != null
+                        ? "its options let it discard keys"
+                        : "";
+        ServiceOptions.watch(session.environment(), session.context(), own, obstacle, run);
+        ServiceOptions.watch(session.environment(), partner.context(session), other, obstacle, run);
         Path scratch = session.environment().scratch();
         run.stateNow(() -> "both clusters keep their roles and their data");
         var _ =
@@ -269,20 +277,35 @@ final class StandbyCommand implements Callable<Integer> {
         Servers servers = cluster.servers(session, run);
         PairStatus own = PairStatus.read(servers);
         List<String> warnings = new ArrayList<>(PairWarnings.read(servers, own));
+        Optional<PartnerProbe.Answer> other =
+                partner.isGiven() ? askGivenPartner(run) : PartnerProbe.ask(session, own, run);
+        if (other.isEmpty()) {
+            return StandbyResults.status(own, Optional.empty(), warnings);
+        }
+        PairStatus theirs = other.get().status();
+        warnings.addAll(PairWarnings.ofRoles(own.pairing(), theirs.pairing()));
+        Results.Result result =
+                StandbyResults.status(
+                        own.against(theirs, servers),
+                        Optional.of(theirs.against(own, other.get().servers())),
+                        warnings);
+        Remedies remedies = other.get().remedies();
+        return new Results.Result(
+                remedies.inText(result.text()), remedies.inDocument(result.document()));
+    }
+
+    private Optional<PartnerProbe.Answer> askGivenPartner(DataRun run) throws IOException {
         try {
-            Optional<PairStatus> other =
-                    partner.isGiven()
-                            ? Optional.of(PairStatus.read(partner.servers(session, cluster, run)))
-                            : Optional.empty();
-            other.ifPresent(status ->
-                    warnings.addAll(PairWarnings.ofRoles(own.pairing(), status.pairing())));
-            return StandbyResults.status(own, other, warnings);
+            Servers servers = partner.servers(session, cluster, run);
+            return Optional.of(
+                    new PartnerProbe.Answer(
+                            PairStatus.read(servers), servers, session.terminal().remedies()));
         } catch (BackupException e) {
             if (!e.mayPass()) {
                 throw e;
             }
             run.progress().note("warning: the other cluster does not answer: " + e.getMessage());
-            return StandbyResults.status(own, Optional.empty(), warnings);
+            return Optional.empty();
         }
     }
 

@@ -95,6 +95,11 @@ public record Context(String name, String clusterId, Map<String, String> options
         return bare.matches("\".*\"|'.*'") ? bare.substring(1, bare.length() - 1) : bare;
     }
 
+    /// {@return whether both name a cluster by its id, and reach it in the same way}
+    boolean differsOnlyInId(Context other) {
+        return !clusterId.isEmpty() && !other.clusterId.isEmpty() && options.equals(other.options);
+    }
+
     /// {@return the content of its file}
     public String text() {
         var text =

@@ -37,9 +37,7 @@ public final class StandbyResults {
                         + other.map(status ->
                                         "\n"
                                                 + text("The other cluster", status)
-                                                + (advice(status).isEmpty()
-                                                        ? ""
-                                                        : "Next: clusterctl standby status --seed OTHER\n"))
+                                                + adviceForOther(status))
                                 .orElse(""),
                 document);
     }
@@ -55,7 +53,15 @@ public final class StandbyResults {
         return status.isFenced()
                 ? Optional.of(
                         "clusterctl standby rejoin --from HOST:PORT makes it the standby; standby end makes it independent.")
-                : Optional.ofNullable(status.kept()).map(PairStatus.Kept::advice);
+                : Optional.ofNullable(status.kept()).map(kept -> kept.advice(true));
+    }
+
+    private static String adviceForOther(PairStatus status) {
+        PairStatus.Kept kept = status.kept();
+        if (kept != null) {
+            return "Next: " + kept.advice(false) + "\n";
+        }
+        return status.isFenced() ? "Next: clusterctl standby status --seed OTHER\n" : "";
     }
 
     private static String text(String subject, PairStatus status) {

@@ -60,6 +60,10 @@ public record Remedies(
         return new Remedies(own, partner, commands, known);
     }
 
+    public Remedies withPartner(Route found) {
+        return new Remedies(own, found, commands, seeds);
+    }
+
     /// {@return the text, with each command in it completed} A second pass changes nothing.
     public String inText(String text) {
         if (!text.contains(PROGRAM)) {

@@ -39,9 +39,13 @@ final class TestServers implements Closeable {
     private boolean demotable;
 
     private TestServers(Path temp, int size) throws IOException {
+        this(temp, size, Ports.freeRun(size));
+    }
+
+    private TestServers(Path temp, int size, int firstPort) throws IOException {
         this.directory = Files.createTempDirectory(temp, "flock");
         this.nodeProgram = DunlinNode.program(directory);
-        this.firstPort = Ports.freeRun(size);
+        this.firstPort = firstPort;
         this.size = size;
     }
 
@@ -56,7 +60,16 @@ final class TestServers implements Closeable {
 
     /// Starts a cluster of one node.
     static TestServers ofOneShard(Path temp, Object... options) throws Exception {
-        var flock = new TestServers(temp, 1);
+        return ofOneNode(new TestServers(temp, 1), options);
+    }
+
+    /// Ends a cluster of one node, and starts a new one at its address.
+    static TestServers inPlaceOf(Path temp, TestServers old) throws Exception {
+        old.close();
+        return ofOneNode(new TestServers(temp, 1, old.firstPort));
+    }
+
+    private static TestServers ofOneNode(TestServers flock, Object... options) throws Exception {
         flock.start(
                 NodeProgram.command(List.of("-Xmx128m")),
                 0,

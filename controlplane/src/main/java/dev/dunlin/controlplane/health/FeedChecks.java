@@ -32,7 +32,7 @@ final class FeedChecks {
                             Severity.ERROR,
                             "cluster",
                             "shards refuse writes, because a switchover has not ended or the other cluster was promoted",
-                            Remedy.clusterctl("standby status --from", "HOST:PORT")
+                            Remedy.clusterctl("standby status")
                                     .noting(
                                             "then repeat the switchover or the promotion, or run standby rejoin")));
         }
@@ -72,9 +72,10 @@ final class FeedChecks {
                                     + " seconds"
                                     + ServiceChecks.lastSign(
                                             snapshot, ServiceReport.Service.ARCHIVE),
-                            Remedy.clusterctl("archive", "PLACE")
+                            Remedy.clusterctl("archive", ProtectionChecks.archivePlace(snapshot))
                                     .noting(
-                                            "if that is running, its warnings name the cause; archive --end turns this check off")));
+                                            "add its former options, because the default of --keep-days may delete restore points;"
+                                                    + " if it is running, its warnings name the cause; archive --end turns this check off")));
         }
         return findings;
     }

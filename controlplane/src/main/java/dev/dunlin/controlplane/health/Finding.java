@@ -85,6 +85,8 @@ public record Finding(
         LOST_NODE_RETURNED,
         LOST_NODE_MISSING,
         FOLLOWER_FAILING,
+        BOTH_ACTIVE,
+        SOURCE_LACKS_WRITES,
         STANDBY_MISSING,
         ARCHIVE_EMPTY,
         ARCHIVE_DAMAGED,

@@ -35,14 +35,16 @@ final class PairChecks {
                     "it refuses writes, because it has no role and its partner was active",
                     REJOIN.noting("that makes it the standby; standby end makes it independent"));
         }
+        boolean refusesWrites = infos.stream().anyMatch(FeedStatus::awaitsRole);
         if (answers.contains(PartnerAnswer.HAS_DATA)) {
             return one(
                     Check.PARTNER_HAS_DATA,
                     Severity.ERROR,
-                    "it fails /active, because it has no role and its partner has the data",
+                    (refusesWrites ? "it refuses writes and fails" : "it fails")
+                            + " /active, because it has no role and its partner has the data",
                     REJOIN.noting("promote the partner first, unless it is active"));
         }
-        if (infos.stream().anyMatch(PairChecks::awaitsRole)) {
+        if (refusesWrites) {
             return one(
                     answers.contains(PartnerAnswer.UNREACHED)
                             ? Check.PARTNER_UNREACHED
@@ -67,11 +69,6 @@ final class PairChecks {
                     FOLLOW);
         }
         return List.of();
-    }
-
-    private static boolean awaitsRole(Map<String, String> info) {
-        return FeedStatus.of(info).answer().isSilence()
-                && "READONLY".equals(info.get("write_refusal"));
     }
 
     private static List<Finding> one(Check check, Severity severity, String text, Remedy remedy) {

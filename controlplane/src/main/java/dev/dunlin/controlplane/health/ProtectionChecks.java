@@ -4,12 +4,14 @@ package dev.dunlin.controlplane.health;
 import dev.dunlin.base.cluster.BackupStatus;
 import dev.dunlin.base.cluster.CopyAge;
 import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.service.ReceivedReport;
 import dev.dunlin.base.service.ServiceReport;
 import dev.dunlin.base.service.ServiceStatus;
 import dev.dunlin.controlplane.health.Finding.Check;
 import dev.dunlin.controlplane.health.Finding.Severity;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 public final class ProtectionChecks {
     /// A monthly rehearsal is enough.
     public static final int REHEARSAL_DAYS_MAX = 35;
+
+    private static final String UNKNOWN_PLACE = "PLACE";
 
     private ProtectionChecks() {}
 
@@ -67,13 +71,15 @@ public final class ProtectionChecks {
         Optional<ReceivedReport> last = status.newest(ServiceReport.Service.REHEARSAL);
         if (last.isEmpty()) {
             return hasArchive(snapshot) && recordsRehearsals(snapshot)
-                    ? Optional.of(rehearse(Check.NO_REHEARSAL, "no restore of it was rehearsed"))
+                    ? Optional.of(
+                            rehearse(
+                                    snapshot, Check.NO_REHEARSAL, "no restore of it was rehearsed"))
                     : Optional.empty();
         }
         long ageMs = status.nowMs() - last.get().receivedMs();
         String age = "the last rehearsal was " + TimeUnit.MILLISECONDS.toDays(ageMs) + " days ago";
         return ageMs > TimeUnit.DAYS.toMillis(REHEARSAL_DAYS_MAX)
-                ? Optional.of(rehearse(Check.REHEARSAL_OLD, age))
+                ? Optional.of(rehearse(snapshot, Check.REHEARSAL_OLD, age))
                 : Optional.empty();
     }
 
@@ -86,14 +92,27 @@ public final class ProtectionChecks {
         return FeedSummary.of(snapshot).archiveLagMs() >= 0;
     }
 
-    private static Finding rehearse(Check check, String evidence) {
+    /// {@return the location of the newest base backup that a node knows of, or else a placeholder}
+    public static String archivePlace(ClusterSnapshot snapshot) {
+        return infos(snapshot).stream()
+                .flatMap(info -> KnownCopy.of(info).stream())
+                .filter(copy -> copy.kind() == KnownCopy.Kind.ARCHIVE)
+                .max(Comparator.comparingLong(KnownCopy::timeMs))
+                .map(KnownCopy::place)
+                .orElse(UNKNOWN_PLACE);
+    }
+
+    private static Finding rehearse(ClusterSnapshot snapshot, Check check, String evidence) {
+        String place = archivePlace(snapshot);
         return new Finding(
                 check,
                 Severity.INFO,
                 "archive",
                 evidence,
-                Remedy.clusterctl("rehearse PLACE")
-                        .noting("PLACE is the archive; run it on a schedule"));
+                Remedy.clusterctl("rehearse", place)
+                        .noting(
+                                (place.equals(UNKNOWN_PLACE) ? "PLACE is the archive; " : "")
+                                        + "run it on a schedule"));
     }
 
     private static List<Map<String, String>> infos(ClusterSnapshot snapshot) {

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /// Turns what followers and rehearsals have reported into findings (ADR 74).
 ///
@@ -27,9 +28,14 @@ final class ServiceChecks {
         List<Finding> findings = new ArrayList<>();
         for (Service service : List.of(Service.ARCHIVE, Service.STANDBY)) {
             for (ServiceReport report : status.current(service)) {
-                report.problems().forEach(problem -> findings.add(finding(report, problem)));
+                report.problems().stream()
+                        .filter(problem -> problem.code() == Problem.Code.NONE)
+                        .forEach(problem -> findings.add(finding(report, problem)));
             }
         }
+        hazard(status, Problem.Code.BOTH_ACTIVE, Check.BOTH_ACTIVE).ifPresent(findings::add);
+        hazard(status, Problem.Code.SOURCE_LACKS_WRITES, Check.SOURCE_LACKS_WRITES)
+                .ifPresent(findings::add);
         FeedSummary feed = FeedSummary.of(snapshot);
         // Without a primary that answers, the archive's lag is unknown.
         if (!feed.roles().isEmpty() && status.hasEmptyArchive(feed.archiveLagMs())) {
@@ -40,6 +46,7 @@ final class ServiceChecks {
                             "cluster",
                             "the archive has no time that can be restored"
                                     + lastSign(snapshot, Service.ARCHIVE),
+                            // The nodes learn the location only with the first base backup.
                             Remedy.clusterctl("archive", "PLACE")
                                     .noting(
                                             "unless its first base backup is still running;"
@@ -54,12 +61,14 @@ final class ServiceChecks {
                             "cluster",
                             "no standby gets the writes of this active cluster"
                                     + lastSign(snapshot, Service.STANDBY),
-                            Remedy.clusterctl("standby status --from", "HOST:PORT")
+                            Remedy.clusterctl("standby status")
                                     .noting(
                                             "start a follower, or rejoin the other cluster;"
                                                     + " standby end turns this check off")));
         }
-        status.newest(Service.REHEARSAL).map(ServiceChecks::rehearsal).ifPresent(findings::add);
+        status.newest(Service.REHEARSAL)
+                .map(last -> rehearsal(snapshot, last))
+                .ifPresent(findings::add);
         return findings;
     }
 
@@ -82,6 +91,23 @@ final class ServiceChecks {
                         .orElse("");
     }
 
+    /// {@return one finding, however many followers report it} Its remedy is right for either cluster of the pair.
+    private static Optional<Finding> hazard(ServiceStatus status, Problem.Code code, Check check) {
+        return status.current(Service.STANDBY).stream()
+                .flatMap(report -> report.problems().stream())
+                .filter(problem -> problem.code() == code)
+                .findFirst()
+                .map(problem ->
+                        new Finding(
+                                check,
+                                Severity.ERROR,
+                                "pair",
+                                "a follower reports: " + problem.whatWithoutAdvice(),
+                                Remedy.clusterctl("standby status")
+                                        .noting(
+                                                "that prints the next steps; so does the follower's log")));
+    }
+
     private static Finding finding(ServiceReport report, Problem problem) {
         Check check =
                 switch (problem.kind()) {
@@ -89,10 +115,9 @@ final class ServiceChecks {
                     case DAMAGE -> Check.ARCHIVE_DAMAGED;
                     case LIMIT -> Check.ARCHIVE_STORE_LIMITED;
                 };
-        Severity usual = problem.kind() == Problem.Kind.LIMIT ? Severity.INFO : Severity.WARN;
         return new Finding(
                 check,
-                problem.isBothActive() ? Severity.ERROR : usual,
+                problem.kind() == Problem.Kind.LIMIT ? Severity.INFO : Severity.WARN,
                 report.service().word()
                         + " follower "
                         + report.process()
@@ -103,7 +128,7 @@ final class ServiceChecks {
                 Remedy.NONE.noting(problem.next()));
     }
 
-    private static Finding rehearsal(ReceivedReport last) {
+    private static Finding rehearsal(ClusterSnapshot snapshot, ReceivedReport last) {
         String subject = "the rehearsal of " + time(last.receivedMs());
         if (!last.report().problems().isEmpty()) {
             Problem cause = last.report().problems().getFirst();
@@ -112,7 +137,12 @@ final class ServiceChecks {
                     Severity.WARN,
                     "archive",
                     subject + " failed: " + cause.what(),
-                    Remedy.clusterctl("rehearse PLACE --seed HOST:PORT").noting(cause.next()));
+                    Remedy.clusterctl(
+                                    "rehearse",
+                                    ProtectionChecks.archivePlace(snapshot),
+                                    "--seed",
+                                    "HOST:PORT")
+                            .noting(cause.next()));
         }
         ServiceReport.Result result = last.report().result();
         return new Finding(

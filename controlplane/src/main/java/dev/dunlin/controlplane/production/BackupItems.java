@@ -64,7 +64,8 @@ final class BackupItems {
                     "REHEARSAL_EMPTY",
                     "archive",
                     "the last rehearsal restored 0 keys, so it says nothing about your data or the time of a restore",
-                    Remedy.clusterctl("rehearse PLACE").noting("when the cluster has its data"));
+                    Remedy.clusterctl("rehearse", ProtectionChecks.archivePlace(check.snapshot()))
+                            .noting("when the cluster has its data"));
         }
         if (last.isPresent() || missing.isPresent()) {
             return;

@@ -2,10 +2,14 @@
 package dev.dunlin.controlplane.workflow;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import dev.dunlin.controlplane.health.HealthChecks;
+import dev.dunlin.controlplane.health.ProtectionChecks;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,7 +22,10 @@ class ServiceHealthTest {
     @CsvSource({
         "archive, stalled, error, 5, 40000, WARN FOLLOWER_FAILING",
         "standby, working, error, 5, -1, WARN FOLLOWER_FAILING",
-        "standby, stalled, error/both+clusters+accept+writes+, 5, -1, ERROR FOLLOWER_FAILING",
+        "standby, stalled, error/both+clusters+accept+writes+, 5, -1, ERROR BOTH_ACTIVE",
+        "standby, stalled, error/key+both+clusters+accept+writes+, 5, -1, WARN FOLLOWER_FAILING",
+        "standby, working, both-active, 5, -1, ERROR BOTH_ACTIVE",
+        "standby, working, source-lacks-writes, 5, -1, ERROR SOURCE_LACKS_WRITES",
         "archive, working, damage, 5, 0, WARN ARCHIVE_DAMAGED",
         "archive, working, limit, 5, 0, INFO ARCHIVE_STORE_LIMITED",
         "archive, exited, error, 90, -1, WARN ARCHIVE_EMPTY",
@@ -54,6 +61,43 @@ class ServiceHealthTest {
                     .noneMatch(finding -> finding.remedy().line().contains("reboot"))
                     .map(finding -> finding.severity() + " " + finding.check())
                     .containsExactly(expected);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "90000, , ARCHIVE_LAGGING, archive s3://safe/new",
+        "0, , NO_REHEARSAL, rehearse s3://safe/new",
+        "0, rehearsal, REHEARSAL_FAILED, rehearse s3://safe/new",
+        "-1, archive, ARCHIVE_EMPTY, archive PLACE",
+    })
+    void givenAKnownArchive_whenAFindingIsAboutIt_thenTheRemedyHasItsLocation(
+            String lagMs, @Nullable String failed, String check, String command) throws Exception {
+        FakeCluster cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+        Map<String, String> info = cluster.at(WorkflowFaultTest.at(7001)).moreInfo;
+        info.put("server_time_usec", "1000000000");
+        info.put("data_time_ms", "1000000");
+        info.put("archive_lag_ms", lagMs);
+        info.put("known_copy_0", "kind=archive;place=s3://safe/old;time=1");
+        info.put("known_copy_1", "kind=archive;place=s3://safe/new;time=2");
+        info.put("known_copy_2", "kind=backup;place=/backups;time=3");
+        if (failed != null) {
+            info.put(
+                    "service_0",
+                    "received=1;since=1;process=p;state=exited;problem=error/a/b;restored=0;duration=0;keys=0;service="
+                            + failed);
+        }
+
+        try (var harness = new Harness(temp, cluster)) {
+            var snapshot = harness.changes.snapshot();
+            assertThat(
+                            Stream.concat(
+                                    HealthChecks.run(snapshot, false).stream(),
+                                    ProtectionChecks.notes(snapshot).stream()))
+                    .filteredOn(finding -> finding.check().name().equals(check))
+                    .singleElement()
+                    .extracting(finding -> finding.remedy().line(), STRING)
+                    .startsWith("clusterctl " + command);
         }
     }
 }

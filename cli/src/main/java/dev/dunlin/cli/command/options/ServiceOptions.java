@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.options;
 
+import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.service.FollowerService;
 import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.Environment;
+import dev.dunlin.cli.context.Context;
+import dev.dunlin.cli.context.ContextStore;
+import dev.dunlin.cli.context.ContextWatch;
 import dev.dunlin.cli.data.DataRun;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -28,6 +33,27 @@ public final class ServiceOptions {
 
     public boolean isGiven() {
         return port != null || bind != null;
+    }
+
+    /// Lets a follower notice that a context is replaced, until the run ends.
+    ///
+    /// @param obstacle see [ContextWatch]
+    public static void watch(
+            Environment environment,
+            Optional<Context> context,
+            Servers servers,
+            String obstacle,
+            DataRun run) {
+        context.filter(_ -> servers.isForOneCluster())
+                .ifPresent(started ->
+                        run.open()
+                                .add(
+                                        new ContextWatch(
+                                                new ContextStore(environment),
+                                                started,
+                                                servers,
+                                                obstacle,
+                                                run.progress().notices())));
     }
 
     /// Runs a follower until Ctrl-C or SIGTERM. {@return the same as [FollowerService#run]}

@@ -5,8 +5,10 @@ import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Environment;
+import dev.dunlin.cli.context.Context;
 import dev.dunlin.cli.context.ContextStore;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -60,7 +62,11 @@ public final class SourceLoginOptions {
                                 "",
                                 file(environment, ca),
                                 null),
-                context == null ? "" : new ContextStore(environment).load(context).clusterId());
+                context(environment).map(Context::clusterId).orElse(""));
+    }
+
+    public Optional<Context> context(Environment environment) {
+        return Optional.ofNullable(context).map(new ContextStore(environment)::load);
     }
 
     private static @Nullable Path file(Environment environment, @Nullable Path option) {

@@ -7,12 +7,14 @@ import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.options.SourceLoginOptions;
 import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.context.Context;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.local.ClusterDirectory;
 import dev.dunlin.cli.local.ClusterSecrets;
 import dev.dunlin.cli.local.ClusterState;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,6 +37,10 @@ public final class PartnerOptions {
 
     public boolean isGiven() {
         return address != null || directory != null;
+    }
+
+    public Optional<Context> context(Session session) {
+        return login.context(session.environment());
     }
 
     public Servers servers(Session session, DataOptions cluster, DataRun run) throws IOException {

@@ -84,9 +84,17 @@ public final class Notices {
     }
 
     /// Reports a problem until [#clear] is called with its name.
-    public synchronized void raise(String name, Problem.Kind kind, String what, String next) {
-        if (rules.raise(name, new Problem(kind, what, next))) {
-            repeated("warning: " + what + (next.isEmpty() ? "" : ". Next: " + next));
+    public void raise(String name, Problem.Kind kind, String what, String next) {
+        raise(name, new Problem(kind, what, next));
+    }
+
+    public void raiseError(String name, String what, String next) {
+        raise(name, Problem.Kind.ERROR, what, next);
+    }
+
+    public synchronized void raise(String name, Problem problem) {
+        if (rules.raise(name, problem)) {
+            repeated("warning: " + problem.sentence());
         }
     }
 

@@ -19,12 +19,20 @@ import org.jspecify.annotations.Nullable;
 final class ExpectedCluster {
     private static final String LOST = "cluster_declared_lost:1";
 
-    private final ClusterIdentity expected;
+    private volatile ClusterIdentity expected;
     private volatile boolean seen;
     private volatile @Nullable HostPort lastSeed;
 
     ExpectedCluster(String id) {
         this.expected = new ClusterIdentity(id, "");
+    }
+
+    String id() {
+        return expected.id();
+    }
+
+    void replace(String id) {
+        expected = new ClusterIdentity(id, "");
     }
 
     /// Throws unless the link may be used.
@@ -113,6 +121,6 @@ final class ExpectedCluster {
         return new BackupException(
                 seen ? BackupException.Kind.UNSETTLED : BackupException.Kind.PRECONDITION,
                 "the context is for the cluster " + expected.label() + ", but " + what,
-                "check the address; if the cluster was built again, repeat clusterctl context set with --replace, and restart the followers that use the context");
+                "check the address; if the cluster was built again, repeat clusterctl context set with --replace");
     }
 }

@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -110,6 +111,16 @@ public final class Servers implements Closeable {
     /// {@return whether the login is that of a context, which no other cluster may get}
     public boolean isForOneCluster() {
         return expected != null;
+    }
+
+    /// {@return the id of the only cluster that new connections may lead to; empty for any}
+    public String expectedId() {
+        return expected == null ? "" : expected.id();
+    }
+
+    /// Replaces that id, also for the [#impatient] copies. It needs [#isForOneCluster]. Open connections stay open.
+    public void expect(String clusterId) {
+        Objects.requireNonNull(expected).replace(clusterId);
     }
 
     public Credentials credentials() {

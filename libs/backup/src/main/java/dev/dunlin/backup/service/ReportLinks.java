@@ -35,9 +35,11 @@ final class ReportLinks implements Closeable {
     private final Servers servers;
     private final Map<HostPort, Link> links = new ConcurrentHashMap<>();
     private List<HostPort> members = List.of();
+    private String clusterId;
 
     ReportLinks(Servers cluster) {
         servers = cluster.impatient(SILENCE_MAX);
+        clusterId = servers.expectedId();
     }
 
     /// Sends one report on connections of its own. {@return the same as [#send]}
@@ -51,6 +53,12 @@ final class ReportLinks implements Closeable {
 
     /// {@return why no node has taken the report, if none has} Nodes of earlier releases refuse it.
     Optional<IOException> send(ServiceReport report) throws IOException {
+        String expected = servers.expectedId();
+        if (!clusterId.equals(expected)) {
+            clusterId = expected;
+            links.keySet().forEach(this::disconnect);
+            members = List.of();
+        }
         List<Answer> answers = sendTo(members, report);
         if (listedIn(answers).isEmpty()) {
             answers = sendTo(servers.seeds(), report);

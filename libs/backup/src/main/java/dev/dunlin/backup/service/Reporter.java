@@ -90,7 +90,7 @@ final class Reporter implements Closeable {
                 && (failures > 0 || System.nanoTime() - loginNs >= LOGIN_PERIOD.toNanos())) {
             loginNs = System.nanoTime();
             Optional<BackupException> refusal = links.tryNewConnection();
-            // The address may lead to another cluster now, and a context is read only once.
+            // The address may lead to another cluster now.
             next =
                     refusal.filter(e ->
                                     cluster.isForOneCluster()

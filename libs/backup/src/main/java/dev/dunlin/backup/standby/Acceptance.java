@@ -57,20 +57,50 @@ record Acceptance(long untilMs, long storedMs, PairRules.Side standby) {
         return storedMs < 0 ? cursors : cursors + ";" + new Fields().add(FIELD, storedMs).encode();
     }
 
-    /// {@return the ways on for stopped slots whose newest write has this time} The restore is safe while clients write to the source.
+    /// {@return the ways on for stopped slots whose newest write has this time, in one line}
     String advice(String slots, long newestWriteMs) {
+        Commands next = commands(slots, newestWriteMs);
+        return "save the standby: %s; add the keys that an active source lacks: %s; to give up the rest and follow again: %s; or stop the writers, then %s"
+                .formatted(next.save, next.add, next.follow, next.promote);
+    }
+
+    /// {@return the same, with each command on a line of its own and what it loses}
+    String steps(String slots, long newestWriteMs) {
+        Commands next = commands(slots, newestWriteMs);
+        return """
+        to bring the keys back, run these three commands on one machine.
+        1. Save the standby:
+             %s
+        2. Add the keys that the source lacks. Clients may keep writing. Keys that they have deleted since come back.
+           A key that the source has keeps its value, so the standby's value of it is then only in the backup.
+             %s
+        3. Copy these slots from the source again. You may stop this when they are copied, if another follower runs.
+             %s
+        Or stop the writers and use the standby, which lacks the source's later writes to these slots:
+             %s\
+        """
+                .formatted(next.save, next.add, next.follow, next.promote);
+    }
+
+    private record Commands(String save, String add, String follow, String promote) {}
+
+    /// The directory is named after the loss, so that the restore finds no other backup there.
+    private Commands commands(String slots, long newestWriteMs) {
         String atStandby = standby == PairRules.Side.OWN ? "" : " --seed OTHER";
         String atSource = standby == PairRules.Side.OWN ? " --seed OTHER" : "";
-        return "save the standby: clusterctl backup PLACE"
-                + atStandby
-                + "; add its keys to an active source: clusterctl restore PLACE --only-missing --slots "
-                + slots.replace(' ', ',')
-                + atSource
-                + "; or stop the writers, then clusterctl standby promote"
-                + atStandby
-                + "; to give it up, run clusterctl standby follow"
-                + atStandby
-                + " --from HOST:PORT --accept-source-until "
-                + Instant.ofEpochMilli(newestWriteMs);
+        Instant time = Instant.ofEpochMilli(newestWriteMs);
+        String directory = "standby-" + time.toString().replaceAll("[-:]", "");
+        return new Commands(
+                "clusterctl backup " + directory + atStandby,
+                "clusterctl restore "
+                        + directory
+                        + " --only-missing --slots "
+                        + slots.replace(' ', ',')
+                        + atSource,
+                "clusterctl standby follow"
+                        + atStandby
+                        + " --from HOST:PORT --accept-source-until "
+                        + time,
+                "clusterctl standby promote" + atStandby);
     }
 }

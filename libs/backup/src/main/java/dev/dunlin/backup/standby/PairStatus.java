@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param whole whether each slot has a primary that answers and serves
 /// @param kept null unless [#read] has found such slots
 /// @param clusterId empty if it is not known, like `partnerId`
+/// @param partnerSeeds by which followers have reached the partner
 public record PairStatus(
         Pairing pairing,
         boolean uniform,
@@ -29,13 +30,18 @@ public record PairStatus(
         List<Shard> shards,
         @Nullable Kept kept,
         String clusterId,
-        String partnerId) {
+        String partnerId,
+        List<String> partnerSeeds) {
     /// Slots of a standby that get no writes until an operator decides, because the source may lack some that they have.
     ///
     /// @param untilMs the Unix time up to which they have writes
     public record Kept(String slots, long keys, long untilMs) {
-        public String advice() {
-            return Acceptance.NONE.advice(slots, untilMs);
+        /// {@return the ways on, with each command on a line of its own}
+        ///
+        /// @param own whether the standby is the command's own cluster
+        public String advice(boolean own) {
+            return new Acceptance(-1, -1, own ? PairRules.Side.OWN : PairRules.Side.OTHER)
+                    .steps(slots, untilMs);
         }
     }
 
@@ -62,15 +68,27 @@ public record PairStatus(
                 cluster.owners().stream().map(PairStatus::shard).toList(),
                 kept,
                 MemberRules.idOf(cluster),
-                MemberRules.partnerOf(cluster).clusterId());
+                MemberRules.partnerOf(cluster).clusterId(),
+                MemberRules.partnerOf(cluster).seeds());
     }
 
     /// Asks the nodes. A cluster that is down is shown as far as it answers.
     public static PairStatus read(Servers servers) throws IOException {
+        return read(servers, false);
+    }
+
+    /// {@return this status, given that of its source} A standby keeps all its slots if the whole source has lost its role.
+    public PairStatus against(PairStatus source, Servers servers) throws IOException {
+        return isStandby() && appliedMs() > 0 && source.whole && source.pairing.equals(Pairing.NONE)
+                ? read(servers, true)
+                : this;
+    }
+
+    private static PairStatus read(Servers servers, boolean keepsAll) throws IOException {
         try (var cluster = new ClusterWatch(servers)) {
             try {
                 ClusterReport report = cluster.awaitWholeBriefly();
-                return of(report, keptOf(cluster.servers(), report));
+                return of(report, keptOf(cluster.servers(), report, keepsAll));
             } catch (BackupException e) {
                 if (!e.mayPass() || cluster.report().owners().isEmpty()) {
                     throw e;
@@ -80,13 +98,13 @@ public record PairStatus(
         }
     }
 
-    private static @Nullable Kept keptOf(Servers servers, ClusterReport cluster)
+    private static @Nullable Kept keptOf(Servers servers, ClusterReport cluster, boolean keepsAll)
             throws IOException {
         if (PairRules.roleOf(cluster).role() != Pairing.Role.STANDBY) {
             return null;
         }
         FeedRules rules = cluster.rules();
-        SlotSet slots = rules.kept();
+        SlotSet slots = keepsAll ? SlotSet.ALL : rules.kept();
         if (slots.isEmpty()) {
             return null;
         }

@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /// What needs an operator: two active clusters, shards that wait for a role, and the problems that followers have reported.
 ///
@@ -23,20 +25,25 @@ public final class PairWarnings {
 
     private PairWarnings() {}
 
-    /// Asks the primaries of `status`.
+    /// Asks the primaries of `status`. One that does not answer is a warning too.
     public static List<String> read(Servers cluster, PairStatus status) {
         List<Map<String, String>> infos = new ArrayList<>();
+        List<String> unasked = new ArrayList<>();
         try (Servers servers = cluster.impatient(SILENCE_MAX)) {
             for (PairStatus.Shard shard : status.shards()) {
-                HostPort address = HostPort.parse(shard.address());
-                if (address != null) {
+                try {
+                    HostPort address = Objects.requireNonNull(HostPort.parse(shard.address()));
                     infos.add(servers.ask(address, Link::info).fields());
+                } catch (IOException e) {
+                    unasked.add(
+                            "warnings may be missing, because "
+                                    + shard.address()
+                                    + " could not be asked: "
+                                    + e.getMessage());
                 }
             }
-        } catch (IOException _) {
-            // A missing warning must not stop the command, and each node has the same reports.
         }
-        return of(infos);
+        return Stream.concat(of(infos).stream(), unasked.stream()).toList();
     }
 
     /// {@return a warning if both clusters of a pair are active}
@@ -51,7 +58,7 @@ public final class PairWarnings {
 
     static List<String> of(List<Map<String, String>> infos) {
         List<String> warnings = new ArrayList<>();
-        if (infos.stream().anyMatch(PairWarnings::awaitsRole)) {
+        if (infos.stream().anyMatch(FeedStatus::awaitsRole)) {
             warnings.add("shards of this cluster wait for a role, and refuse writes");
         }
         for (ServiceReport report :
@@ -61,19 +68,9 @@ public final class PairWarnings {
                         "the follower "
                                 + report.process()
                                 + " reports: "
-                                + withoutAdvice(problem.what()));
+                                + problem.whatWithoutAdvice());
             }
         }
         return warnings.stream().map(text -> text + "; see clusterctl check").toList();
-    }
-
-    private static boolean awaitsRole(Map<String, String> info) {
-        return FeedStatus.of(info).role() == Pairing.Role.NONE
-                && "READONLY".equals(info.get("write_refusal"));
-    }
-
-    /// A follower reports to both clusters, so its commands may be meant for the other one.
-    private static String withoutAdvice(String text) {
-        return text.split("Next:|clusterctl ", 2)[0].replaceFirst("[.;: ]+$", "");
     }
 }

@@ -14,6 +14,7 @@ import dev.dunlin.base.cluster.Ids;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.service.Problem;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ public final class StandbyFollower {
     /// After a change of roles, the answers of all nodes must be newer than it.
     private static final Duration CHANGE_PAUSE = Duration.ofMillis(700);
 
+    private static final String HAZARD = "hazard";
     private static final Duration USERS_PERIOD = Duration.ofSeconds(3);
     private static final Duration NOTE_PERIOD = Duration.ofSeconds(5);
 
@@ -87,22 +89,37 @@ public final class StandbyFollower {
     }
 
     public void run() throws IOException {
-        try (var clusters = new ClusterPair(own, other);
-                Closeable _ = this::endSession) {
-            requireUsable(clusters);
-            progress.begin("following", 0);
-            var context = new StandbySession.Context(clusters, id, scratch, notices);
-            while (!stopping) {
-                try {
-                    applyPairRules(context);
-                } catch (BackupException e) {
-                    Parallel.giveWay();
-                    notices.warn(e);
-                    Parallel.pause(e.mayPass() ? Duration.ZERO : CHANGE_PAUSE);
+        for (boolean first = true; !stopping; first = false) {
+            List<String> ids = expectedIds();
+            try (var clusters = new ClusterPair(own, other);
+                    Closeable _ = this::endSession) {
+                if (first) {
+                    requireUsable(clusters);
                 }
-                Parallel.pause(POLL_PERIOD);
+                progress.begin("following", 0);
+                var context = new StandbySession.Context(clusters, id, scratch, notices);
+                // Open connections may lead to the cluster that a context stood for.
+                while (!stopping && ids.equals(expectedIds())) {
+                    poll(context);
+                }
             }
+            own.close();
         }
+    }
+
+    private List<String> expectedIds() {
+        return List.of(own.expectedId(), other.expectedId());
+    }
+
+    private void poll(StandbySession.Context context) throws IOException {
+        try {
+            applyPairRules(context);
+        } catch (BackupException e) {
+            Parallel.giveWay();
+            notices.warn(e);
+            Parallel.pause(e.mayPass() ? Duration.ZERO : CHANGE_PAUSE);
+        }
+        Parallel.pause(POLL_PERIOD);
     }
 
     /// Mistakes in the options end the command. A cluster that has a role already must not need the other one for that: it may be lost.
@@ -149,6 +166,7 @@ public final class StandbyFollower {
                         mine,
                         theirs,
                         clusters.place(PairRules.Side.OWN));
+        reportHazard(decision, mine, theirs);
         noteMembers(clusters, decision, mine, theirs);
         switch (decision) {
             case PairRules.Decision.Follow follow ->
@@ -171,6 +189,19 @@ public final class StandbyFollower {
                 Parallel.pause(CHANGE_PAUSE);
             }
             case PairRules.Decision.Wait wait -> await(wait, mine);
+        }
+    }
+
+    /// While a cluster does not answer, a hazard is neither claimed nor logged as resolved.
+    private void reportHazard(PairRules.Decision decision, ClusterReport mine, ClusterReport theirs)
+            throws BackupException {
+        Optional<Problem> hazard = HazardRules.of(decision, mine, theirs);
+        if (hazard.isPresent()) {
+            notices.raise(HAZARD, hazard.get());
+        } else if (mine.isWhole() && theirs.isWhole()) {
+            notices.clear(HAZARD);
+        } else {
+            notices.withdraw(HAZARD);
         }
     }
 

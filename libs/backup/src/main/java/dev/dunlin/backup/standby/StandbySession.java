@@ -137,7 +137,14 @@ final class StandbySession implements Closeable {
             Set<String> now = versionsOfOthers(shards);
             waits = !before.containsAll(now);
             before = now;
-            if (waits) {
+            // A follower that cannot reach the source could not take over, so it must not count as
+            // ready.
+            if (waits
+                    && !context.clusters()
+                            .at(order.standby().opposite())
+                            .report()
+                            .owners()
+                            .isEmpty()) {
                 context.notices().waiting("another follower writes to the standby");
                 context.notices()
                         .repeated(

@@ -10,10 +10,13 @@ import org.junit.jupiter.api.Test;
 class AcceptanceTest {
     @Test
     void givenStoppedSlots_whenAdvised_thenNoKeyOfTheSourceIsReplaced() {
-        assertThat(new PairStatus.Kept("5-9 12", 1, 1).advice())
-                .contains(
-                        "--only-missing --slots 5-9,12 --seed OTHER;",
-                        "stop the writers, then clusterctl standby promote;")
+        assertThat(new PairStatus.Kept("5-9 12", 1, 1).advice(true))
+                .containsSubsequence(
+                        "clusterctl backup standby-19700101T000000.001Z\n",
+                        "is then only in the backup",
+                        "restore standby-19700101T000000.001Z --only-missing --slots 5-9,12 --seed OTHER\n",
+                        "stop the writers",
+                        "clusterctl standby promote")
                 .doesNotContain("--merge");
     }
 
@@ -21,7 +24,7 @@ class AcceptanceTest {
     void givenAFollowerInTheActiveRegion_whenItAdvises_thenTheStandbyIsTheOtherCluster() {
         assertThat(Acceptance.ofRemote(ClusterReport.of(List.of(), null)).advice("5-9 12", 1))
                 .contains(
-                        "backup PLACE --seed OTHER",
+                        "backup standby-19700101T000000.001Z --seed OTHER",
                         "--slots 5-9,12;",
                         "promote --seed OTHER",
                         "follow --seed OTHER");

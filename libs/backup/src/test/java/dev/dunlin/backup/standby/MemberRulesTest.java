@@ -17,6 +17,7 @@ import dev.dunlin.base.feed.Pairing;
 import dev.dunlin.base.feed.Partner;
 import dev.dunlin.base.feed.PartnerAnswer;
 import dev.dunlin.base.feed.StandbyPosition;
+import dev.dunlin.base.service.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -291,5 +292,34 @@ class MemberRulesTest {
         assertThat(decide(clones, promoted, east + "reported=59 now=61")).isEqualTo("wait REPAIR");
         assertThat(decide(clones, promoted, east + "reported=59 now=80"))
                 .isEqualTo("OTHER demoted");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    t - keys                 | e>w active,1,false   | BOTH_ACTIVE
+                    w>e active,2,true        | e - ended keys       | BOTH_ACTIVE
+                    e>w active,3,true        | e>w active,3,true    | BOTH_ACTIVE
+                    w>e standby,1,false keys | e -                  | SOURCE_LACKS_WRITES
+                    w>e standby,1,false      | t>n active,1,false   | NONE
+                    w>e standby,1,false keys | e>w active,1,false   | NONE
+                    w>e active,2,true        | e>w active,1,false   | NONE
+                    w>e active,2,true        | e>w demoted,2,true   | NONE
+                    w>e active,2,true        | e -/down keys        | NONE
+                    w - keys                 | e - keys             | NONE
+                    """)
+    void givenTwoClusters_whenOnlyAnOperatorCanSaveTheirData_thenThatHasACode(
+            String own, String other, Problem.Code code) throws BackupException {
+        PairRules.Decision decision =
+                PairRules.decide(
+                        cluster(own), cluster(other), new PairRules.Options(true, false, "n"));
+
+        assertThat(
+                        HazardRules.of(decision, cluster(own), cluster(other))
+                                .map(Problem::code)
+                                .orElse(Problem.Code.NONE))
+                .isEqualTo(code);
     }
 }

@@ -3,11 +3,17 @@ package dev.dunlin.backup.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.backup.server.Servers;
 import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.base.service.Problem;
 import dev.dunlin.base.service.ServiceReport;
 import dev.dunlin.base.service.ServiceStatus;
+import dev.dunlin.testkit.Ports;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class PairWarningsTest {
@@ -30,6 +36,37 @@ class PairWarningsTest {
         assertThat(PairWarnings.of(List.of(info, info)))
                 .containsExactly(
                         "the follower a reports: the source has no role; see clusterctl check");
+    }
+
+    @Test
+    void givenPrimariesThatDoNotAnswer_whenAsked_thenEachIsAWarning() throws IOException {
+        List<String> addresses = Ports.free(2).stream().map(port -> "127.0.0.1:" + port).toList();
+        List<PairStatus.Shard> shards =
+                addresses.stream()
+                        .map(address -> new PairStatus.Shard(address, "", "", 0, 0, "", 0))
+                        .toList();
+        var status = new PairStatus(Pairing.NONE, true, true, shards, null, "", "", List.of());
+
+        try (var servers =
+                new Servers(addresses, new NodeLogin("", "", null, null), Duration.ZERO)) {
+            assertThat(PairWarnings.read(servers, status))
+                    .hasSize(2)
+                    .allMatch(text -> text.startsWith("warnings may be missing"));
+        }
+    }
+
+    @Test
+    void givenAPrimaryThatHasJustBecomeAReplica_whenAsked_thenItDoesNotWaitForARole() {
+        assertThat(PairWarnings.of(List.of(Map.of("write_refusal", "READONLY")))).isEmpty();
+        assertThat(
+                        PairWarnings.of(
+                                List.of(
+                                        Map.of(
+                                                "write_refusal",
+                                                "READONLY",
+                                                "standby_partner_answer",
+                                                "has-data"))))
+                .hasSize(1);
     }
 
     @Test

@@ -85,6 +85,13 @@ public record FeedStatus(
                 PartnerAnswer.parse(info.getOrDefault(ANSWER, "")).orElse(PartnerAnswer.CLEAR));
     }
 
+    /// {@return whether a primary's INFO says that `standby-require-role` keeps clients from writing}
+    public static boolean awaitsRole(Map<String, String> info) {
+        // Only a shard without a role has another answer.
+        return of(info).answer != PartnerAnswer.CLEAR
+                && "READONLY".equals(info.get("write_refusal"));
+    }
+
     /// {@return the fields of INFO; none without a standby and an archive}
     public Map<String, String> fields() {
         Map<String, String> fields = new LinkedHashMap<>();

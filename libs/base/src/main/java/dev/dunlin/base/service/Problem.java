@@ -11,7 +11,9 @@ import java.util.stream.Stream;
 /// Something that an operator should know about a follower or a rehearsal.
 ///
 /// @param next the next step; may be empty
-public record Problem(Kind kind, String what, String next) {
+/// @param code [Code#NONE] unless its kind is [Kind#ERROR]
+public record Problem(Kind kind, String what, String next, Code code) {
+    /// How the texts of [Code#BOTH_ACTIVE] begin.
     public static final String BOTH_ACTIVE = "both clusters accept writes";
 
     private static final int CHARACTERS_MAX = 600;
@@ -36,6 +38,24 @@ public record Problem(Kind kind, String what, String next) {
         }
     }
 
+    /// An error that puts data at stake. It is sent in place of the kind, so earlier releases take it for a plain error.
+    public enum Code {
+        NONE(""),
+        BOTH_ACTIVE("both-active"),
+        /// The standby keeps slots, because it may have the only copy of writes.
+        SOURCE_LACKS_WRITES("source-lacks-writes");
+
+        private final String word;
+
+        Code(String word) {
+            this.word = word;
+        }
+    }
+
+    public Problem(Kind kind, String what, String next) {
+        this(kind, what, next, Code.NONE);
+    }
+
     /// The texts may quote other servers, and reach terminals. So each becomes one line of a limited length.
     public Problem {
         what = line(what);
@@ -55,28 +75,35 @@ public record Problem(Kind kind, String what, String next) {
         return next.isEmpty() ? what : what + ". Next: " + next;
     }
 
+    /// A standby's follower reports to both clusters, so its commands may be meant for the other one.
+    public String whatWithoutAdvice() {
+        return what.split("Next:|clusterctl ", 2)[0].replaceFirst("[.;: ]+$", "");
+    }
+
     /// A kind of a later release counts as an error.
     static Problem parse(String text) {
         String[] parts = Fields.split(text, "/", 3);
+        String what = URLDecoder.decode(parts[1], UTF_8);
+        // Followers of 1.1.0 send no code, and nodes of 1.1.0 drop it.
+        Code byText = what.startsWith(BOTH_ACTIVE) ? Code.BOTH_ACTIVE : Code.NONE;
         return new Problem(
                 Stream.of(Kind.values())
                         .filter(known -> known.word.equals(parts[0]))
                         .findAny()
                         .orElse(Kind.ERROR),
-                URLDecoder.decode(parts[1], UTF_8),
-                URLDecoder.decode(parts[2], UTF_8));
+                what,
+                URLDecoder.decode(parts[2], UTF_8),
+                Stream.of(Code.values())
+                        .filter(known -> known.word.equals(parts[0]))
+                        .findAny()
+                        .orElse(byText));
     }
 
     String encode() {
-        return kind.word
+        return (code == Code.NONE ? kind.word : code.word)
                 + "/"
                 + URLEncoder.encode(what, UTF_8)
                 + "/"
                 + URLEncoder.encode(next, UTF_8);
-    }
-
-    /// {@return whether a follower has found two active clusters} It is no [Kind], because earlier releases report only the text.
-    public boolean isBothActive() {
-        return what.contains(BOTH_ACTIVE);
     }
 }

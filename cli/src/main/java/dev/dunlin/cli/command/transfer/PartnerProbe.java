@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.command.transfer;
+
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.backup.standby.PairStatus;
+import dev.dunlin.backup.standby.PairWarnings;
+import dev.dunlin.base.secrets.NodeLogin;
+import dev.dunlin.base.secrets.TlsFiles;
+import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.context.Context;
+import dev.dunlin.cli.context.ContextStore;
+import dev.dunlin.cli.data.DataRun;
+import dev.dunlin.cli.remedy.Remedies;
+import dev.dunlin.cli.remedy.Route;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Asks a cluster's partner that the command line does not name. A failure is only a note.
+///
+/// A command with a context uses the context that has the partner's id. Otherwise the addresses that the pair has
+/// recorded are tried without a login, because no secret may go to an address that a node has named.
+///
+/// Thread: the command's.
+public final class PartnerProbe {
+    /// @param remedies they complete the advice for both clusters
+    public record Answer(PairStatus status, Servers servers, Remedies remedies) {}
+
+    private static final NodeLogin NO_LOGIN = new NodeLogin("", "", null, null);
+
+    private PartnerProbe() {}
+
+    /// {@return empty without a known partner, or if that cannot be asked}
+    public static Optional<Answer> ask(Session session, PairStatus own, DataRun run) {
+        if (own.partnerId().isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<Context> context =
+                session.context().flatMap(_ -> contextOf(session, own.partnerId(), run));
+        List<String> seeds = own.partnerSeeds();
+        if (context.isEmpty() && (seeds.isEmpty() || hasLogin(session))) {
+            run.progress()
+                    .note(
+                            "note: the other cluster was not asked; name it with --from-context, or with --from and its login");
+            return Optional.empty();
+        }
+        try {
+            Servers servers =
+                    context.isPresent()
+                            ? servers(context.get(), run)
+                            : servers(seeds, NO_LOGIN.onlyFor(own.partnerId()), run);
+            PairStatus status = PairStatus.read(servers);
+            // A recorded address may lead elsewhere by now, and this one has shown the id.
+            Map<String, String> route =
+                    context.isPresent()
+                            ? Map.of("--context", context.get().name())
+                            : Map.of("--seed", status.shards().getFirst().address());
+            return Optional.of(
+                    new Answer(
+                            status,
+                            servers,
+                            session.terminal().remedies().withPartner(new Route(route, true))));
+        } catch (IOException e) {
+            run.progress().note("warning: the other cluster does not answer: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /// {@return whether the partner has answered, and both clusters are active} It is for `check`, which has no nodes' login of its own.
+    ///
+    /// @param seeds those of the command line; null without any
+    public static boolean findsBothActive(Session session, @Nullable String seeds, DataRun run) {
+        Optional<Context> context = session.context();
+        if (context.isPresent()
+                ? !context.get().options().containsKey("--seed")
+                : seeds == null || hasLogin(session)) {
+            return false;
+        }
+        try {
+            PairStatus own =
+                    PairStatus.read(
+                            context.isPresent()
+                                    ? servers(context.get(), run)
+                                    : servers(
+                                            DataOptions.addresses(String.valueOf(seeds)),
+                                            NO_LOGIN,
+                                            run));
+            return ask(session, own, run)
+                    .filter(other ->
+                            !PairWarnings.ofRoles(own.pairing(), other.status().pairing())
+                                    .isEmpty())
+                    .isPresent();
+        } catch (IOException e) {
+            run.progress().note("note: the other cluster was not asked: " + e.getMessage());
+            return false;
+        }
+    }
+
+    private static boolean hasLogin(Session session) {
+        Map<String, String> options =
+                session.context()
+                        .map(Context::options)
+                        .orElse(session.terminal().remedies().own().options());
+        return !Collections.disjoint(options.keySet(), Route.NODE_LOGIN);
+    }
+
+    private static Optional<Context> contextOf(Session session, String clusterId, DataRun run) {
+        var store = new ContextStore(session.environment());
+        for (String name : store.names()) {
+            try {
+                Context context = store.load(name);
+                if (context.clusterId().equals(clusterId)
+                        && context.options().containsKey("--seed")) {
+                    return Optional.of(context);
+                }
+            } catch (CliException e) {
+                run.progress().note("warning: " + e.getMessage());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Servers servers(Context context, DataRun run) throws IOException {
+        Map<String, String> options = context.options();
+        Path ca = path(options.get("--node-tls-ca"));
+        return servers(
+                DataOptions.addresses(options.getOrDefault("--seed", "")),
+                new NodeLogin(
+                        options.getOrDefault("--user", ""),
+                        "",
+                        path(options.get("--password-file")),
+                        ca == null
+                                ? null
+                                : new TlsFiles(
+                                        path(options.get("--node-tls-cert")),
+                                        path(options.get("--node-tls-key")),
+                                        "",
+                                        ca,
+                                        null),
+                        context.clusterId()),
+                run);
+    }
+
+    private static @Nullable Path path(@Nullable String text) {
+        return text == null ? null : Path.of(text);
+    }
+
+    private static Servers servers(List<String> seeds, NodeLogin login, DataRun run)
+            throws IOException {
+        return run.open().add(new Servers(seeds, login, Duration.ZERO));
+    }
+}
