@@ -236,7 +236,12 @@ final class SetAsideCommand implements Callable<Integer> {
         ListedCopy copy = wanted.isMemory() ? source.saveMemory() : wanted;
         Path fetched = CopyMerge.temporaryDirectory(session.environment().scratch(), run.open());
         source.fetch(copy, fetched);
-        return merge(servers, fetched, describe(source, copy), run);
+        source.warnOfEarlierMerge(copy);
+        Results.Result result = merge(servers, fetched, describe(source, copy), run);
+        if (!dryRun) {
+            source.noteMerge(copy, match == null || match.equals("*"));
+        }
+        return result;
     }
 
     private static LoadSource describe(CopyHolder holder, ListedCopy copy) throws IOException {

@@ -29,6 +29,10 @@ class SetAsideCommandTest {
         return found.group();
     }
 
+    private static String check(TestServers servers) {
+        return servers.cli().run("check", "--seed", servers.address()).out();
+    }
+
     @Test
     void givenACopy_whenMergedFetchedAndDeleted_thenNewerKeysStayUnlessTheyAreToBeReplaced()
             throws Exception {
@@ -50,7 +54,12 @@ class SetAsideCommandTest {
             assertThat(servers.run("DBSIZE")).isEqualTo("2");
             assertThat(servers.clusterctl(0, merge, "--match", "te*", "--yes"))
                     .contains("Wrote 1 key from");
+            assertThat(check(servers)).contains("Some of its keys were merged at");
             assertThat(servers.clusterctl(0, merge, "--yes")).contains("left 3 keys");
+            assertThat(check(servers))
+                    .contains("It was merged at")
+                    .doesNotContain("set-aside merge");
+            assertThat(servers.clusterctl(0, merge, "--dry-run")).contains("was already merged at");
             assertThat(servers.contents()).containsOnlyKeys(before.keySet());
             assertThat(servers.run("GET number") + servers.run("LLEN RPUSH3")).isEqualTo("131");
 
@@ -125,7 +134,7 @@ class SetAsideCommandTest {
 
             servers.clusterctl(0, "recover", "--from", place, "--yes");
 
-            assertThat(servers.cli().run("check", "--seed", servers.address()).out())
+            assertThat(check(servers))
                     .contains("next: clusterctl set-aside delete " + servers.address() + " " + copy)
                     .doesNotContain("set-aside merge");
         }

@@ -6,6 +6,8 @@ import dev.dunlin.controlplane.health.Finding.Severity;
 import dev.dunlin.controlplane.inventory.Copy;
 import dev.dunlin.controlplane.inventory.Coverage;
 import dev.dunlin.controlplane.inventory.Inventory;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -36,6 +38,9 @@ final class CopyChecks {
                     "keep it if you may have to undo a later deletion, flush or restore");
         }
         String otherwise = "if you do not need it, delete it with " + delete.line();
+        if (copy.coverage() instanceof Coverage.Merged) {
+            return Remedy.NONE.noting(otherwise);
+        }
         if (copy.isDamaged()) {
             return Remedy.clusterctl(
                             "set-aside merge", copy.place(), copy.name(), "--to", "DIRECTORY")
@@ -62,6 +67,11 @@ final class CopyChecks {
                                     : ": at least "
                                             + part.deletedKeysMin()
                                             + " were deleted or have expired");
+            case Coverage.Merged(long timeMs, boolean whole) ->
+                    (whole ? "It was" : "Some of its keys were")
+                            + " merged at "
+                            + Instant.ofEpochMilli(timeMs).truncatedTo(ChronoUnit.SECONDS)
+                            + ", so the same merge would bring back keys that were deleted since. It may still have values that the cluster lacks";
             case Coverage.Unknown() ->
                     "It is not known whether the cluster has all its writes. " + deleted;
         };
@@ -98,7 +108,9 @@ final class CopyChecks {
                 copy.text()
                         + " was declared lost and is back. It serves nothing"
                         + (copy.keys() == 0 ? "" : ". " + verdict(copy)),
-                (copy.keys() == 0 || copy.coverage() instanceof Coverage.Whole
+                (copy.keys() == 0
+                                        || copy.coverage() instanceof Coverage.Whole
+                                        || copy.coverage() instanceof Coverage.Merged
                                 ? Remedy.NONE
                                 : merge(copy, copy.place()))
                         .noting(reuse));

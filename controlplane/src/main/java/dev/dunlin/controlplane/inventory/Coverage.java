@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.inventory;
 
-/// What replication offsets prove about the writes of a copy that is outside the cluster's data.
+/// What replication offsets and records prove about the writes of a copy that is outside the cluster's data.
 public sealed interface Coverage {
     /// No offsets connect the copy with the cluster's data.
     record Unknown() implements Coverage {}
 
     /// The cluster has applied every write of the copy.
     record Whole() implements Coverage {}
+
+    /// Offsets do not prove that, but an operator has merged the copy into this cluster.
+    ///
+    /// @param whole whether with all its keys
+    record Merged(long timeMs, boolean whole) implements Coverage {}
 
     /// The cluster has applied the writes of the copy, except for those at the end of its replication stream.
     ///

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.inventory;
 
+import dev.dunlin.base.cluster.ClusterIdentity;
 import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.CopyAge;
 import dev.dunlin.base.cluster.DataLineage;
 import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.cluster.SetAsideCopy;
@@ -10,13 +12,48 @@ import dev.dunlin.base.feed.LogPosition;
 import dev.dunlin.base.feed.SlotOrigin;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.Holds;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Compares the position of a copy with the data of the primaries that own its slots (ADR 98). Clocks prove nothing here. Pure.
 record CoverageRules(ClusterSnapshot snapshot) {
+    /// @param all the copies of the same node
+    Coverage of(SetAsideCopy copy, List<SetAsideCopy> all) {
+        return orMerged(
+                byOffsets(copy),
+                copy.reason().equals(SetAsideCopy.LOST)
+                        ? ofSameLostData(all, copy.position(), copy.dataMs())
+                        : Stream.of(copy));
+    }
+
+    /// A lost node sets the same data aside again if it restarts between a merge and its reset.
+    private static Stream<SetAsideCopy> ofSameLostData(
+            List<SetAsideCopy> all, @Nullable LogPosition position, long dataMs) {
+        return all.stream()
+                .filter(copy ->
+                        copy.reason().equals(SetAsideCopy.LOST)
+                                && (copy.dataMs() == dataMs
+                                        || (position != null && position.equals(copy.position()))));
+    }
+
+    private Coverage orMerged(Coverage byOffsets, Stream<SetAsideCopy> sameData) {
+        String clusterId = snapshot.identity().map(ClusterIdentity::id).orElse("");
+        return sameData.flatMap(copy -> Stream.ofNullable(copy.merge()))
+                .filter(merge ->
+                        merge.clusterId().equals(clusterId)
+                                && !(byOffsets instanceof Coverage.Whole))
+                .max(
+                        Comparator.comparing(SetAsideCopy.Merge::whole)
+                                .thenComparingLong(SetAsideCopy.Merge::timeMs))
+                .<Coverage>map(merge -> new Coverage.Merged(merge.timeMs(), merge.whole()))
+                .orElse(byOffsets);
+    }
+
     /// A copy with another reason was made to undo later writes, so it is needed although the cluster has applied all of its own.
-    Coverage of(SetAsideCopy copy) {
+    private Coverage byOffsets(SetAsideCopy copy) {
         return switch (copy.reason()) {
             case SetAsideCopy.LOST, SetAsideCopy.REPLACED ->
                     of(copy.position(), copy.slots(), copy.keys(), true);
@@ -28,7 +65,10 @@ record CoverageRules(ClusterSnapshot snapshot) {
     }
 
     Coverage ofLostNode(Map<String, String> info, SlotSet slots) {
-        return of(DataLineage.of(info).position(), slots, Info.keys(info), true);
+        LogPosition position = DataLineage.of(info).position();
+        return orMerged(
+                of(position, slots, Info.keys(info), true),
+                ofSameLostData(SetAsideCopy.of(info), position, CopyAge.of(info).timeMs()));
     }
 
     /// @param byHistory whether the histories of the primaries count for slots that no recovery is known to have loaded

@@ -165,7 +165,8 @@ public final class Inventory {
         }
         List<Copy> copies = new ArrayList<>();
         all.forEach((address, info) -> {
-            for (SetAsideCopy kept : SetAsideCopy.of(info)) {
+            List<SetAsideCopy> ofNode = SetAsideCopy.of(info);
+            for (SetAsideCopy kept : ofNode) {
                 copies.add(
                         new Copy(
                                 kept.slots(),
@@ -175,7 +176,7 @@ public final class Inventory {
                                 kept.name(),
                                 kept.dataMs(),
                                 kept.keys(),
-                                new CoverageRules(snapshot).of(kept)));
+                                new CoverageRules(snapshot).of(kept, ofNode)));
             }
         });
         return copies;

@@ -32,6 +32,10 @@ class CopyAdviceTest {
     private final Map<String, String> info = new HashMap<>();
 
     private Finding finding(Map<HostPort, FormerMember> formerMembers) {
+        return findings(formerMembers).getFirst();
+    }
+
+    private List<Finding> findings(Map<HostPort, FormerMember> formerMembers) {
         var view =
                 ClusterNodesParser.parse(
                         "1".repeat(40)
@@ -40,7 +44,7 @@ class CopyAdviceTest {
                 new ClusterSnapshot(
                         new Topology(view),
                         Map.of(PRIMARY, new ClusterSnapshot.Report.Answered(view, info, Map.of())));
-        return CopyChecks.run(new Inventory(snapshot, formerMembers)).getFirst();
+        return CopyChecks.run(new Inventory(snapshot, formerMembers));
     }
 
     private void setAside(String reason) {
@@ -161,5 +165,31 @@ class CopyAdviceTest {
 
         assertThat(remedy.arguments()).endsWith(name, "--to", "DIRECTORY");
         assertThat(remedy.note()).contains("check-aof --fix", "--file DIRECTORY --dry-run");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void givenALostNodeThatWasMerged_whenItHasSetTheSameDataAsideAgain_thenNoMergeIsAdvised(
+            boolean intoThisCluster) {
+        declareLost(1000, -1);
+        info.put(DataLineage.FIELD, "history=new@90000;history=old@40000");
+        var merge = new SetAsideCopy.Merge(3000, true, intoThisCluster ? "" : "b".repeat(40));
+        var first = new SetAsideCopy("a", "lost", 2, 1, 1000, 1, SlotSet.ALL, LAST_WRITE, merge);
+        var second = new SetAsideCopy("b", "lost", 4, 1, 1000, 1, SlotSet.ALL, LAST_WRITE);
+        var own =
+                Map.of(
+                        "db0",
+                        "keys=1000",
+                        DataLineage.FIELD,
+                        "history=old@50000",
+                        "set_aside_0",
+                        first.toString(),
+                        "set_aside_1",
+                        second.toString());
+
+        assertThat(findings(Map.of(LOST, new FormerMember(true, own))))
+                .map(finding -> finding.remedy().arguments().contains("merge"))
+                .hasSize(3)
+                .containsOnly(!intoThisCluster);
     }
 }

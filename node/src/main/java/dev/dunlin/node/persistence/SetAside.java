@@ -391,6 +391,21 @@ public final class SetAside implements SetAsideCopies {
     }
 
     @Override
+    public void noteMerge(
+            String copy,
+            boolean whole,
+            String clusterId,
+            Runnable onStored,
+            Consumer<String> onProblem) {
+        files.run(
+                store -> {
+                    store.noteMerge(copy, whole, clusterId);
+                    return onStored;
+                },
+                onProblem);
+    }
+
+    @Override
     public void delete(String copy, Runnable onDeleted, Consumer<String> onProblem) {
         files.run(
                 store -> {

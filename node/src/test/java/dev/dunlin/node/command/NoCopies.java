@@ -49,4 +49,14 @@ final class NoCopies implements SetAsideCopies {
     public void delete(String copy, Runnable onDeleted, Consumer<String> onProblem) {
         throw refusal();
     }
+
+    @Override
+    public void noteMerge(
+            String copy,
+            boolean whole,
+            String clusterId,
+            Runnable onStored,
+            Consumer<String> onProblem) {
+        throw refusal();
+    }
 }

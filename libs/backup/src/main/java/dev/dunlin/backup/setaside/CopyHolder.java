@@ -18,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -154,6 +156,39 @@ public final class CopyHolder {
             offset += part.length;
             phase.addBytes(part.length);
         } while (part.length > 0);
+    }
+
+    /// Warns if the cluster has got keys of this copy before.
+    public void warnOfEarlierMerge(ListedCopy copy) throws IOException {
+        SetAsideCopy.Merge merge = copy.merge();
+        if (merge != null && merge.clusterId().equals(ClusterTag.of(servers).id())) {
+            progress.note(
+                    "warning: "
+                            + (merge.whole() ? "this copy" : "a part of this copy")
+                            + " was already merged at "
+                            + Instant.ofEpochMilli(merge.timeMs()).truncatedTo(ChronoUnit.SECONDS)
+                            + "; keys that were deleted since come back");
+        }
+    }
+
+    /// Tells the node of a merge that has ended, so that `check` no longer advises it. A failure is only a warning.
+    public void noteMerge(ListedCopy copy, boolean whole) {
+        try {
+            String clusterId = ClusterTag.of(servers).id();
+            servers.ask(
+                    address,
+                    link ->
+                            link.call(
+                                    "SETASIDE",
+                                    "MERGED",
+                                    copy.name(),
+                                    clusterId,
+                                    whole ? "ALL" : "SOME"));
+        } catch (IOException e) {
+            progress.note(
+                    "warning: the merge is done, but not recorded. Do not repeat it when it is advised again: "
+                            + e.getMessage());
+        }
     }
 
     public void delete(ListedCopy copy) throws IOException {

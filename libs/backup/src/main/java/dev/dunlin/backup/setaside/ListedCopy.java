@@ -2,12 +2,14 @@
 package dev.dunlin.backup.setaside;
 
 import dev.dunlin.base.cluster.SetAsideCopy;
+import org.jspecify.annotations.Nullable;
 
 /// A copy on a node, or the data that a lost node still has in memory. Times are Unix times in milliseconds, 0 if unknown.
 ///
 /// @param node `HOST:PORT`
 /// @param keys -1 if it is not known
 /// @param slots as CLUSTER NODES prints them
+/// @param merge null if none is recorded
 public record ListedCopy(
         String node,
         String name,
@@ -16,7 +18,8 @@ public record ListedCopy(
         long dataMs,
         long keys,
         long bytes,
-        String slots) {
+        String slots,
+        SetAsideCopy.@Nullable Merge merge) {
     /// The name of the data in the memory of a lost node.
     public static final String MEMORY = "memory";
 
@@ -29,7 +32,8 @@ public record ListedCopy(
                 copy.dataMs(),
                 copy.keys(),
                 copy.bytes(),
-                copy.slots().toString());
+                copy.slots().toString(),
+                copy.merge());
     }
 
     public boolean isMemory() {

@@ -66,7 +66,8 @@ record NodeAnswer(HostPort address, ServerInfo info, boolean lost, List<ClusterN
                             info.number(CopyAge.TIME_FIELD),
                             info.keys(),
                             info.number("used_memory_dataset"),
-                            shardSlots().toString()));
+                            shardSlots().toString(),
+                            null));
         }
         return copies;
     }

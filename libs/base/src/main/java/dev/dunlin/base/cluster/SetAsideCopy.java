@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param keys -1 if it is not known
 /// @param slots those that it may have keys of
 /// @param position that of its last write; null for files, and in copies of earlier releases
+/// @param merge null unless `clusterctl` has reported one
 public record SetAsideCopy(
         String name,
         String reason,
@@ -26,7 +27,24 @@ public record SetAsideCopy(
         long keys,
         long bytes,
         SlotSet slots,
-        @Nullable LogPosition position) {
+        @Nullable LogPosition position,
+        @Nullable Merge merge) {
+    /// A merge of the copy that has run to its end.
+    ///
+    /// @param whole whether it took all keys, and not only those of a pattern
+    /// @param clusterId that of the cluster which got the keys; empty if it has none
+    public record Merge(long timeMs, boolean whole, String clusterId) {
+        private static Merge parse(String text) {
+            String[] parts = Fields.split(text, ",", 3);
+            return new Merge(Long.parseLong(parts[0]), parts[1].equals("all"), parts[2]);
+        }
+
+        @Override
+        public String toString() {
+            return timeMs + "," + (whole ? "all" : "some") + "," + clusterId;
+        }
+    }
+
     /// The reason for the data of a node that was declared lost.
     public static final String LOST = "lost";
 
@@ -65,6 +83,27 @@ public record SetAsideCopy(
         this(name, reason, setAsideMs, dataMs, keys, bytes, slots, null);
     }
 
+    /// A copy that was never merged.
+    public SetAsideCopy(
+            String name,
+            String reason,
+            long setAsideMs,
+            long dataMs,
+            long keys,
+            long bytes,
+            SlotSet slots,
+            @Nullable LogPosition position) {
+        this(name, reason, setAsideMs, dataMs, keys, bytes, slots, position, null);
+    }
+
+    /// {@return the copy after a further merge} One of some keys adds nothing to one of all keys.
+    public SetAsideCopy after(Merge next) {
+        return merge != null && merge.whole && !next.whole && merge.clusterId.equals(next.clusterId)
+                ? this
+                : new SetAsideCopy(
+                        name, reason, setAsideMs, dataMs, keys, bytes, slots, position, next);
+    }
+
     /// {@return whether the node with this INFO can set data aside}
     public static boolean isSupported(Map<String, String> info) {
         return info.containsKey(IN_PROGRESS);
@@ -92,7 +131,8 @@ public record SetAsideCopy(
                 fields.number("keys"),
                 fields.number("bytes"),
                 fields.slots("slots"),
-                fields.optional("position").map(LogPosition::parse).orElse(null));
+                fields.optional("position").map(LogPosition::parse).orElse(null),
+                fields.optional("merged").map(Merge::parse).orElse(null));
     }
 
     @Override
@@ -106,6 +146,7 @@ public record SetAsideCopy(
                 .add("bytes", bytes)
                 .add("slots", slots)
                 .addAll("position", Stream.ofNullable(position).toList())
+                .addAll("merged", Stream.ofNullable(merge).toList())
                 .toString();
     }
 }

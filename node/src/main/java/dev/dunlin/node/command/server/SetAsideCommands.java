@@ -50,6 +50,7 @@ public final class SetAsideCommands {
                 .reaching(Reach.ALL_DATABASES),
         command("setaside|files",   3,     SetAsideCommands::files,  "",       ADMIN, NOSCRIPT, NO_MULTI, LOADING, STALE, SKIP_AUDIT),
         command("setaside|help",    2,     SetAsideCommands::help,   "",       LOADING, STALE),
+        command("setaside|merged",  5,     SetAsideCommands::merged, "",       ADMIN, NOSCRIPT, NO_MULTI, LOADING, STALE, PLAIN_ARGS),
         command("setaside|read",    5,     SetAsideCommands::read,   "",       ADMIN, NOSCRIPT, NO_MULTI, LOADING, STALE, PLAIN_ARGS)
                 .auditedIf(args -> args.is(4, "0"))
                 .reaching(Reach.ALL_DATABASES),
@@ -100,6 +101,20 @@ public final class SetAsideCommands {
         ctx.client().block(wait);
     }
 
+    private static void merged(CommandContext ctx, Args args, ReplyWriter unused) {
+        String copy = name(args, 2);
+        String clusterId = name(args, 3);
+        boolean whole = args.is(4, "all");
+        CommandException.check(
+                (whole || args.is(4, "some")) && clusterId.matches("([0-9a-f]{40})?"),
+                RespError.SYNTAX);
+        var wait = new DiskWait(ctx.client());
+        ctx.services()
+                .setAside()
+                .noteMerge(copy, whole, clusterId, () -> wait.end(ReplyWriter::ok), wait::fail);
+        ctx.client().block(wait);
+    }
+
     private static void delete(CommandContext ctx, Args args, ReplyWriter unused) {
         String copy = name(args, 2);
         var wait = new DiskWait(ctx.client());
@@ -118,6 +133,8 @@ public final class SetAsideCommands {
                         "    Return the names and sizes of the files of a copy.",
                         "READ <copy> <file> <offset>",
                         "    Return up to 1 MiB of one of those files.",
+                        "MERGED <copy> <cluster-id> (ALL|SOME)",
+                        "    Record that all or some keys of a copy were merged into that cluster.",
                         "DELETE <copy>",
                         "    Delete a copy."));
     }

@@ -31,5 +31,13 @@ public interface SetAsideCopies {
             Consumer<byte[]> onBytes,
             Consumer<String> onProblem);
 
+    /// Stores a [dev.dunlin.base.cluster.SetAsideCopy.Merge] with the present time.
+    void noteMerge(
+            String copy,
+            boolean whole,
+            String clusterId,
+            Runnable onStored,
+            Consumer<String> onProblem);
+
     void delete(String copy, Runnable onDeleted, Consumer<String> onProblem);
 }

@@ -252,6 +252,16 @@ public record SetAsideStore(Disk disk, Path root, AofDirectory appendOnly, Path 
         }
     }
 
+    /// Records that the keys of a copy were merged into a cluster now.
+    public void noteMerge(String name, boolean whole, String clusterId) throws IOException {
+        StoredCopy copy = find(name);
+        Path directory = parent(copy.files().getFirst());
+        if (!parent(directory).equals(root.toAbsolutePath())) {
+            throw new IOException("a copy of an earlier release has no description");
+        }
+        copy.after(new SetAsideCopy.Merge(owner.nowMs(), whole, clusterId)).describeIn(directory);
+    }
+
     public void delete(String name) throws IOException {
         StoredCopy copy = find(name);
         Path directory = parent(copy.files().getFirst());

@@ -51,8 +51,14 @@ public record StoredCopy(SetAsideCopy facts, List<Path> files) {
             SetAsideCopy said =
                     SetAsideCopy.parse(
                             Files.readString(directory.resolve(DESCRIPTION), ISO_8859_1).strip());
-            return found.with(
-                    said.setAsideMs(), said.dataMs(), said.keys(), said.slots(), said.position());
+            StoredCopy described =
+                    found.with(
+                            said.setAsideMs(),
+                            said.dataMs(),
+                            said.keys(),
+                            said.slots(),
+                            said.position());
+            return said.merge() == null ? described : described.after(said.merge());
         } catch (NoSuchFileException | IllegalArgumentException e) {
             LOG.debug("a copy has no valid description directory={}", directory, e);
             return found;
@@ -88,8 +94,13 @@ public record StoredCopy(SetAsideCopy facts, List<Path> files) {
                         keys,
                         facts.bytes(),
                         slots,
-                        position),
+                        position,
+                        facts.merge()),
                 files);
+    }
+
+    StoredCopy after(SetAsideCopy.Merge merge) {
+        return new StoredCopy(facts.after(merge), files);
     }
 
     void describeIn(Path directory) throws IOException {

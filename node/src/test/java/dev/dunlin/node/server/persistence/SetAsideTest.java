@@ -111,6 +111,15 @@ class SetAsideTest {
                 .isEqualTo("$");
         assertThat(line(node, "SETASIDE READ " + name + " ../" + name + "/dump.rdb 0"))
                 .contains("no such file");
+        String merged = "SETASIDE MERGED " + name + " " + "a".repeat(40);
+        assertThat(line(node, merged + ";keys=0 ALL")).contains("syntax error");
+        assertThat(line(node, merged + " ALL")).isEqualTo("+OK");
+        assertThat(line(node, merged + " SOME")).isEqualTo("+OK");
+        node.close();
+        node = start(dir);
+        assertThat(copies(node).getFirst().merge())
+                .extracting(SetAsideCopy.Merge::whole)
+                .isEqualTo(true);
         assertThat(line(node, "SETASIDE DELETE ..")).contains("no such copy");
         assertThat(line(node, "SETASIDE SAVE ../x")).startsWith("-ERR The reason");
         assertThat(line(node, "SETASIDE DELETE " + name)).isEqualTo("+OK");
