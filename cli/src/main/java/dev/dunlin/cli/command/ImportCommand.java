@@ -213,7 +213,7 @@ final class ImportCommand implements Callable<Integer> {
     private Servers sourceServers(DataRun run) throws IOException {
         NodeLogin login = source.login.login(session.environment());
         login.warning().ifPresent(text -> run.progress().note("warning: " + text));
-        return cluster.servers(sources(), login, run);
+        return cluster.servers(sources(), login, run).asSecondCluster();
     }
 
     private LoadCounts fromServer(Servers from, Load load, Preview preview, DataRun run)

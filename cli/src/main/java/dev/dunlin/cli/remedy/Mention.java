@@ -79,6 +79,16 @@ record Mention(List<String> words, List<String> rest) {
         return false;
     }
 
+    /// {@return whether a word is neither an option nor the value of one}
+    boolean hasParameter(CommandSpec command) {
+        int at = 2;
+        while (at < words.size() && words.get(at).startsWith("-")) {
+            OptionSpec option = command.optionsMap().get(words.get(at));
+            at += 1 + (option == null ? 0 : option.arity().min());
+        }
+        return at < words.size();
+    }
+
     private static boolean isPlain(String word) {
         return word.matches("[a-z]+");
     }

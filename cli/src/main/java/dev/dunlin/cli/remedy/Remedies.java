@@ -157,6 +157,15 @@ public record Remedies(
         }
         Route second = partner.equals(Route.UNKNOWN) ? own.placeholder() : partner;
         Route route = other ? second : mention.isElsewhere() ? own.placeholder() : own;
+        // Without an address it starts a node of the local cluster. With --yes it repeats a command
+        // that has done so.
+        if (command.name().equals("add-node")
+                && route.hasAddress()
+                && !route.options().containsKey("--dir")
+                && !words.contains("--yes")
+                && !mention.hasParameter(command)) {
+            words.add(Route.SOME_ADDRESS);
+        }
         var added =
                 new ArrayList<>(
                         route.arguments(command, usesNodes(command, words), this::seedList));

@@ -85,6 +85,10 @@ class RemediesTest {
             delimiter = '|',
             value = {
                 "check | recover | recover",
+                "check --dir d | add-node --replica | add-node --replica --dir d",
+                "check --seed a:1 | add-node --replica --primary b:1 | add-node --replica --primary b:1 HOST:PORT --seed a:1",
+                "check --server c:1 | add-node --replica b:1 | add-node --replica b:1 --server c:1",
+                "import --seed a:1 --from b:1 --from-user u | check --seed OTHER | check --seed b:1 --user u",
                 "check --dir d | up | up --dir d",
                 "check --dir d | up. | up --dir d",
                 "check | up, or wait. | up, or wait.",

@@ -443,4 +443,13 @@ class ImportTest {
                                 options))
                 .awaitOutput("in sync");
     }
+
+    @Test
+    void givenASourceThatIsDown_whenImported_thenTheAdviceChecksThatCluster() throws Exception {
+        TestServers source = open.add(TestServers.ofOneShard(temp));
+        source.run("CLUSTER DELSLOTS 0");
+
+        assertThat(target.clusterctl(4, "import", "--from", source.address(), "--wait", 0))
+                .contains("clusterctl check --seed " + source.address());
+    }
 }

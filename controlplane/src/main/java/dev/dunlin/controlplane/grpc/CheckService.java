@@ -7,6 +7,7 @@ import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.Findings;
 import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.health.PlaceChecks;
+import dev.dunlin.controlplane.inventory.Inventory;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeDetails;
@@ -134,6 +135,10 @@ public final class CheckService extends CheckServiceGrpc.CheckServiceImplBase {
                             bundle.addNodes(
                                     snapshot,
                                     NodeDetails.read(client, changes.known().round(), snapshot)));
+            diagnosis
+                    .inventory()
+                    .map(Inventory::lostAddresses)
+                    .ifPresent(bundle::allowFormerMembers);
             bundle.addEach("findings", findings::list, bundle::add);
         } catch (Refused e) {
             bundle.addUnreadCluster(changes.known().addresses(), e.text());

@@ -78,6 +78,11 @@ public final class SupportBundle {
         }
     }
 
+    /// Lets findings also name the nodes that were declared lost. Call it before findings are added.
+    public void allowFormerMembers(List<HostPort> addresses) {
+        addresses.forEach(address -> members.add(SafeFields.word(address.toString())));
+    }
+
     /// Records a part that throws as missing, so that the others are still written.
     ///
     /// @param what a constant, or the address of a node

@@ -12,6 +12,7 @@ import dev.dunlin.controlplane.load.TrafficMeter;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.Round;
+import dev.dunlin.controlplane.support.SupportBundle;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.workflow.FakeCluster;
 import dev.dunlin.controlplane.workflow.FakeNodeClient;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -143,5 +145,38 @@ class OddClustersTest {
 
     private void fail(String what) {
         failures.putIfAbsent(what, "-Ddrills=1 -Ddrill=" + seed + "\n");
+    }
+
+    @Test
+    void givenCopiesOnFormerMembers_whenBundled_thenTheirFindingsNameTheNodes() throws Exception {
+        var findings = new ArrayList<String>();
+        for (long drill = 1; drill <= 4; drill++) {
+            UntidyDrill.show(
+                    Files.createTempDirectory(temp, "drill"),
+                    drill,
+                    cluster -> findings.addAll(bundledFindings(cluster)));
+        }
+
+        assertThat(findings)
+                .filteredOn(json -> json.contains("LOST_NODE_") || json.contains("DATA_SET_ASIDE"))
+                .isNotEmpty()
+                .allMatch(json -> json.contains("\"nodes\":[\"192.0.2."));
+    }
+
+    private List<String> bundledFindings(FakeCluster cluster) {
+        try {
+            Path directory = Files.createTempDirectory(temp, "state");
+            var client = new FakeNodeClient(cluster);
+            try (var harness = new Harness(directory, cluster, client)) {
+                return new CheckService(
+                                harness.changes, harness.runner, client, new EventLog(directory))
+                        .bundle().parts().stream()
+                                .filter(part -> part.section().equals("findings"))
+                                .map(SupportBundle.Part::json)
+                                .toList();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -50,8 +50,9 @@ public final class KnownCopies {
         }
     }
 
-    /// {@return the fields of INFO}
+    /// {@return the fields of INFO} It first forgets the lost nodes that have joined again.
     public Map<String, String> fields(ClusterView view) {
+        replace(KnownCopyRules.withoutRejoined(stored, view));
         Map<String, String> fields = new LinkedHashMap<>();
         KnownCopyRules.shown(stored, view, unixMs.getAsLong())
                 .forEach(copy ->

@@ -9,6 +9,8 @@ import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Which copies a node remembers and reports. Pure.
@@ -38,6 +40,29 @@ final class KnownCopyRules {
                         Stream.concat(Stream.of(added.shortened()), sameKind),
                         copies.stream().filter(copy -> copy.kind() != added.kind()))
                 .toList();
+    }
+
+    /// {@return the copies without the lost nodes at whose addresses a member runs} A lost node itself always counts as down.
+    static List<KnownCopy> withoutRejoined(List<KnownCopy> stored, ClusterView view) {
+        if (stored.stream().noneMatch(copy -> copy.kind() == KnownCopy.Kind.LOST_NODE)) {
+            return stored;
+        }
+        Set<String> running =
+                view.nodes().values().stream()
+                        .filter(node ->
+                                node.connected() && !node.isDown() && node.announcedMs() > 0)
+                        .flatMap(node -> placeOf(node).stream())
+                        .collect(Collectors.toSet());
+        return stored.stream()
+                .filter(copy ->
+                        copy.kind() != KnownCopy.Kind.LOST_NODE || !running.contains(copy.place()))
+                .toList();
+    }
+
+    private static Optional<String> placeOf(NodeView node) {
+        return node.address().ip().isEmpty() || node.address().port() == 0
+                ? Optional.empty()
+                : Optional.of(new HostPort(node.address().ip(), node.address().port()).toString());
     }
 
     /// {@return the stored copies, and the last size of each primary that has stopped serving}
@@ -84,19 +109,19 @@ final class KnownCopyRules {
     /// A size from a node's earlier time as a primary says nothing about it as a replica.
     private static Optional<KnownCopy> of(
             KnownCopy.Kind kind, NodeView node, SlotSet slots, ClusterView view, long unixMs) {
-        if (node.address().ip().isEmpty() || node.address().port() == 0) {
-            return Optional.empty();
-        }
         AnnouncedSize size = node.isPrimary() ? node.size() : null;
         long heardMs =
                 size != null
                         ? size.heardMs()
                         : node.announcedMs() > 0 ? node.announcedMs() : view.asOfMs();
-        return Optional.of(
-                new KnownCopy(
-                        kind,
-                        new HostPort(node.address().ip(), node.address().port()).toString(),
-                        unixMs - (view.asOfMs() - heardMs),
-                        List.of(new KnownCopy.Part(slots, size == null ? -1 : size.keys()))));
+        return placeOf(node)
+                .map(place ->
+                        new KnownCopy(
+                                kind,
+                                place,
+                                unixMs - (view.asOfMs() - heardMs),
+                                List.of(
+                                        new KnownCopy.Part(
+                                                slots, size == null ? -1 : size.keys()))));
     }
 }

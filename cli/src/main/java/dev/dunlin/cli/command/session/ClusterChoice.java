@@ -190,7 +190,9 @@ final class ClusterChoice {
 
     Route partner() {
         var route = new Route(source, true);
-        return command.name().equals("standby") && route.hasAddress() ? route : Route.UNKNOWN;
+        return List.of("standby", "import").contains(command.name()) && route.hasAddress()
+                ? route
+                : Route.UNKNOWN;
     }
 
     private Map<String, String> typedOptions(UnaryOperator<String> spelling) {

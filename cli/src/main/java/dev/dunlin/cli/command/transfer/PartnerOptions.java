@@ -47,7 +47,7 @@ public final class PartnerOptions {
         if (address != null && directory == null) {
             NodeLogin given = login.login(session.environment());
             given.warning().ifPresent(text -> run.progress().note("warning: " + text));
-            return cluster.servers(DataOptions.addresses(address), given, run);
+            return cluster.servers(DataOptions.addresses(address), given, run).asSecondCluster();
         }
         if (directory == null || address != null) {
             throw CliException.usage(
@@ -66,6 +66,7 @@ public final class PartnerOptions {
                                         "nothing was changed",
                                         "clusterctl up --dir " + directory));
         return cluster.servers(
-                DataOptions.addresses(state), new ClusterSecrets(local).nodeLogin(), run);
+                        DataOptions.addresses(state), new ClusterSecrets(local).nodeLogin(), run)
+                .asSecondCluster();
     }
 }

@@ -45,8 +45,7 @@ public final class ClusterSnapshot implements Closeable {
             Progress progress)
             throws IOException {
         progress.begin("asking for snapshots", 0);
-        return servers.withRetries(
-                progress,
+        Servers.Attempt<ClusterSnapshot> attempt =
                 () -> {
                     var clusterSnapshot = new ClusterSnapshot();
                     try {
@@ -67,7 +66,8 @@ public final class ClusterSnapshot implements Closeable {
                         clusterSnapshot.close();
                         throw e;
                     }
-                });
+                };
+        return servers.advisingOfThese(() -> servers.withRetries(progress, attempt));
     }
 
     public List<Snapshot> snapshots() {

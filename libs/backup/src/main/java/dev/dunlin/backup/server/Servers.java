@@ -45,6 +45,7 @@ public final class Servers implements Closeable {
 
     private final List<HostPort> seeds = new ArrayList<>();
     private volatile List<HostPort> knownNodes = List.of();
+    private volatile boolean second;
     private final Duration silenceMax;
     private final String user;
     private final Credentials credentials;
@@ -76,6 +77,7 @@ public final class Servers implements Closeable {
 
     private Servers(Servers other, Duration silenceMax) {
         this.seeds.addAll(other.seeds);
+        this.second = other.second;
         this.user = other.user;
         this.credentials = other.credentials;
         this.reached = other.reached;
@@ -87,6 +89,25 @@ public final class Servers implements Closeable {
     /// {@return the same servers with connections of their own, which fail after so much silence} The caller closes them.
     public Servers impatient(Duration limit) {
         return new Servers(this, limit);
+    }
+
+    /// Marks them as the command's second cluster, that of `--from`. {@return this}
+    public Servers asSecondCluster() {
+        second = true;
+        return this;
+    }
+
+    /// {@return the result} If it fails with the advice to run `check`, that leads to these servers (ADR 100).
+    <T> T advisingOfThese(Attempt<T> attempt) throws IOException {
+        try {
+            return attempt.run();
+        } catch (BackupException e) {
+            String next = e.next().replaceAll("clusterctl check(?! --seed)", "$0 --seed OTHER");
+            if (!second || next.equals(e.next())) {
+                throw e;
+            }
+            throw new BackupException(e.kind(), String.valueOf(e.getMessage()), next);
+        }
     }
 
     /// {@return the first address that the user has given}
@@ -225,12 +246,12 @@ public final class Servers implements Closeable {
     ///
     /// @throws BackupException unless each slot has exactly one owner, which has all of its keys
     public List<Shard> shards() throws IOException {
-        return shards(false);
+        return advisingOfThese(() -> shards(false));
     }
 
     /// {@return the shards whose primaries answer, in the order of their slots, even if the cluster is down} Slots that wait for a backup are left out.
     public List<Shard> survivingShards() throws IOException {
-        return shards(true);
+        return advisingOfThese(() -> shards(true));
     }
 
     private List<Shard> shards(boolean surviving) throws IOException {

@@ -84,7 +84,8 @@ class KnownCopiesTest {
     @Test
     void givenAPrimaryThatIsLost_whenAnotherNodeRestarts_thenItStillKnowsItsAddressAndSize()
             throws Exception {
-        Node lost = start("lost", Ports.free());
+        int lostPort = Ports.free();
+        Node lost = start("lost", lostPort);
         Node other = start("other", otherPort);
         share(lost, other);
         String id = TestNodes.id(lost);
@@ -104,13 +105,24 @@ class KnownCopiesTest {
         assertThat(line(other, "CLUSTER DURABILITY DECLARE-LOST " + id)).isEqualTo("+OK");
         other.close();
 
-        assertThat(known(start("other", otherPort), KnownCopy.Kind.LOST_NODE))
+        Node restarted = start("other", otherPort);
+        assertThat(known(restarted, KnownCopy.Kind.LOST_NODE))
                 .singleElement()
                 .satisfies(copy -> {
                     assertThat(copy.place()).isEqualTo(address);
                     assertThat(copy.parts())
                             .containsExactly(new KnownCopy.Part(SlotSet.parse("0-16000"), 2));
                 });
+
+        line(restarted, "CLUSTER DELSLOTSRANGE 0 16000");
+        Node rejoined = start("rejoined", lostPort);
+        line(rejoined, "CLUSTER MEET 127.0.0.1 " + otherPort);
+        Await.until(
+                "a member has its address",
+                () -> known(restarted, KnownCopy.Kind.LOST_NODE).isEmpty());
+        rejoined.close();
+        restarted.close();
+        assertThat(known(start("other", otherPort), KnownCopy.Kind.LOST_NODE)).isEmpty();
     }
 
     private static boolean hasHeardOfKeys(Node node, long keys) {
