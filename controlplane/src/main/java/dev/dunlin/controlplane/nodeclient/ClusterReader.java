@@ -58,6 +58,7 @@ public final class ClusterReader {
     ///
     /// A seed that knows no other node is used only if no other seed knows more: it may have been
     /// removed from the cluster. Among those, one with slots comes first: it may be the only survivor, beside a reinstalled server.
+    /// The only survivor of a recovery is used at once, because the other seeds are lost.
     /// Throws [NodeException] when no seed answers.
     public ClusterSnapshot read(Collection<HostPort> seeds) throws NodeException {
         NodeException last = null;
@@ -71,6 +72,9 @@ public final class ClusterReader {
                 boolean hasSlots = view.stream().anyMatch(node -> !node.slots().isEmpty());
                 if (alone == null || (hasSlots && alone.topology().assigned().isEmpty())) {
                     alone = readFrom(view, seed);
+                    if (alone.isOfOnlySurvivor()) {
+                        return alone;
+                    }
                 }
             } catch (NodeException e) {
                 // An authentication error is more useful to report than a node that is down.

@@ -141,6 +141,15 @@ public record ClusterSnapshot(
         return topology.nodes().size() == 1 && topology.assigned().isEmpty();
     }
 
+    /// {@return whether a recovery has left only one node} Unlike other nodes that are alone, it proves that no other is a member.
+    public boolean isOfOnlySurvivor() {
+        return topology.nodes().size() == 1
+                && !topology.assigned().isEmpty()
+                && answerOf(topology.nodes().getFirst())
+                        .filter(answer -> answer.number("cluster_lost_nodes", 0) > 0)
+                        .isPresent();
+    }
+
     /// {@return a member's `INFO`; empty if it did not answer}
     public Map<String, String> infoOf(ClusterNode node) {
         return answerOf(node).map(Report.Answered::info).orElse(Map.of());

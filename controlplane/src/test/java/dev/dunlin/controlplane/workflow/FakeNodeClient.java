@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.base.cluster.SlotSet;
@@ -184,9 +185,12 @@ public final class FakeNodeClient implements NodeClient {
                     for (ClusterNode other : cluster.view(node)) {
                         seen.addAll(other.slots());
                     }
-                    return Map.of(
-                            "cluster_state",
-                            seen.build().equals(SlotSet.ALL) && !node.rejoining ? "ok" : "fail");
+                    String state =
+                            seen.build().equals(SlotSet.ALL) && !node.rejoining ? "ok" : "fail";
+                    return KnownCopy.of(node.moreInfo).stream()
+                                    .anyMatch(copy -> copy.kind() == KnownCopy.Kind.LOST_NODE)
+                            ? Map.of("cluster_state", state, "cluster_lost_nodes", "1")
+                            : Map.of("cluster_state", state);
                 });
     }
 

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What a recovery says and records, and whom it asks.
 class RecoveryRecordTest {
@@ -53,12 +53,12 @@ class RecoveryRecordTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void givenFrozenNodes_whenTheyAreDeclaredLost_thenNoLaterStepWaitsForThem(boolean lossless)
-            throws Exception {
-        var cluster = new DrillCluster(3, lossless, DrillCluster.Bug.NONE);
+    @CsvSource({"3, false", "3, true", "1, false"})
+    void givenFrozenNodes_whenTheyAreDeclaredLost_thenNoLaterStepWaitsForThem(
+            int shards, boolean lossless) throws Exception {
+        var cluster = new DrillCluster(shards, lossless, DrillCluster.Bug.NONE);
         cluster.write();
-        cluster.members.subList(0, 3).forEach(node -> cluster.stop(node, false));
+        cluster.members.subList(0, shards == 1 ? 2 : 3).forEach(node -> cluster.stop(node, false));
         cluster.settle();
         var fake = new FakeNodeClient(cluster.fake);
         var timeouts = new AtomicInteger();
@@ -82,6 +82,9 @@ class RecoveryRecordTest {
             timeouts.set(0);
 
             assertThat(harness.runUnchecked(plan).failure()).isNull();
+            cluster.settle();
+            var _ = harness.known.snapshot();
+            var _ = harness.known.snapshot();
         }
 
         assertThat(timeouts).as("only the declaration asks whether it is back").hasValue(1);

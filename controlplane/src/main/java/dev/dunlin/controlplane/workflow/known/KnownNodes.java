@@ -147,8 +147,9 @@ public final class KnownNodes {
                 if (isKnownCluster(found)) {
                     return Optional.of(found);
                 }
-                // The reader returns a node that is alone only if all that answer are.
-                if (found.topology().nodes().size() == 1
+                // The reader returns a node that is alone only if all that answer are, or if it has
+                // survived them.
+                if ((found.topology().nodes().size() == 1 && !found.isOfOnlySurvivor())
                         || !left.removeIf(address -> found.answered(address).isPresent())) {
                     break;
                 }
@@ -238,7 +239,7 @@ public final class KnownNodes {
     }
 
     /// Remembers the addresses of all members, unless there is only one: a node that is alone says
-    /// nothing about the others.
+    /// nothing about the others, unless a recovery has declared them lost.
     private synchronized void learn(ClusterSnapshot snapshot) {
         var addresses = new ArrayList<HostPort>();
         for (ClusterNode node : snapshot.topology().nodes()) {
@@ -250,7 +251,7 @@ public final class KnownNodes {
                 addresses.stream()
                         .filter(address -> snapshot.silence(address).isPresent())
                         .collect(Collectors.toSet());
-        if (addresses.size() > 1) {
+        if (addresses.size() > 1 || snapshot.isOfOnlySurvivor()) {
             remember(addresses.stream().sorted().toList());
             seedsDecide = false;
         }
