@@ -5,17 +5,14 @@ import dev.dunlin.backup.load.SlotLoad;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.store.Store;
+import dev.dunlin.base.cluster.BackupName;
 import dev.dunlin.base.cluster.SlotSet;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -25,9 +22,6 @@ import java.util.Optional;
 /// The name of a backup that lacks slots ends with `-partial`. Earlier releases ignore it, so they cannot take it for a whole one.
 public final class Catalog {
     static final String PARTIAL = "-partial";
-    private static final DateTimeFormatter FOLDER =
-            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z/'", Locale.ROOT)
-                    .withZone(ZoneOffset.UTC);
     private static final int LISTINGS_AT_ONCE = 8;
     private static final int MANIFESTS_SEARCHED_MAX = 32;
 
@@ -38,15 +32,13 @@ public final class Catalog {
     }
 
     static String folderAt(Instant time, boolean partial) {
-        return FOLDER.format(time).replace("/", partial ? PARTIAL + "/" : "/");
+        return BackupName.of(time) + (partial ? PARTIAL + "/" : "/");
     }
 
     static Optional<Instant> timeOf(String folder) {
-        try {
-            return Optional.of(FOLDER.parse(folder.replace(PARTIAL + "/", "/"), Instant::from));
-        } catch (DateTimeParseException _) {
-            return Optional.empty();
-        }
+        return folder.endsWith("/")
+                ? BackupName.timeOf(folder.replaceFirst("(" + PARTIAL + ")?/$", ""))
+                : Optional.empty();
     }
 
     /// {@return all backups, the oldest first}
