@@ -79,6 +79,15 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is in a shard that was started by accept-data-loss in the last hour"
           description: "Acknowledged writes may be lost. The control plane's audit log names the caller."
+      - alert: DunlinDataLost
+        expr: |-
+          dunlin_controlplane_findings{job=~".*dunlin.*",check="data_lost",severity="warn"} > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} reports a primary that has restarted without its data"
+          description: "Run clusterctl check. It names the backup that has the keys."
       - alert: DunlinReplicaLinkDown
         expr: |-
           redis_master_link_up{job=~".*dunlin.*"} == 0

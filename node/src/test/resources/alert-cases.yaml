@@ -277,6 +277,14 @@ tests:
         exp_samples: [{labels: '{alertname="DunlinLossAccepted",instance="bad"}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'dunlin_controlplane_findings{job="dunlin",instance="bad",check="data_lost",severity="warn"}', values: 1+0x20}
+      - {series: 'dunlin_controlplane_findings{job="dunlin",instance="good",check="data_lost",severity="info"}', values: 1+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinDataLost",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'dunlin_durability_commit_wait_seconds{job="dunlin",instance="bad"}', values: 0+60x20}
       - {series: 'dunlin_durability_commit_wait_seconds{job="dunlin",instance="good"}', values: 0.1+0x20}
     promql_expr_test:

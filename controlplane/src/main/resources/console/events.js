@@ -15,6 +15,7 @@ const TONES = {
   NODE_RESTARTED: 'warn',
   FLUSH: 'warn',
   SET_ASIDE: 'warn',
+  DATA_LOST: 'bad',
   LOSS_ACCEPTED: 'bad',
   CLUSTER_DOWN: 'bad',
   CLUSTER_UP: 'good',

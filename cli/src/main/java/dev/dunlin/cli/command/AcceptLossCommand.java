@@ -20,12 +20,13 @@ import picocli.CommandLine.Parameters;
         name = "accept-data-loss",
         aliases = "accept-loss",
         description = {
-            "Start a stopped lossless shard, and give up the writes it lacks.",
-            "Use it only if the members or keepers that the shard waits for are gone for good. It needs the role admin, and is logged and counted."
+            "Give up the writes that a shard lacks.",
+            "It starts a stopped lossless shard, or ends the finding DATA_LOST.",
+            "Use it only if no node or backup can bring the writes back. It needs the role admin, and is logged and counted."
         },
         footer = {
             "",
-            "Refused (exit 4) while the shard has a working primary.",
+            "Refused (exit 4) if the shard serves, and the node has lost nothing.",
             "",
             "Examples:",
             "  clusterctl accept-data-loss 10.0.0.4:6379   promote this node, with its data",
@@ -39,7 +40,7 @@ final class AcceptLossCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "NODE",
-            description = "The node to promote to primary: HOST:PORT or id.")
+            description = "The node to promote, or that has lost data: HOST:PORT or id.")
     String node = "";
 
     @Option(

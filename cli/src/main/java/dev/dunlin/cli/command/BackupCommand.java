@@ -4,6 +4,7 @@ package dev.dunlin.cli.command;
 import dev.dunlin.backup.Backup;
 import dev.dunlin.backup.BackupReport;
 import dev.dunlin.backup.Catalog;
+import dev.dunlin.backup.RestartLosses;
 import dev.dunlin.backup.Retention;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.archive.ArchiveIndex;
@@ -20,6 +21,7 @@ import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.Results;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -154,24 +156,33 @@ final class BackupCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw reported(e, run);
         }
-        if (made.stored().isNamedPartial()) {
-            if (prunes()) {
-                run.progress()
-                        .note("warning: the backup is partial, so all older backups are kept");
-            }
-            return Results.made(made, List.of(), run.seconds());
+        if (!made.stored().isNamedPartial()) {
+            report(run).made(store.address(""), made);
         }
-        report(run).made(store.address(""), made);
         run.stateNow(() -> made.stored().address() + " is complete, but older backups are left");
-        List<String> deleted = List.of();
-        if (prunes() && made.keys() == 0) {
-            run.progress().note("warning: the cluster is empty, so all older backups are kept");
-        } else if (prunes()) {
-            deleted =
-                    new Catalog(store)
-                            .prune(new Retention(keep, Duration.ofDays(keepDays)), made.stored());
+        List<String> warnings = new ArrayList<>();
+        var catalog = new Catalog(store);
+        catalog.sharingWarning(made.stored().cluster()).ifPresent(warnings::add);
+        RestartLosses.Summary losses = new RestartLosses(cluster.servers(session, run)).forBackup();
+        warnings.addAll(losses.warnings());
+        String doubt = losses.doubt();
+        if (made.stored().isNamedPartial()) {
+            doubt = "the backup is partial";
+        } else if (made.keys() == 0) {
+            doubt = "the cluster is empty";
         }
-        return Results.made(made, deleted, run.seconds());
+        if (prunes() && doubt != null) {
+            warnings.add(doubt + ", so all older backups are kept");
+        }
+        warnings.forEach(warning -> run.progress().note("warning: " + warning));
+        List<String> deleted =
+                prunes() && doubt == null
+                        ? catalog.prune(
+                                new Retention(keep, Duration.ofDays(keepDays)),
+                                made.stored(),
+                                losses.times())
+                        : List.of();
+        return Results.made(made, deleted, warnings, run.seconds());
     }
 
     private BackupReport report(DataRun run) throws IOException {

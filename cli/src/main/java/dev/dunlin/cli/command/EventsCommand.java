@@ -60,7 +60,7 @@ final class EventsCommand implements Callable<Integer> {
             paramLabel = "KIND",
             split = ",",
             description =
-                    "Only these: failover, node-joined, node-left, node-down, node-up, node-restarted, cluster-down, cluster-up, slots-moved, workflow, order, flush, set-aside, loss-accepted.")
+                    "Only these: failover, node-joined, node-left, node-down, node-up, node-restarted, cluster-down, cluster-up, slots-moved, workflow, order, flush, set-aside, data-lost, loss-accepted.")
     List<String> kinds = new ArrayList<>();
 
     @Mixin CommonOptions common = new CommonOptions();

@@ -132,8 +132,9 @@ final class RecoverCommand implements Callable<Integer> {
             if (!plan.hasHold()) {
                 session.note(
                         "note: every slot has a surviving copy that is not known to be older, so the backup is not used");
-                warnOfEmptyShards(place, connection);
-                flow.run(plan, commandWithYes());
+                flow.run(
+                        plan.toBuilder().addAllWarnings(missingKeys(place, connection)).build(),
+                        commandWithYes());
                 return ExitCode.OK.status();
             }
             return new DataRun(session.terminal())
@@ -160,34 +161,41 @@ final class RecoverCommand implements Callable<Integer> {
         }
     }
 
-    /// A primary without replicas that has lost its data files serves its slots empty, so no plan includes them.
-    private void warnOfEmptyShards(String place, Connection connection) {
+    /// {@return warnings about shards that serve without their keys} No plan includes such a shard.
+    private List<String> missingKeys(String place, Connection connection) {
+        var status =
+                connection.call(c -> c.cluster().getStatus(GetStatusRequest.getDefaultInstance()));
+        List<String> reported =
+                status.getFindingsList().stream()
+                        .filter(finding -> finding.getId().equals("DATA_LOST"))
+                        .map(finding ->
+                                finding.getObject()
+                                        + ": "
+                                        + finding.getEvidence()
+                                        + "; next: "
+                                        + finding.getRemedy())
+                        .toList();
+        // Redis and earlier releases report no loss.
         var slots =
-                connection
-                        .call(c -> c.cluster().getStatus(GetStatusRequest.getDefaultInstance()))
-                        .getNodesList()
-                        .stream()
+                status.getNodesList().stream()
                         .filter(node -> node.hasKeys() && node.getKeys() == 0)
                         .flatMap(node -> node.getSlotsList().stream())
                         .toList();
-        if (slots.isEmpty()) {
-            return;
+        if (!reported.isEmpty() || slots.isEmpty()) {
+            return reported;
         }
         String ranges = Words.ranges(slots).replace(" ", ",");
-        session.note(
-                "warning: the slots "
-                        + ranges
-                        + " are empty, and the backup may have their keys; restore counts and loads them (for an archive, add --to-time latest)");
-        session.note(
-                "next: "
-                        + ShellWords.line(
-                                List.of(
-                                        "clusterctl",
-                                        "restore",
-                                        place,
-                                        "--slots",
-                                        ranges,
-                                        "--dry-run")));
+        String restore =
+                ShellWords.line(
+                        List.of("clusterctl", "restore", place, "--slots", ranges, "--dry-run"));
+        return List.of(
+                session.terminal()
+                        .remedies()
+                        .inText(
+                                "the slots "
+                                        + ranges
+                                        + " are empty, and the backup may have their keys. For an archive, choose a time with --to-time. To count them, run "
+                                        + restore));
     }
 
     /// {@return the plan that compares the survivors with the place}

@@ -30,6 +30,7 @@ import dev.dunlin.cli.data.Results;
 import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.Plan;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -74,6 +75,11 @@ final class RestoreCommand implements Callable<Integer> {
                     "Point-in-time recovery: restore the data as it was at this time,"
                             + " from the archive in PLACE. RFC 3339 with a zone, Unix seconds, or latest.")
     @Nullable String time;
+
+    @Option(
+            names = "--or-earlier",
+            description = "If the archive lacks that time, restore the last one before it.")
+    boolean orEarlier;
 
     @Option(
             names = "--match",
@@ -126,6 +132,11 @@ final class RestoreCommand implements Callable<Integer> {
         Instant instant = time == null || time.equals("latest") ? null : RestoreTime.parse(time);
         ChosenSlots chosen = slots == null ? ChosenSlots.ALL : ChosenSlots.parse(slots);
         PointInTime.Undo undo = undone.undo(instant, match, target, onlyMissing);
+        if (orEarlier && (time == null || undo != null)) {
+            throw CliException.usage(
+                    "--or-earlier needs --to-time, and excludes --undo-until",
+                    "clusterctl restore --help");
+        }
         KeyPattern keys = match == null ? null : KeyPatterns.parse(match);
         Load load =
                 target.load(
@@ -140,16 +151,7 @@ final class RestoreCommand implements Callable<Integer> {
             // Before the log is fetched, which may take long.
             load.requireTarget();
         }
-        PointInTime point =
-                time == null
-                        ? null
-                        : PointInTime.open(
-                                store,
-                                instant,
-                                undo,
-                                session.environment().scratch(),
-                                run.open(),
-                                run.progress());
+        PointInTime point = time == null ? null : open(store, instant, undo, run);
         StoredBackup backup = point == null ? new Catalog(store).chosenWhole() : point.backup();
         run.progress()
                 .note("reading " + backup.address() + " (" + Words.bytes(backup.bytes()) + ")");
@@ -177,7 +179,7 @@ final class RestoreCommand implements Callable<Integer> {
         }
         if (point == null) {
             new Catalog(store)
-                    .ownBackupWarning(
+                    .requireUnambiguous(
                             backup,
                             ClusterTag.ofSeeds(cluster.servers(session, run), run.progress()))
                     .ifPresent(warning -> run.progress().note("warning: " + warning));
@@ -203,6 +205,16 @@ final class RestoreCommand implements Callable<Integer> {
             target.stateBefore = "settings and users are restored, and no data was changed";
         }
         return Results.withConfiguration(data(load, backup, point, run), plan);
+    }
+
+    /// @param instant null for the latest time
+    private PointInTime open(
+            Store store, @Nullable Instant instant, PointInTime.@Nullable Undo undo, DataRun run)
+            throws IOException {
+        Path scratch = session.environment().scratch();
+        return orEarlier && instant != null
+                ? PointInTime.openOrEarlier(store, instant, scratch, run.open(), run.progress())
+                : PointInTime.open(store, instant, undo, scratch, run.open(), run.progress());
     }
 
     private static void noteNewerLog(Store store, StoredBackup backup, DataRun run)
@@ -240,18 +252,18 @@ final class RestoreCommand implements Callable<Integer> {
                     .note(
                             "note: each key is restored as it was just before its first undone write, which may be after --to-time");
         }
-        Preview preview =
-                target.preview(
-                        LoadSource.of(backup, Optional.ofNullable(point).map(PointInTime::time)),
-                        session,
-                        cluster,
-                        run);
+        var source = LoadSource.of(backup, Optional.ofNullable(point).map(PointInTime::time));
+        Preview preview = target.preview(source, session, cluster, run);
         LoadCounts tally =
                 load.restore(
                         backup.inputs(),
                         point == null ? List.of() : List.of(point),
                         node.staging(session.environment(), replay.memoryMb, run),
                         preview);
+        if (load.takesWholeSlots() && (point == null || !point.undoesWrites())) {
+            source.reportLoaded(
+                    cluster.servers(session, run), load.slotsOf(backup.slots()), run.progress());
+        }
         return preview.addTo(
                 Results.loaded(
                         "Restore",

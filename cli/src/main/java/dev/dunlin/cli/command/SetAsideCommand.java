@@ -237,9 +237,14 @@ final class SetAsideCommand implements Callable<Integer> {
         Path fetched = CopyMerge.temporaryDirectory(session.environment().scratch(), run.open());
         source.fetch(copy, fetched);
         source.warnOfEarlierMerge(copy);
-        Results.Result result = merge(servers, fetched, describe(source, copy), run);
+        LoadSource described = describe(source, copy);
+        Results.Result result = merge(servers, fetched, described, run);
+        boolean whole = match == null || match.equals("*");
         if (!dryRun) {
-            source.noteMerge(copy, match == null || match.equals("*"));
+            source.noteMerge(copy, whole);
+        }
+        if (!dryRun && whole) {
+            described.reportLoaded(servers, copy.chosenSlots(), run.progress());
         }
         return result;
     }

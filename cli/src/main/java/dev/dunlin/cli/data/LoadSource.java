@@ -2,7 +2,11 @@
 package dev.dunlin.cli.data;
 
 import dev.dunlin.backup.ClusterTag;
+import dev.dunlin.backup.RestartLosses;
 import dev.dunlin.backup.StoredBackup;
+import dev.dunlin.backup.load.ChosenSlots;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.server.Servers;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
@@ -27,6 +31,12 @@ public record LoadSource(Kind kind, String name, ClusterTag cluster, Optional<In
                 ? new LoadSource(
                         Kind.ARCHIVE, backup.address() + " and its log", backup.cluster(), logEnd)
                 : new LoadSource(Kind.BACKUP, backup.address(), backup.cluster(), backup.time());
+    }
+
+    /// Call it when all keys of these slots are loaded. That may end a finding `DATA_LOST` (ADR 103).
+    public void reportLoaded(Servers target, ChosenSlots slots, Progress progress) {
+        time.ifPresent(
+                until -> new RestartLosses(target).restored(cluster, slots, until, progress));
     }
 
     public static LoadSource ofFetchedCopy(String path) {

@@ -45,7 +45,7 @@ public final class Preview implements Approval {
         this(
                 source,
                 ClusterTag.ofSeeds(target, run.progress()),
-                target.name(),
+                target.answeringName(),
                 dryRun,
                 question,
                 run);
@@ -126,6 +126,8 @@ public final class Preview implements Approval {
         PreviewView view = requireNonNull(shown);
         var document = new LinkedHashMap<>(result.document());
         document.put("preview", view.document());
-        return new Results.Result((dryRun ? view.text() + "\n" : "") + result.text(), document);
+        return new Results.Result(
+                (dryRun ? view.text() + "\n" : "") + view.withDeletions(result.text(), dryRun),
+                document);
     }
 }

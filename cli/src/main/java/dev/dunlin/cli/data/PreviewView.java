@@ -89,6 +89,17 @@ record PreviewView(
         return document;
     }
 
+    /// {@return the line that ends a load, with the keys that it deletes one by one}
+    String withDeletions(String line, boolean dryRun) {
+        KeyCount deleted = changes.keys().deleted();
+        return changes.replaces() || deleted.count() == 0
+                ? line
+                : line.stripTrailing()
+                        + (dryRun ? "; would delete " : "; deleted ")
+                        + number(deleted)
+                        + "\n";
+    }
+
     /// {@return what the user agrees to}
     String action() {
         if (changes.replaces()) {

@@ -30,7 +30,8 @@ public final class Results {
 
     private Results() {}
 
-    public static Result made(Backup.Made made, List<String> deleted, double seconds)
+    public static Result made(
+            Backup.Made made, List<String> deleted, List<String> warnings, double seconds)
             throws IOException {
         StoredBackup backup = made.stored();
         var text =
@@ -55,7 +56,15 @@ public final class Results {
                 text.toString(),
                 document(
                         backup,
-                        Map.of("keys", made.keys(), "seconds", seconds, "deleted", deleted)));
+                        Map.of(
+                                "keys",
+                                made.keys(),
+                                "seconds",
+                                seconds,
+                                "deleted",
+                                deleted,
+                                "warnings",
+                                warnings)));
     }
 
     public static Result verified(StoredBackup backup) throws IOException {

@@ -12,7 +12,7 @@ import java.util.Set;
 public enum Health {
     HEALTHY,
     /// It serves everything, but a node or a replica is missing, or slots wait to be settled: the
-    /// next failure would hurt. Or a check has failed, so that this is unknown.
+    /// next failure would hurt. Or a check has failed, so that this is unknown. Or a node has lost keys in a restart.
     DEGRADED,
     UNHEALTHY;
 
@@ -26,6 +26,7 @@ public enum Health {
                     "KEEPERS_LOST",
                     "IN_SYNC_SET_INCOMPLETE",
                     "MIXED_DURABILITY",
+                    "DATA_LOST",
                     "CHECK_FAILED");
 
     public static Health of(ClusterStatus status) {

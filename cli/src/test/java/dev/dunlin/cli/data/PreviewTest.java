@@ -67,10 +67,10 @@ class PreviewTest {
     void givenAnEmptyShardThatServes_whenRecovered_thenARestoreIsAdvised() throws Exception {
         var recover =
                 Programs.words("recover", "--from", place, "--dry-run", "--seed", shop.address());
-        assertThat(shop.cli().runInteractive("", recover).err()).doesNotContain("are empty");
+        assertThat(shop.cli().runInteractive("", recover).out()).doesNotContain("are empty");
         shop.empty();
 
-        assertThat(shop.cli().runInteractive("", recover).err())
+        assertThat(shop.cli().runInteractive("", recover).out())
                 .contains(
                         "the slots 0-16383 are empty",
                         "restore " + place + " --slots 0-16383 --dry-run",

@@ -37,6 +37,8 @@ final class TestServers implements Closeable {
     private final int firstPort;
     private final int size;
     private boolean demotable;
+    private final List<ProcessBuilder> commands = new ArrayList<>();
+    private final List<Process> processes = new ArrayList<>();
 
     private TestServers(Path temp, int size) throws IOException {
         this(temp, size, Ports.freeRun(size));
@@ -146,12 +148,32 @@ final class TestServers implements Closeable {
         command.addAll(List.of("--enable-debug-command", "yes", "--repl-diskless-sync-delay", "0"));
         command.addAll(List.of("--cluster-node-timeout", "" + DEADLINE_MS));
         command.addAll(options);
-        Process process =
+        commands.add(
                 Programs.builder(command)
                         .redirectErrorStream(true)
-                        .redirectOutput(directory(node).resolve("log").toFile())
-                        .start();
+                        .redirectOutput(directory(node).resolve("log").toFile()));
+        launch();
+    }
+
+    private void launch() throws IOException {
+        Process process = commands.getLast().start();
         open.add(() -> process.destroyForcibly().onExit().join());
+        processes.add(process);
+    }
+
+    /// Kills a cluster of one node.
+    void kill() {
+        processes.getLast().destroyForcibly().onExit().join();
+        clients.clear();
+    }
+
+    /// Starts it again, and waits until it serves.
+    void restart() throws Exception {
+        launch();
+        Await.until(
+                "it serves",
+                DEADLINE_MS,
+                () -> connect() && at(0, "INFO").contains("data_from_files:0"));
     }
 
     private TestServers join() throws Exception {

@@ -94,7 +94,8 @@ class UndoTest {
 
     @Test
     void givenRenames_whenUndone_thenTheKeysThatTheyHaveCreatedAreDeleted() throws Exception {
-        assertThat(undo("--command rename")).contains("Delete:     1 key: \"{j}done\"");
+        assertThat(undo("--command rename"))
+                .contains("Delete:     1 key: \"{j}done\"", "; deleted 1 key");
 
         assertThat(shop.run("MGET {j}pending {j}other").lines()).containsExactly("1", "new");
         assertThat(shop.run("EXISTS {j}paid {j}done")).isEqualTo("0");

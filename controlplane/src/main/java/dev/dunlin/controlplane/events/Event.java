@@ -32,6 +32,7 @@ public record Event(
         ORDER,
         FLUSH,
         SET_ASIDE,
+        DATA_LOST,
         LOSS_ACCEPTED
     }
 

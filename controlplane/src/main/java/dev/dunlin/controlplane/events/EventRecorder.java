@@ -21,6 +21,7 @@ public final class EventRecorder {
     private final FlushEvents flushes;
     private final OutageEvents outages;
     private final SetAsideEvents copies;
+    private final RestartLossEvents restartLosses;
 
     /// Whether a workflow has started or ended since the last poll.
     private final AtomicBoolean workflowChanged = new AtomicBoolean();
@@ -31,6 +32,7 @@ public final class EventRecorder {
         this.flushes = new FlushEvents(log);
         outages = new OutageEvents(log);
         copies = new SetAsideEvents(log);
+        restartLosses = new RestartLossEvents(log);
     }
 
     /// @param changing whether a workflow was running during the poll
@@ -53,6 +55,7 @@ public final class EventRecorder {
         }
         flushes.next(snapshot).forEach(log::add);
         copies.next(snapshot).forEach(log::add);
+        restartLosses.next(snapshot).forEach(log::add);
         outages.next(snapshot, unixMs.getAsLong()).ifPresent(log::add);
     }
 

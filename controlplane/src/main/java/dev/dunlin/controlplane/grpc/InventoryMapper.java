@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.grpc;
 
 import dev.dunlin.controlplane.inventory.Copy;
 import dev.dunlin.controlplane.inventory.Inventory;
+import dev.dunlin.controlplane.inventory.LostWrites;
 import dev.dunlin.controlplane.inventory.ShardCopies;
 import dev.dunlin.controlplane.v1.DataCopy;
 import java.util.ArrayList;
@@ -17,14 +18,25 @@ final class InventoryMapper {
     static List<DataCopy> of(Inventory inventory, Predicate<ShardCopies> wanted) {
         long nowMs = inventory.nowMs();
         List<DataCopy> rows = new ArrayList<>();
+        List<LostWrites> losses = inventory.lostWrites();
         for (ShardCopies shard : inventory.shards().stream().filter(wanted).toList()) {
-            Copy newest = shard.newest().orElse(null);
-            shard.all().forEach(copy -> rows.add(row(copy, copy.equals(newest), nowMs)));
+            List<LostWrites> lost =
+                    losses.stream()
+                            .filter(each -> each.loss().slots().intersects(shard.slots()))
+                            .toList();
+            // No copy is the newest: the nodes have later writes, and lack earlier ones.
+            Copy newest = lost.isEmpty() ? shard.newest().orElse(null) : null;
+            shard.all().forEach(copy -> rows.add(row(copy, copy.equals(newest), nowMs).build()));
+            for (LostWrites each : lost) {
+                for (Copy copy : each.copies()) {
+                    rows.add(row(copy, false, nowMs).setState("before-loss").build());
+                }
+            }
         }
         return rows;
     }
 
-    private static DataCopy row(Copy copy, boolean newest, long nowMs) {
+    private static DataCopy.Builder row(Copy copy, boolean newest, long nowMs) {
         var row =
                 DataCopy.newBuilder()
                         .setSlots(copy.slots().toString())
@@ -39,7 +51,7 @@ final class InventoryMapper {
         if (copy.timeMs() > 0) {
             row.setTimeMs(copy.timeMs()).setAgeMs(Math.max(0, nowMs - copy.timeMs()));
         }
-        return row.build();
+        return row;
     }
 
     private static String word(Enum<?> value) {

@@ -61,6 +61,7 @@ public record Finding(
         KEEPERS_LOST,
         SINGLE_POINT_OF_FAILURE,
         SLOTS_HELD,
+        DATA_LOST,
         BACKUP_FAILED,
         BACKUP_OLD,
         WRITES_REFUSED,
@@ -102,7 +103,7 @@ public record Finding(
             return switch (this) {
                 case BUS_LINK_REFUSED, SHARD_LOST -> 0;
                 case MAJORITY_LOST -> 1;
-                case SHARD_STOPPED, KEEPERS_LOST -> 2;
+                case SHARD_STOPPED, KEEPERS_LOST, DATA_LOST -> 2;
                 case CLUSTER_DOWN -> 4;
                 default -> 3;
             };

@@ -105,6 +105,8 @@ public final class HealthChecks {
         findings.collect("machines and zones", () -> PlaceChecks.warnings(snapshot));
         findings.collect("next failover", () -> NextFailureChecks.run(snapshot));
         findings.collect("copies", () -> inventory.map(CopyChecks::run).orElse(List.of()));
+        findings.collect(
+                "lost writes", () -> inventory.map(RestartLossChecks::run).orElse(List.of()));
         findings.collect("followers", () -> ServiceChecks.run(snapshot));
     }
 

@@ -182,6 +182,15 @@ public final class Inventory {
         return copies;
     }
 
+    public boolean hasStandby() {
+        return infos.stream().anyMatch(info -> FollowerNote.standbyOf(info).isPresent());
+    }
+
+    /// {@return what nodes have lost in restarts, the latest first}
+    public List<LostWrites> lostWrites() {
+        return LostWrites.of(snapshot, setAside());
+    }
+
     /// {@return the shards that have slots, in their order}
     public List<ShardCopies> shards() {
         List<Copy> onNodes = Stream.concat(lostNodes().stream(), setAside().stream()).toList();

@@ -447,6 +447,11 @@ public final class LettuceNodeClient implements NodeClient {
     }
 
     @Override
+    public void acceptRestartLoss(HostPort node) throws NodeException {
+        status(node, cluster("DURABILITY").add("ACCEPT-RESTART-LOSS"));
+    }
+
+    @Override
     public void setDirective(HostPort node, String name, String value) throws NodeException {
         connections.ask(
                 node,

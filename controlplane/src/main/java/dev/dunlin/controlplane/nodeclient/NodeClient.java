@@ -150,6 +150,9 @@ public interface NodeClient extends AutoCloseable {
     /// Makes this node the primary and the only member of its stopped shard.
     void acceptLoss(HostPort node) throws NodeException;
 
+    /// Makes the node forget what it has lost in restarts.
+    void acceptRestartLoss(HostPort node) throws NodeException;
+
     /// Begins to set the node's present data aside. INFO shows the end: see [dev.dunlin.base.cluster.SetAsideCopy]. No copy is made of
     /// an empty node, or of data that has not changed since its last copy.
     ///

@@ -252,6 +252,7 @@ public final class SupportBundle {
                             SLOTS_MOVED,
                             FLUSH,
                             SET_ASIDE,
+                            DATA_LOST,
                             LOSS_ACCEPTED,
                             CLUSTER_DOWN,
                             CLUSTER_UP,

@@ -699,6 +699,11 @@ public final class FakeNodeClient implements NodeClient {
     }
 
     @Override
+    public void acceptRestartLoss(HostPort address) {
+        throw new UnsupportedOperationException("fake nodes record no losses in restarts");
+    }
+
+    @Override
     public void setDirective(HostPort address, String name, String value) throws NodeException {
         send(
                 address,

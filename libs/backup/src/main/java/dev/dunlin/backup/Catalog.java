@@ -126,21 +126,59 @@ public final class Catalog {
         return chosen;
     }
 
-    /// {@return a warning, if `chosen` is of another cluster and one of the recent backups is the target's own}
-    public Optional<String> ownBackupWarning(StoredBackup chosen, ClusterTag target)
+    /// Refuses to guess if the newest backup is of another cluster, although the target has one of its own here.
+    ///
+    /// @return a warning, if the recent backups are of several other clusters
+    public Optional<String> requireUnambiguous(StoredBackup chosen, ClusterTag target)
             throws IOException {
-        if (!target.isKnown() || chosen.cluster().mismatch(target).isEmpty()) {
+        if (chosen.cluster().mismatch(target).isEmpty()) {
             return Optional.empty();
         }
-        for (StoredBackup backup :
-                all().reversed().stream().limit(MANIFESTS_SEARCHED_MAX).toList()) {
+        List<StoredBackup> others = notOf(chosen.cluster());
+        for (StoredBackup backup : others) {
             if (backup.cluster().id().equals(target.id()) && backup.hasData()) {
-                return Optional.of(
-                        "this location has backups of several clusters; to load the target's own newest one instead, name "
-                                + backup.address());
+                throw new BackupException(
+                        BackupException.Kind.PRECONDITION,
+                        "this location has backups of several clusters. The newest, "
+                                + chosen.address()
+                                + ", "
+                                + chosen.cluster().mismatch(target).orElseThrow(),
+                        "name that backup, or the target's own newest one: " + backup.address());
             }
         }
-        return Optional.empty();
+        return sharingWarning(others);
+    }
+
+    /// {@return a warning, if a recent backup is not of this cluster}
+    public Optional<String> sharingWarning(ClusterTag cluster) throws IOException {
+        return sharingWarning(notOf(cluster));
+    }
+
+    private static Optional<String> sharingWarning(List<StoredBackup> others) throws IOException {
+        if (others.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "this location has backups of several clusters: "
+                        + others.getFirst().name()
+                        + " is of "
+                        + others.getFirst().cluster().label()
+                        + ". Give each cluster its own location");
+    }
+
+    /// {@return the recent backups that have another cluster's id, the newest first}
+    private List<StoredBackup> notOf(ClusterTag cluster) throws IOException {
+        List<StoredBackup> others = new ArrayList<>();
+        for (String name :
+                namesBefore(Instant.MAX).reversed().stream()
+                        .limit(MANIFESTS_SEARCHED_MAX)
+                        .toList()) {
+            StoredBackup backup = named(name);
+            if (backup.cluster().mismatch(cluster).isPresent()) {
+                others.add(backup);
+            }
+        }
+        return others;
     }
 
     /// {@return the time of the backup that the store's path names, or else of the newest whole one with data; empty if there is none}
@@ -187,28 +225,36 @@ public final class Catalog {
     ///
     /// A partial backup does not count as a newer one, so it never replaces another. Those of another cluster are left alone: after a
     /// rebuild, they may be the only copy of its data.
-    public List<String> prune(Retention retention, StoredBackup latest) throws IOException {
+    ///
+    /// @param lossTimes when nodes have lost data. The last backup before each stays, because the later ones lack those keys
+    public List<String> prune(Retention retention, StoredBackup latest, List<Instant> lossTimes)
+            throws IOException {
         List<String> deleted = new ArrayList<>();
+        List<Instant> uncovered = new ArrayList<>(lossTimes);
         ClusterTag own = latest.cluster();
         int newer = 0;
         for (StoredBackup backup : all().reversed()) {
-            Duration age =
-                    Duration.between(
-                            timeOf(backup.name() + "/").orElseThrow(),
-                            timeOf(latest.name() + "/").orElseThrow());
+            Instant time = timeOf(backup.name() + "/").orElseThrow();
+            Duration age = Duration.between(time, timeOf(latest.name() + "/").orElseThrow());
             // A backup from a clock that was ahead must not push out the one that was just made.
             if (age.isNegative() || backup.cluster().mismatch(own).isPresent()) {
                 continue;
             }
-            if (!retention.keeps(backup.isComplete(), newer, age)) {
+            boolean kept = retention.keeps(backup.isComplete(), newer, age);
+            if ((kept || uncovered.stream().anyMatch(time::isBefore)) && isWhole(backup)) {
+                uncovered.removeIf(time::isBefore);
+                newer++;
+            } else if (!kept) {
                 backup.delete();
                 deleted.add(backup.name());
-            } else if (!backup.isNamedPartial()
-                    && backup.hasData()
-                    && backup.state() == StoredBackup.State.COMPLETE) {
-                newer++;
             }
         }
         return deleted;
+    }
+
+    private static boolean isWhole(StoredBackup backup) throws IOException {
+        return !backup.isNamedPartial()
+                && backup.hasData()
+                && backup.state() == StoredBackup.State.COMPLETE;
     }
 }

@@ -106,7 +106,7 @@ public final class StoredBackup {
         return slots().complement().toString();
     }
 
-    SlotSet slots() throws IOException {
+    public SlotSet slots() throws IOException {
         return shardInputs().stream().map(Input::slots).reduce(SlotSet.EMPTY, SlotSet::union);
     }
 

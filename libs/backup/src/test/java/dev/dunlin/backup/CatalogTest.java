@@ -87,7 +87,7 @@ class CatalogTest {
         String partial = add(3, true);
         String newest = add(4, false);
 
-        assertThat(catalog().prune(new Retention(2, Duration.ZERO), catalog().chosen()))
+        assertThat(catalog().prune(new Retention(2, Duration.ZERO), catalog().chosen(), List.of()))
                 .containsExactly(oldPartial);
 
         assertThat(catalog().all()).map(StoredBackup::name).containsExactly(whole, partial, newest);
@@ -102,8 +102,41 @@ class CatalogTest {
         add(4, false, staging);
         add(5, false);
 
-        assertThat(catalog().prune(new Retention(2, Duration.ZERO), catalog().chosen()))
+        assertThat(catalog().prune(new Retention(2, Duration.ZERO), catalog().chosen(), List.of()))
                 .containsExactly(withoutId);
+    }
+
+    @Test
+    void givenLossesInRestarts_whenPruned_thenTheLastWholeBackupBeforeEachStays()
+            throws IOException {
+        String old = add(1, false);
+        add(2, false);
+        String partial = add(3, true);
+        String afterFirst = add(5, false);
+        add(6, false);
+        add(8, false);
+        var losses = List.of(Instant.ofEpochSecond(4 * 3600), Instant.ofEpochSecond(7 * 3600));
+
+        assertThat(catalog().prune(new Retention(1, Duration.ZERO), catalog().chosen(), losses))
+                .containsExactly(afterFirst, partial, old);
+    }
+
+    @Test
+    void givenASharedLocation_whenTheNewestIsOfAnotherCluster_thenATargetWithItsOwnMustNameOne()
+            throws IOException {
+        var staging = new ClusterTag("b".repeat(40), "staging");
+        String own = add(1, false);
+        assertThat(catalog().sharingWarning(SHOP)).isEmpty();
+        assertThat(catalog().requireUnambiguous(catalog().chosen(), staging)).isEmpty();
+        add(2, false, staging);
+        StoredBackup newest = catalog().chosen();
+
+        assertThat(catalog().sharingWarning(staging).orElseThrow()).contains(own + " is of shop");
+        assertThatThrownBy(() -> catalog().requireUnambiguous(newest, SHOP))
+                .hasMessageContaining("is of another cluster, staging");
+        assertThat(catalog().requireUnambiguous(newest, staging)).isEmpty();
+        assertThat(catalog().requireUnambiguous(newest, new ClusterTag("c".repeat(40), "new")))
+                .isPresent();
     }
 
     @Test

@@ -110,6 +110,11 @@ public final class DataTime {
         return Math.max(changedMs, lagMs < 0 ? timeMs : unixMs - lagMs);
     }
 
+    /// {@return whether the node served, or followed a primary, at the last tick}
+    public boolean isCurrent() {
+        return lagMs >= 0;
+    }
+
     public CopyAge age() {
         return new CopyAge(timeMs, fromFiles);
     }

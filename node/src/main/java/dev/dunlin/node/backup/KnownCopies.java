@@ -60,6 +60,10 @@ public final class KnownCopies {
         return fields;
     }
 
+    public List<KnownCopy> backupsAndArchives() {
+        return stored.stream().filter(copy -> copy.kind() != KnownCopy.Kind.LOST_NODE).toList();
+    }
+
     public void add(KnownCopy copy) {
         replace(KnownCopyRules.with(stored, copy));
     }

@@ -6,6 +6,7 @@ import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.backup.KnownCopies;
 import dev.dunlin.node.backup.LastBackup;
+import dev.dunlin.node.backup.RestartLosses;
 import dev.dunlin.node.backup.ServiceReports;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.stats.KeyspaceStats;
@@ -184,6 +185,8 @@ public interface NodeServices {
     ServiceReports serviceReports();
 
     DataTime dataTime();
+
+    RestartLosses restartLosses();
 
     /// Writes the libraries that the stored configuration has changed, if this node may change its data now.
     void writeStoredLibraries();

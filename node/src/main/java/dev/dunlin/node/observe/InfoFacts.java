@@ -99,6 +99,7 @@ public interface InfoFacts {
 
     /// @param ageMaxSeconds `cluster-backup-max-age`
     /// @param copies see [dev.dunlin.base.cluster.KnownCopy]
+    /// @param losses see [dev.dunlin.base.cluster.RestartLoss]
     record Backups(
             BackupStatus last,
             int ageMaxSeconds,
@@ -106,6 +107,7 @@ public interface InfoFacts {
             CopyAge age,
             DataLineage lineage,
             Map<String, String> copies,
+            Map<String, String> losses,
             ServiceReports.Facts services) {
         public SlotHold hold() {
             return held.hold();

@@ -127,6 +127,7 @@ public final class InfoSections {
                 .field(CopyAge.FROM_FILES_FIELD, backups.age().fromFiles())
                 .field(DataLineage.FIELD, backups.lineage().encode());
         backups.copies().forEach(text::field);
+        backups.losses().forEach(text::field);
         backups.services().fields().forEach(text::field);
     }
 

@@ -121,6 +121,7 @@ public final class Node implements AutoCloseable {
                 parts.startUp.load(this::loaded);
             });
         } else {
+            parts.loop.submit(() -> compareWithLastRun(0));
             join(Optional.empty());
         }
     }
@@ -130,6 +131,9 @@ public final class Node implements AutoCloseable {
         switch (result) {
             case StartUp.Result.Ready(Optional<SnapshotCut> cut, StoredTime time) -> {
                 parts.dataTime.loaded(time, cut.map(SnapshotCut::offset).orElse(0L));
+                // Truncated files have a new modification time, and no time of their own.
+                boolean blank = time.equals(StoredTime.UNKNOWN) && parts.keyspace.isEmpty();
+                compareWithLastRun(blank ? 0 : parts.dataTime.age().timeMs());
                 joinInBackground(cut);
             }
             case StartUp.Result.Damaged(String reason) when parts.clustered -> {
@@ -142,6 +146,11 @@ public final class Node implements AutoCloseable {
             case StartUp.Result.Damaged(String reason) -> refuse(reason);
             case StartUp.Result.Refused(String reason) -> refuse(reason);
         }
+    }
+
+    private void compareWithLastRun(long filesMs) {
+        parts.restartLosses.loaded(
+                filesMs, parts.keyspace.size(), parts.knownCopies.backupsAndArchives());
     }
 
     private void joinInBackground(Optional<SnapshotCut> cut) {

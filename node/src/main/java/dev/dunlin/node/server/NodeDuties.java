@@ -94,6 +94,15 @@ final class NodeDuties {
         if (member != null) {
             parts.dataTime.observe(
                     member.view(), member.status(), parts.loop.steadyMs(), parts.loop.unixMs());
+            parts.restartLosses.observe(
+                    member.view(),
+                    parts.dataTime.isCurrent(),
+                    parts.keyspace.feed().state().pairing(),
+                    parts.keyspace.size(),
+                    parts.appendOnly.isOn()
+                            ? parts.replication.log().effectsOffset()
+                            : parts.context.dirty(),
+                    parts.loop.unixMs());
         }
     }
 

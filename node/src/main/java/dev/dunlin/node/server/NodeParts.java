@@ -7,6 +7,7 @@ import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.backup.KnownCopies;
 import dev.dunlin.node.backup.LastBackup;
+import dev.dunlin.node.backup.RestartLosses;
 import dev.dunlin.node.backup.ServiceReports;
 import dev.dunlin.node.backup.StateFiles;
 import dev.dunlin.node.client.BackPressure;
@@ -111,6 +112,7 @@ final class NodeParts {
     final KnownCopies knownCopies;
     final ServiceReports serviceReports;
     final DataTime dataTime;
+    final RestartLosses restartLosses;
     final HotSettings hotSettings;
     final boolean clustered;
     final InstantSource wallClock;
@@ -224,6 +226,7 @@ final class NodeParts {
         knownCopies = new KnownCopies(settings, stateFiles, wallClock::millis);
         serviceReports = new ServiceReports(settings, stateFiles, wallClock::millis);
         dataTime = new DataTime(settings, stateFiles);
+        restartLosses = new RestartLosses(settings, stateFiles, wallClock::millis);
 
         clustered = settings.get(Directives.CLUSTER_ENABLED);
         observation = new Observation(transport.label(), loop.steadyMs(), random, heap);

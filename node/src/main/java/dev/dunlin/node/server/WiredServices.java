@@ -6,6 +6,7 @@ import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.backup.KnownCopies;
 import dev.dunlin.node.backup.LastBackup;
+import dev.dunlin.node.backup.RestartLosses;
 import dev.dunlin.node.backup.ServiceReports;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Client;
@@ -286,6 +287,11 @@ final class WiredServices implements NodeServices {
     @Override
     public DataTime dataTime() {
         return parts.dataTime;
+    }
+
+    @Override
+    public RestartLosses restartLosses() {
+        return parts.restartLosses;
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.dunlin.node.backup.DataTime;
 import dev.dunlin.node.backup.HeldSlots;
 import dev.dunlin.node.backup.KnownCopies;
 import dev.dunlin.node.backup.LastBackup;
+import dev.dunlin.node.backup.RestartLosses;
 import dev.dunlin.node.backup.ServiceReports;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.args.Args;
@@ -248,6 +249,11 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
 
     @Override
     public DataTime dataTime() {
+        throw new UnsupportedOperationException("a harness has no files");
+    }
+
+    @Override
+    public RestartLosses restartLosses() {
         throw new UnsupportedOperationException("a harness has no files");
     }
 

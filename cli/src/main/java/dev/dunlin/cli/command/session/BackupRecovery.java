@@ -4,6 +4,7 @@ package dev.dunlin.cli.command.session;
 import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.archive.PointInTime;
+import dev.dunlin.backup.load.ChosenSlots;
 import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.backup.load.SlotLoad;
 import dev.dunlin.backup.load.Staging;
@@ -115,7 +116,7 @@ public record BackupRecovery(
                                         .toList())
                         .addAllWarnings(
                                 new Catalog(store)
-                                                .ownBackupWarning(
+                                                .requireUnambiguous(
                                                         backup, ClusterLabel.tag(plan.getCluster()))
                                                 .stream()
                                                 .toList())
@@ -144,6 +145,8 @@ public record BackupRecovery(
                         + " wait for the backup; the same command finishes the load");
         LoadCounts written = load.write(backup.inputs(), log);
         load.release();
+        LoadSource.of(backup, logEnd)
+                .reportLoaded(servers, new ChosenSlots(load.slots()), run.progress());
         String loaded =
                 Results.loaded("Restore", List.of(source), false, written, run.seconds()).text();
         return preview.addTo(

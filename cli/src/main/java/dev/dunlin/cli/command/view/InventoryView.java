@@ -30,7 +30,9 @@ public final class InventoryView {
     private static String state(DataCopy copy) {
         String state =
                 Stream.of(
-                                copy.getState().equals("readable") ? "" : copy.getState(),
+                                copy.getState().equals("readable")
+                                        ? ""
+                                        : copy.getState().replace('-', ' '),
                                 copy.getNewest() ? "newest" : "")
                         .filter(word -> !word.isEmpty())
                         .collect(Collectors.joining(", "));

@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow.plan;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.RestartLoss;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Survivors;
@@ -10,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// Plans to start a stopped lossless shard from a node that may lack acknowledged writes.
+/// Plans to start a stopped lossless shard from a node that may lack acknowledged writes, or to give up what a restart has lost.
 public final class AcceptLoss {
     private AcceptLoss() {}
 
@@ -25,6 +26,10 @@ public final class AcceptLoss {
                     Refused.Code.PRECONDITION,
                     node.name() + " does not answer; name a node of its shard that does",
                     "clusterctl durability");
+        }
+        List<RestartLoss> losses = RestartLoss.of(snapshot.infoOf(node));
+        if (!losses.isEmpty() && (!shard.newest().hasRecord() || shard.atPrimary().holdsTerm())) {
+            return ofRestarts(snapshot, node, losses);
         }
         requireStopped(snapshot, shard, node.id());
         var survivors = new Survivors(snapshot);
@@ -60,6 +65,24 @@ public final class AcceptLoss {
                                 + " does not have are lost for good; the other nodes of its shard will discard them when they return")
                 .withWarnings(warnings)
                 .withCopies(Recover.copiesOf(survivors, shard, node));
+    }
+
+    private static Plan ofRestarts(
+            ClusterSnapshot snapshot, ClusterNode node, List<RestartLoss> losses) throws Refused {
+        return plan(
+                        snapshot,
+                        List.of(new Step.AcceptLoss(SlotChanges.member(node), true)),
+                        "no key is changed, but check no longer reports DATA_LOST, and backup --keep may delete the last backup with the lost writes")
+                .withWarnings(
+                        losses.stream()
+                                .map(loss ->
+                                        "slots "
+                                                + loss.slots()
+                                                + ": the writes that a restart has dropped are lost for good. "
+                                                + node.name()
+                                                + " "
+                                                + loss.text())
+                                .toList());
     }
 
     /// Plans to start the shard of `lost` without any data, on a blank node.

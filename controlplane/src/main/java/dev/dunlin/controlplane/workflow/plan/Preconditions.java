@@ -216,7 +216,7 @@ public final class Preconditions {
 
     private static @Nullable String toAcceptLoss(Step.AcceptLoss step, ClusterSnapshot snapshot) {
         ClusterNode node = member(snapshot, step.node());
-        if (node == null) {
+        if (node == null || step.ofRestart()) {
             return null;
         }
         ShardDurability shard = ShardDurability.of(snapshot, node);

@@ -250,10 +250,18 @@ public sealed interface Step {
     }
 
     /// Starts a stopped lossless shard from one node, whatever that node lacks.
-    record AcceptLoss(Member node) implements Step {
+    ///
+    /// @param ofRestart whether the node serves already, and only gives up what it has lost in restarts (ADR 103)
+    record AcceptLoss(Member node, boolean ofRestart) implements Step {
+        public AcceptLoss(Member node) {
+            this(node, false);
+        }
+
         @Override
         public String text() {
-            return "make " + node.name() + " the primary and the only member of its in-sync set";
+            return ofRestart
+                    ? "give up the writes that " + node.name() + " has lost in a restart"
+                    : "make " + node.name() + " the primary and the only member of its in-sync set";
         }
     }
 

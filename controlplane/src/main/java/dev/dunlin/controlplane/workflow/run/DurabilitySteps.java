@@ -119,6 +119,10 @@ public final class DurabilitySteps {
         context.await(
                 step.text(),
                 () -> {
+                    if (step.ofRestart()) {
+                        context.client().acceptRestartLoss(address);
+                        return null;
+                    }
                     if (leads(step.node())) {
                         return null;
                     }

@@ -101,6 +101,18 @@ public final class PointInTime implements Input, Closeable {
                 .download(index.sequence(), progress);
     }
 
+    /// Same, but takes the newest earlier time if the archive lacks this one.
+    public static PointInTime openOrEarlier(
+            Store store, Instant time, Path scratch, Resources open, Progress progress)
+            throws IOException {
+        ArchiveIndex index = new ArchiveLog(store).requireIndex(progress);
+        RestorePoint point =
+                RestorePoint.atOrBefore(index, time.toEpochMilli())
+                        .orElseThrow(() -> notCovered(time, index.restorable()));
+        return open.add(new PointInTime(store, point, null, scratch))
+                .download(index.sequence(), progress);
+    }
+
     /// {@return all that an archive has of the slots of a recovery; empty if there is no archive, or if a backup beside it is newer}
     public static Optional<PointInTime> newestFor(
             SlotLoad load, Store store, Path scratch, Resources open, Progress progress)

@@ -28,7 +28,17 @@ record RestorePoint(ArchiveIndex.Base base, long timeMs, long lastMarkMs) {
 
     /// {@return the newest time that all shards have}
     static Optional<RestorePoint> latest(ArchiveIndex index) {
+        return lastEnd(index, Long.MAX_VALUE);
+    }
+
+    /// {@return the same as [#at], or else the newest earlier time that all shards have}
+    static Optional<RestorePoint> atOrBefore(ArchiveIndex index, long timeMs) {
+        return at(index, timeMs).or(() -> lastEnd(index, timeMs));
+    }
+
+    private static Optional<RestorePoint> lastEnd(ArchiveIndex index, long limitMs) {
         return index.restorable().reversed().stream()
+                .filter(interval -> interval.untilMs() <= limitMs)
                 .findFirst()
                 .map(interval -> interval.untilMs() - 1)
                 .map(timeMs -> new RestorePoint(index.baseFor(timeMs), timeMs, timeMs));

@@ -61,6 +61,16 @@ public final class Load {
         return options.merges();
     }
 
+    /// {@return those of a source's slots that it loads}
+    public ChosenSlots slotsOf(SlotSet source) {
+        return new ChosenSlots(options.slots().set().intersect(source));
+    }
+
+    /// {@return whether it writes, and leaves no key of its slots out}
+    public boolean takesWholeSlots() {
+        return !options.dryRun() && options.keys() == null && options.database() == null;
+    }
+
     /// Imports the inputs, in view of the target's clients. {@return what was written, or would be in a dry run}
     public LoadCounts run(List<? extends Input> inputs, Approval approval) throws IOException {
         Checked data = check(target(), inputs, approval);

@@ -115,6 +115,11 @@ public final class Servers implements Closeable {
         return seeds.getFirst().toString();
     }
 
+    /// {@return the address of the first seed that answers}
+    public String answeringName() throws IOException {
+        return seed().toString();
+    }
+
     public List<HostPort> seeds() {
         return Stream.concat(knownNodes.stream(), seeds.stream()).distinct().toList();
     }

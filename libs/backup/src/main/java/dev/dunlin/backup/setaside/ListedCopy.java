@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.setaside;
 
+import dev.dunlin.backup.load.ChosenSlots;
 import dev.dunlin.base.cluster.SetAsideCopy;
+import dev.dunlin.base.cluster.SlotSet;
 import org.jspecify.annotations.Nullable;
 
 /// A copy on a node, or the data that a lost node still has in memory. Times are Unix times in milliseconds, 0 if unknown.
@@ -34,6 +36,10 @@ public record ListedCopy(
                 copy.bytes(),
                 copy.slots().toString(),
                 copy.merge());
+    }
+
+    public ChosenSlots chosenSlots() {
+        return new ChosenSlots(SlotSet.parse(slots));
     }
 
     public boolean isMemory() {

@@ -19,6 +19,7 @@ import java.io.IOException;
 /// ```
 /// CLUSTER DURABILITY HOLD-SLOTS serial slots [RESTORE]   as "0-99 120"; an empty text releases them
 /// CLUSTER DURABILITY LOAD-SLOTS serial                   this connection may use the held slots
+/// CLUSTER DURABILITY RESTORED slots unix-ms              they were loaded from a copy of that time (ADR 103)
 /// REPLCONF dunlin-backup-made unix-time place place
 /// REPLCONF dunlin-backup-failed unix-time
 /// REPLCONF dunlin-copy text                      a backup or an archive, as a KnownCopy
@@ -34,12 +35,7 @@ final class BackupCommands {
     private BackupCommands() {}
 
     static void holdSlots(CommandContext ctx, Args args, ReplyWriter reply) {
-        SlotHold next;
-        try {
-            next = new SlotHold(positive(args, 3), SlotSet.parse(args.text(4)));
-        } catch (IllegalArgumentException _) {
-            throw new CommandException(INVALID_SLOTS);
-        }
+        var next = new SlotHold(positive(args, 3), slots(args, 4));
         SlotHold current = ctx.services().heldSlots().current();
         CommandException.check(next.equals(current) || next.isNewerThan(current), OTHER_HOLD);
         boolean byRestore = args.count() == 6;
@@ -49,6 +45,19 @@ final class BackupCommands {
         ctx.services().changeFeed().refresh();
         ctx.listeners().blockedKeys().admissionChanged();
         reply.ok();
+    }
+
+    static void restored(CommandContext ctx, Args args, ReplyWriter reply) {
+        ctx.services().restartLosses().restored(slots(args, 3), positive(args, 4));
+        reply.ok();
+    }
+
+    private static SlotSet slots(Args args, int index) {
+        try {
+            return SlotSet.parse(args.text(index));
+        } catch (IllegalArgumentException _) {
+            throw new CommandException(INVALID_SLOTS);
+        }
     }
 
     private static SlotSet importing(CommandContext ctx) {
@@ -88,6 +97,7 @@ final class BackupCommands {
         ClusterCommands.member(ctx);
         if (args.is(1, BackupStatus.MADE_OPTION)) {
             ctx.services().lastBackup().made(positive(args, 2), args.text(4));
+            ctx.services().restartLosses().backupMade();
         } else if (args.is(1, KnownCopy.OPTION)) {
             ctx.services().knownCopies().add(storedCopy(args));
         } else if (args.is(1, ServiceReport.OPTION)) {
@@ -113,6 +123,7 @@ final class BackupCommands {
     static void forget(CommandContext ctx) {
         ctx.services().lastBackup().forget();
         ctx.services().knownCopies().forget();
+        ctx.services().restartLosses().forget();
         ctx.services().serviceReports().forget();
         store(ctx, HoldState.NONE);
     }

@@ -19,7 +19,7 @@ import java.nio.charset.StandardCharsets;
 ///
 /// `DURABILITY STATUS | LOSSLESS [MIN-COPIES n] | ASYNC | RELEASE node-id | DECLARE-LOST node-id | ACCEPT-LOSS`
 ///
-/// [BackupCommands] has HOLD-SLOTS and LOAD-SLOTS.
+/// [BackupCommands] has HOLD-SLOTS, LOAD-SLOTS and RESTORED. ACCEPT-RESTART-LOSS gives up what this node has lost in restarts (ADR 103).
 ///
 /// Thread: handlers run on the node's loop.
 final class DurabilityCommands {
@@ -49,6 +49,11 @@ final class DurabilityCommands {
             BackupCommands.holdSlots(ctx, args, reply);
         } else if (args.count() == 4 && args.is(2, "load-slots")) {
             BackupCommands.loadSlots(ctx, args, reply);
+        } else if (args.count() == 5 && args.is(2, "restored")) {
+            BackupCommands.restored(ctx, args, reply);
+        } else if (args.count() == 3 && args.is(2, "accept-restart-loss")) {
+            ctx.services().restartLosses().accept();
+            reply.ok();
         } else if (args.count() == 4 && args.is(2, "declare-lost")) {
             declareLost(ctx, args.text(3), reply);
         } else {

@@ -440,6 +440,7 @@ public final class NodeFacts implements InfoFacts {
                                 member == null
                                         ? Map.of()
                                         : services.knownCopies().fields(member.view()),
+                                services.restartLosses().fields(),
                                 serviceFacts(member)),
                         feedStatus())
                 : null;

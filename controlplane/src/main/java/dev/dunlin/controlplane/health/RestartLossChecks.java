@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.health;
+
+import dev.dunlin.base.cluster.RestartLoss;
+import dev.dunlin.controlplane.health.Finding.Check;
+import dev.dunlin.controlplane.health.Finding.Severity;
+import dev.dunlin.controlplane.inventory.Copy;
+import dev.dunlin.controlplane.inventory.Inventory;
+import dev.dunlin.controlplane.inventory.LostWrites;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+
+/// Reports primaries that serve without writes that they had before a restart (ADR 103).
+final class RestartLossChecks {
+    private RestartLossChecks() {}
+
+    /// The latest loss comes first, because a key that is added first stays. A cache gets one note for each node.
+    static List<Finding> run(Inventory inventory) {
+        boolean standby = inventory.hasStandby();
+        var findings = new ArrayList<Finding>();
+        var noted = new HashSet<String>();
+        for (LostWrites lost : inventory.lostWrites()) {
+            boolean expected = lost.loss().expected() && lost.source().isEmpty() && !standby;
+            if (!expected || noted.add(lost.node().name())) {
+                findings.add(finding(lost, expected, standby));
+            }
+        }
+        return findings;
+    }
+
+    private static Finding finding(LostWrites lost, boolean expected, boolean standby) {
+        return new Finding(
+                Check.DATA_LOST,
+                expected ? Severity.INFO : Severity.WARN,
+                "node " + lost.node().name(),
+                "it "
+                        + lost.loss().text()
+                        + lost.source()
+                                .map(copy -> ". Its writes may be in " + copy.text())
+                                .orElse(
+                                        expected
+                                                ? ". With appendonly no, every crash loses writes"
+                                                : ""),
+                remedy(lost, standby));
+    }
+
+    private static Remedy remedy(LostWrites lost, boolean standby) {
+        Remedy accept = Remedy.clusterctl("accept-data-loss", lost.node().name());
+        Optional<Remedy> load = lost.source().map(copy -> load(lost.loss(), copy));
+        if (standby) {
+            return Remedy.clusterctl("standby status")
+                    .noting(
+                            "the standby may have the newest copy; "
+                                    + load.map(other ->
+                                                    "if it has none, run " + other.line() + "; ")
+                                            .orElse("")
+                                    + "if you load the standby's keys or do without them, end this finding with "
+                                    + accept.line());
+        }
+        return load.map(command ->
+                        command.noting(
+                                "this adds the missing keys, also those that were deleted since, and keeps all others; to do without them, run "
+                                        + accept.line()))
+                .orElse(
+                        accept.noting(
+                                "this gives the lost writes up. The node knows of no backup that has them; if you have one, first run "
+                                        + restore(lost.loss(), "PLACE/NAME").line()));
+    }
+
+    private static Remedy load(RestartLoss loss, Copy copy) {
+        return switch (copy.kind()) {
+            case SET_ASIDE -> Remedy.clusterctl("set-aside merge", copy.place(), copy.name());
+            case ARCHIVE ->
+                    restore(loss, copy.place())
+                            .with(
+                                    "--to-time",
+                                    Instant.ofEpochMilli(copy.timeMs()).toString(),
+                                    "--or-earlier");
+            case BACKUP -> restore(loss, copy.place());
+            case LAST_SIZE, NODE, LOST_NODE, STANDBY ->
+                    throw new IllegalArgumentException("no load reads a " + copy.kind());
+        };
+    }
+
+    private static Remedy restore(RestartLoss loss, String place) {
+        return Remedy.clusterctl("restore", place)
+                .with("--slots", loss.slots().toString().replace(' ', ','), "--only-missing");
+    }
+}

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.base.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dunlin.base.feed.Fields;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// A primary has restarted with files that lack some of its writes, and has served its slots without them (ADR 103).
+///
+/// @param restartMs the Unix time of that start
+/// @param slots those that are neither restored nor given up
+/// @param filesMs the Unix time up to which the files had the writes; 0 if they had none
+/// @param keysBefore the number of keys that the node last recorded, at `countedMs`
+/// @param expected whether its settings lose such writes at every crash
+/// @param copies the backups and archives that the node knew of at that start
+public record RestartLoss(
+        long restartMs,
+        SlotSet slots,
+        long filesMs,
+        long keysBefore,
+        long countedMs,
+        long keysLoaded,
+        boolean expected,
+        List<KnownCopy> copies) {
+    /// INFO has one field for each loss: this text and a number.
+    public static final String FIELD_PREFIX = "restart_loss_";
+
+    private static final Pattern FIELD = Pattern.compile(FIELD_PREFIX + "\\d{1,9}");
+
+    public RestartLoss {
+        copies = List.copyOf(copies);
+    }
+
+    /// {@return the losses that a node's INFO reports, the latest first}
+    public static List<RestartLoss> of(Map<String, String> info) {
+        return info.entrySet().stream()
+                .filter(field -> FIELD.matcher(field.getKey()).matches())
+                .flatMap(field -> parse(field.getValue().strip()).stream())
+                .sorted(Comparator.comparingLong(RestartLoss::restartMs).reversed())
+                .toList();
+    }
+
+    /// {@return empty unless it is a text of [#encode]}
+    public static Optional<RestartLoss> parse(String text) {
+        try {
+            Fields fields = Fields.parse(text);
+            return Optional.of(
+                    new RestartLoss(
+                            fields.number("restart"),
+                            fields.slots("slots"),
+                            fields.number("files"),
+                            fields.number("keys-before"),
+                            fields.number("counted"),
+                            fields.number("keys-loaded"),
+                            fields.flag("expected"),
+                            fields.all("copy", copy -> URLDecoder.decode(copy, UTF_8)).stream()
+                                    .flatMap(copy -> KnownCopy.parse(copy).stream())
+                                    .toList()));
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
+    }
+
+    public String encode() {
+        return new Fields()
+                .add("restart", restartMs)
+                .add("slots", slots)
+                .add("files", filesMs)
+                .add("keys-before", keysBefore)
+                .add("counted", countedMs)
+                .add("keys-loaded", keysLoaded)
+                .add("expected", expected)
+                .addAll("copy", copies, copy -> URLEncoder.encode(copy.toString(), UTF_8))
+                .encode();
+    }
+
+    public RestartLoss withSlots(SlotSet other) {
+        return new RestartLoss(
+                restartMs, other, filesMs, keysBefore, countedMs, keysLoaded, expected, copies);
+    }
+
+    /// {@return whether a copy with the writes up to this Unix time may have some of the lost ones}
+    public boolean mayBeIn(long copyMs) {
+        return copyMs > filesMs && copyMs <= restartMs;
+    }
+
+    /// {@return what has happened, as a sentence without its subject}
+    public String text() {
+        return "restarted at "
+                + time(restartMs)
+                + (filesMs == 0
+                        ? " without its data"
+                        : " with files that end at "
+                                + time(filesMs)
+                                + " ("
+                                + keys(keysLoaded)
+                                + ")")
+                + ", and has served the slots "
+                + slots
+                + " since. It had "
+                + keys(keysBefore)
+                + " at "
+                + time(countedMs);
+    }
+
+    private static String keys(long count) {
+        return count + (count == 1 ? " key" : " keys");
+    }
+
+    private static Instant time(long unixMs) {
+        return Instant.ofEpochMilli(unixMs).truncatedTo(ChronoUnit.SECONDS);
+    }
+}

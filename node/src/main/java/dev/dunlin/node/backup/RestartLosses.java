@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.backup;
+
+import dev.dunlin.base.cluster.KnownCopy;
+import dev.dunlin.base.cluster.RestartLoss;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.ShardRecord;
+import dev.dunlin.node.backup.RestartLossRules.Role;
+import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.config.TextFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps the state of [RestartLossRules] in `nodes.conf.served`.
+///
+/// Thread: owned by the node's loop.
+public final class RestartLosses {
+    private static final Logger LOG = LoggerFactory.getLogger(RestartLosses.class);
+
+    private final Settings settings;
+    private final StateFiles files;
+    private final LongSupplier wallClockMs;
+    private final Path file;
+    private final RestartLossRules rules;
+    private List<String> stored;
+
+    public RestartLosses(Settings settings, StateFiles files, LongSupplier wallClockMs) {
+        this.wallClockMs = wallClockMs;
+        this.settings = settings;
+        this.files = files;
+        file = Path.of(settings.path(Directives.CLUSTER_CONFIG_FILE) + ".served");
+        rules = read();
+        stored = rules.lines();
+    }
+
+    private RestartLossRules read() {
+        if (settings.get(Directives.CLUSTER_ENABLED) && Files.exists(file)) {
+            try {
+                return new RestartLossRules(TextFiles.read(file).lines().toList());
+            } catch (IOException | IllegalArgumentException e) {
+                LOG.warn(
+                        "it is unknown whether data was lost file={} reason=\"{}\"",
+                        file,
+                        e.getMessage());
+            }
+        }
+        return new RestartLossRules(List.of());
+    }
+
+    /// The node has started.
+    ///
+    /// @param filesMs the Unix time up to which its files have the writes; 0 without data
+    public void loaded(long filesMs, long keys, List<KnownCopy> copies) {
+        rules.loaded(
+                new RestartLossRules.Loaded(
+                        filesMs,
+                        keys,
+                        settings.get(Directives.APPEND_ONLY),
+                        !settings.get(Directives.SAVE).isEmpty(),
+                        wallClockMs.getAsLong()),
+                copies);
+        store();
+    }
+
+    /// @param current see [DataTime#isCurrent]
+    /// @param changes a number that changes with each write that the files must have
+    public void observe(
+            ClusterView view,
+            boolean current,
+            Pairing pairing,
+            long keys,
+            long changes,
+            long unixMs) {
+        Role role = role(view, current, pairing);
+        List<RestartLoss> before = rules.losses();
+        if (rules.tick(
+                new RestartLossRules.Tick(role, view.myShardSlots(), keys, changes, unixMs))) {
+            store();
+            rules.losses().stream()
+                    .filter(loss -> !before.contains(loss))
+                    .forEach(loss ->
+                            LOG.warn(
+                                    "data lost in a restart; run clusterctl check reason=\"{}\"",
+                                    loss.text()));
+        }
+    }
+
+    private static Role role(ClusterView view, boolean current, Pairing pairing) {
+        ShardRecord record = view.inSync().record();
+        if (pairing.role() == Pairing.Role.STANDBY) {
+            return Role.STANDBY;
+        }
+        if (!view.isPrimary()
+                || view.myShardSlots().isEmpty()
+                || (record != null && record.lossless())) {
+            return Role.OTHER;
+        }
+        return current ? Role.SERVING : Role.WAITING;
+    }
+
+    /// {@return the fields of INFO}
+    public Map<String, String> fields() {
+        Map<String, String> fields = new LinkedHashMap<>();
+        rules.losses()
+                .forEach(loss ->
+                        fields.put(RestartLoss.FIELD_PREFIX + fields.size(), loss.encode()));
+        return fields;
+    }
+
+    public void backupMade() {
+        rules.backupMade();
+    }
+
+    /// The slots were loaded from a copy with the writes up to the Unix time `copyMs`.
+    public void restored(SlotSet slots, long copyMs) {
+        rules.restored(slots, copyMs);
+        store();
+    }
+
+    /// An operator gives the lost writes up.
+    public void accept() {
+        rules.accept();
+        store();
+    }
+
+    /// Forgets the slots of a cluster that this node has left.
+    public void forget() {
+        rules.forget();
+        store();
+    }
+
+    private void store() {
+        List<String> lines = rules.lines();
+        if (lines.equals(stored)) {
+            return;
+        }
+        stored = lines;
+        if (lines.isEmpty()) {
+            files.delete(file);
+        } else {
+            files.replace(file, lines);
+        }
+    }
+}

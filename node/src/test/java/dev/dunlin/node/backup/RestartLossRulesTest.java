@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.base.cluster.KnownCopy;
+import dev.dunlin.base.cluster.RestartLoss;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.node.backup.RestartLossRules.Role;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class RestartLossRulesTest {
+    private static final SlotSet SLOTS = SlotSet.parse("0-99");
+    private static final KnownCopy BACKUP =
+            new KnownCopy(
+                    KnownCopy.Kind.BACKUP, "/a;b+c%", 5, List.of(new KnownCopy.Part(SLOTS, 3)));
+
+    private RestartLossRules rules = new RestartLossRules(List.of());
+    private long nowMs = 1_000_000;
+    private long keys;
+    private long changes;
+    private long lastWriteMs;
+    private int records;
+
+    private void tick(Role role) {
+        nowMs += 100;
+        records += rules.tick(new RestartLossRules.Tick(role, SLOTS, keys, changes, nowMs)) ? 1 : 0;
+    }
+
+    private void write(long keysAfter) {
+        tick(Role.SERVING);
+        keys = keysAfter;
+        changes++;
+        lastWriteMs = nowMs;
+        tick(Role.SERVING);
+    }
+
+    private void restart(long filesMs, long keysLoaded) {
+        restart(filesMs, keysLoaded, true, false);
+    }
+
+    private void restart(long filesMs, long keysLoaded, boolean appendOnly, boolean saves) {
+        nowMs += 10_000;
+        keys = keysLoaded;
+        rules = new RestartLossRules(rules.lines());
+        rules.loaded(
+                new RestartLossRules.Loaded(filesMs, keysLoaded, appendOnly, saves, nowMs),
+                List.of(BACKUP));
+        tick(Role.WAITING);
+    }
+
+    private List<RestartLoss> lossesOnceItServes() {
+        tick(Role.SERVING);
+        return new RestartLossRules(rules.lines()).losses();
+    }
+
+    @Test
+    void givenNoFiles_whenItServes_thenTheLossHasItsSlotsAndBackups() {
+        write(10);
+        restart(0, 0);
+        assertThat(rules.losses()).isEmpty();
+
+        assertThat(lossesOnceItServes())
+                .singleElement()
+                .satisfies(loss -> {
+                    assertThat(loss.slots()).isEqualTo(SLOTS);
+                    assertThat(loss.keysBefore()).isEqualTo(10);
+                    assertThat(loss.copies()).containsExactly(BACKUP);
+                });
+    }
+
+    @Test
+    void givenASecondRestartWithNewEmptyFiles_whenItServes_thenTheLossIsStillKnown() {
+        write(10);
+        restart(0, 0);
+        restart(nowMs, 0);
+
+        assertThat(lossesOnceItServes()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"OTHER", "STANDBY"})
+    void givenNoFiles_whenItGetsItsDataFromAnotherNode_thenNothingIsLost(Role role) {
+        write(10);
+        restart(0, 0);
+        tick(role);
+
+        assertThat(lossesOnceItServes()).isEmpty();
+    }
+
+    @Test
+    void givenWholeFiles_whenItsKeysWereDeletedOrItWasIdle_thenNothingIsLost() {
+        write(10);
+        write(0);
+        restart(lastWriteMs, 0);
+        assertThat(lossesOnceItServes()).isEmpty();
+
+        write(50);
+        nowMs += 10 * RestartLossRules.RECORD_MS;
+        rules.backupMade();
+        tick(Role.SERVING);
+        restart(lastWriteMs, 50);
+        assertThat(lossesOnceItServes()).isEmpty();
+    }
+
+    @Test
+    void givenAClockThatWasSetBack_whenItRestartsWithWholeFiles_thenNothingIsLost() {
+        write(10);
+        nowMs -= 500_000;
+        write(10);
+        restart(lastWriteMs, 10);
+
+        assertThat(lossesOnceItServes()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2000, 0", "20000, 1"})
+    void givenFilesOlderThanABackup_whenItServes_thenOnlyTheLagOfASyncIsNoLoss(
+            long lagMs, int losses) {
+        write(10);
+        nowMs += 30_000;
+        write(10);
+        rules.backupMade();
+        tick(Role.SERVING);
+        restart(lastWriteMs - lagMs, 10);
+
+        assertThat(lossesOnceItServes()).hasSize(losses);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, true, false, false",
+        "0, false, true, false",
+        "1, false, true, true",
+        "0, false, false, true"
+    })
+    void givenItsSettings_whenWritesAreLost_thenThatIsExpectedOnlyOfACacheOrAnOldDump(
+            long filesMs, boolean appendOnly, boolean saves, boolean expected) {
+        write(10);
+        restart(filesMs, filesMs, appendOnly, saves);
+
+        assertThat(lossesOnceItServes().getFirst().expected()).isEqualTo(expected);
+    }
+
+    @Test
+    void givenTwoLosses_whenSlotsAreRestored_thenOnlyAnEarlierCopyEndsEach() {
+        write(10);
+        long beforeFirstMs = nowMs;
+        restart(0, 0);
+        write(5);
+        long beforeSecondMs = nowMs;
+        restart(0, 0);
+        tick(Role.SERVING);
+
+        rules.restored(SlotSet.ALL, nowMs);
+        assertThat(rules.losses()).hasSize(2);
+        rules.restored(SlotSet.ALL, beforeSecondMs);
+        rules.restored(SlotSet.parse("0-49"), beforeFirstMs);
+
+        assertThat(rules.losses()).map(RestartLoss::slots).containsExactly(SlotSet.parse("50-99"));
+    }
+
+    @Test
+    void givenManyLosses_whenTheyAreListed_thenTheOldestAndTheLatestStay() {
+        for (int count = 1; count <= 20; count++) {
+            write(count);
+            restart(0, 0);
+        }
+
+        assertThat(lossesOnceItServes())
+                .map(RestartLoss::keysBefore)
+                .containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L, 20L);
+    }
+
+    @Test
+    void givenAQueueThatIsOftenEmpty_whenItRunsForTenMinutes_thenTheFileSeldomChanges() {
+        for (int step = 0; step < 3000; step++) {
+            write(step % 2);
+        }
+
+        assertThat(records).isBetween(10, 21);
+    }
+}
