@@ -191,4 +191,13 @@ class PairAdviceTest {
         start("standby", "follow", "--context", "west", "--from", "127.0.0.1:" + Ports.free())
                 .await("it has stalled", () -> west.run("INFO").contains("state=stalled"));
     }
+
+    @Test
+    @Tag(Repetition.TAG)
+    void givenANodeThatAnswersLate_whenTheStatusIsAsked_thenItWaits() throws Exception {
+        TestServers east = open.add(TestServers.ofOneShard(temp));
+        east.run("CLIENT PAUSE 6000 ALL");
+
+        assertThat(east.clusterctl(0, "standby", "status")).contains("has no standby");
+    }
 }

@@ -52,8 +52,10 @@ final class ServiceChecks {
                                             "unless its first base backup is still running;"
                                                     + " archive --end turns this check off")));
         }
-        if (infos(snapshot).stream()
-                .anyMatch(info -> info.containsKey(ServiceStatus.STANDBY_MISSING_FIELD))) {
+        // Its advice to rejoin the standby would replace the only copy.
+        if (findings.stream().noneMatch(found -> found.check() == Check.SOURCE_LACKS_WRITES)
+                && infos(snapshot).stream()
+                        .anyMatch(info -> info.containsKey(ServiceStatus.STANDBY_MISSING_FIELD))) {
             findings.add(
                     new Finding(
                             Check.STANDBY_MISSING,

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -98,6 +99,25 @@ class ServiceHealthTest {
                     .singleElement()
                     .extracting(finding -> finding.remedy().line(), STRING)
                     .startsWith("clusterctl " + command);
+        }
+    }
+
+    @Test
+    void givenAStandbyWithTheOnlyCopy_whenItsSourceIsChecked_thenNoRejoinIsAdvised()
+            throws Exception {
+        FakeCluster cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+        Map<String, String> info = cluster.at(WorkflowFaultTest.at(7001)).moreInfo;
+        info.put("server_time_usec", "1000");
+        info.put("standby_missing", "1");
+        info.put(
+                "service_0",
+                "received=1;since=1;service=standby;process=p;state=stalled;restored=0;duration=0;keys=0;problem=source-lacks-writes/a/b");
+
+        try (var harness = new Harness(temp, cluster)) {
+            assertThat(HealthChecks.run(harness.changes.snapshot(), false))
+                    .map(finding -> finding.check().name())
+                    .contains("SOURCE_LACKS_WRITES")
+                    .doesNotContain("STANDBY_MISSING");
         }
     }
 }

@@ -123,6 +123,22 @@ public final class ClusterWatch implements Closeable {
         }
     }
 
+    /// Same, but until each node has had the time to answer or to fail. A first TLS handshake can take seconds.
+    public ClusterReport awaitAnswers() throws IOException {
+        long beganNs = System.nanoTime();
+        while (true) {
+            try {
+                return awaitWholeBriefly();
+            } catch (BackupException e) {
+                if (!e.mayPass()
+                        || !failures.isEmpty()
+                        || System.nanoTime() - beganNs >= SILENCE_MAX.toNanos()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
     @FunctionalInterface
     private interface Poller {
         void run() throws InterruptedIOException;

@@ -87,7 +87,7 @@ public record PairStatus(
     private static PairStatus read(Servers servers, boolean keepsAll) throws IOException {
         try (var cluster = new ClusterWatch(servers)) {
             try {
-                ClusterReport report = cluster.awaitWholeBriefly();
+                ClusterReport report = cluster.awaitAnswers();
                 return of(report, keptOf(cluster.servers(), report, keepsAll));
             } catch (BackupException e) {
                 if (!e.mayPass() || cluster.report().owners().isEmpty()) {
