@@ -148,6 +148,8 @@ class PairAdviceTest {
         TestServers west = named("west", TestServers.ofOneShard(temp));
         Background follower = follow(west, lost);
         TestServers east = open.add(TestServers.inPlaceOf(temp, lost));
+        // A connection from before the cluster had its id is not checked again.
+        east.run("CLIENT KILL TYPE normal");
         follower.awaitOutput("belongs to another cluster");
         expect(0, "standby", "promote", "--context", "west", "--yes");
 
