@@ -21,6 +21,7 @@ import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.Results;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -165,7 +166,7 @@ final class BackupCommand implements Callable<Integer> {
         catalog.sharingWarning(made.stored().cluster()).ifPresent(warnings::add);
         RestartLosses.Summary losses = new RestartLosses(cluster.servers(session, run)).forBackup();
         warnings.addAll(losses.warnings());
-        String doubt = losses.doubt();
+        String doubt = null;
         if (made.stored().isNamedPartial()) {
             doubt = "the backup is partial";
         } else if (made.keys() == 0) {
@@ -173,6 +174,9 @@ final class BackupCommand implements Callable<Integer> {
         }
         if (prunes() && doubt != null) {
             warnings.add(doubt + ", so all older backups are kept");
+        } else if (prunes() && !losses.knownFrom().equals(Instant.MIN)) {
+            warnings.add(
+                    "a node is down, and may have the record of a loss, so the backups from before that are kept");
         }
         warnings.forEach(warning -> run.progress().note("warning: " + warning));
         List<String> deleted =
@@ -180,7 +184,7 @@ final class BackupCommand implements Callable<Integer> {
                         ? catalog.prune(
                                 new Retention(keep, Duration.ofDays(keepDays)),
                                 made.stored(),
-                                losses.times())
+                                losses)
                         : List.of();
         return Results.made(made, deleted, warnings, run.seconds());
     }

@@ -262,7 +262,10 @@ final class RestoreCommand implements Callable<Integer> {
                         preview);
         if (load.takesWholeSlots() && (point == null || !point.undoesWrites())) {
             source.reportLoaded(
-                    cluster.servers(session, run), load.slotsOf(backup.slots()), run.progress());
+                    cluster.servers(session, run),
+                    load.slotsOf(backup.slots()),
+                    tally,
+                    run.progress());
         }
         return preview.addTo(
                 Results.loaded(

@@ -2,6 +2,7 @@
 package dev.dunlin.cli.command;
 
 import dev.dunlin.backup.load.KeyChanges;
+import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.backup.load.LoadOptions;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Servers;
@@ -160,7 +161,8 @@ final class SetAsideCommand implements Callable<Integer> {
         if (holder == null) {
             return file == null
                     ? SetAsideResults.list(CopySearch.run(servers))
-                    : merge(servers, resolve(file), LoadSource.ofFetchedCopy(file.toString()), run);
+                    : merge(servers, resolve(file), LoadSource.ofFetchedCopy(file.toString()), run)
+                            .result;
         }
         var source = new CopyHolder(servers, holder, run.progress());
         if (verb == Verb.list) {
@@ -238,15 +240,15 @@ final class SetAsideCommand implements Callable<Integer> {
         source.fetch(copy, fetched);
         source.warnOfEarlierMerge(copy);
         LoadSource described = describe(source, copy);
-        Results.Result result = merge(servers, fetched, described, run);
+        Merged merged = merge(servers, fetched, described, run);
         boolean whole = match == null || match.equals("*");
         if (!dryRun) {
             source.noteMerge(copy, whole);
         }
         if (!dryRun && whole) {
-            described.reportLoaded(servers, copy.chosenSlots(), run.progress());
+            described.reportLoaded(servers, copy.chosenSlots(), merged.counts, run.progress());
         }
-        return result;
+        return merged.result;
     }
 
     private static LoadSource describe(CopyHolder holder, ListedCopy copy) throws IOException {
@@ -272,7 +274,9 @@ final class SetAsideCommand implements Callable<Integer> {
                 run);
     }
 
-    private Results.Result merge(Servers servers, Path files, LoadSource source, DataRun run)
+    private record Merged(LoadCounts counts, Results.Result result) {}
+
+    private Merged merge(Servers servers, Path files, LoadSource source, DataRun run)
             throws IOException {
         // A pattern also leaves the functions of the copy out.
         LoadOptions options =
@@ -293,7 +297,9 @@ final class SetAsideCommand implements Callable<Integer> {
                         ? "some keys may have been written; the same command writes the rest"
                         : "no key was written");
         Preview preview = preview(source, servers, run);
-        return preview.addTo(SetAsideResults.merged(source.name(), merge.run(preview), dryRun));
+        LoadCounts counts = merge.run(preview);
+        return new Merged(
+                counts, preview.addTo(SetAsideResults.merged(source.name(), counts, dryRun)));
     }
 
     private void confirm(String action, DataRun run) {

@@ -5,6 +5,7 @@ import dev.dunlin.backup.ClusterTag;
 import dev.dunlin.backup.RestartLosses;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.load.ChosenSlots;
+import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.server.Servers;
 import java.io.IOException;
@@ -34,9 +35,11 @@ public record LoadSource(Kind kind, String name, ClusterTag cluster, Optional<In
     }
 
     /// Call it when all keys of these slots are loaded. That may end a finding `DATA_LOST` (ADR 103).
-    public void reportLoaded(Servers target, ChosenSlots slots, Progress progress) {
-        time.ifPresent(
-                until -> new RestartLosses(target).restored(cluster, slots, until, progress));
+    public void reportLoaded(
+            Servers target, ChosenSlots slots, LoadCounts counts, Progress progress) {
+        time.ifPresent(until ->
+                new RestartLosses(target)
+                        .restored(cluster, slots, until, counts.kept().sum(), progress));
     }
 
     public static LoadSource ofFetchedCopy(String path) {

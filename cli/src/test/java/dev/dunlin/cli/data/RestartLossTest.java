@@ -91,9 +91,12 @@ class RestartLossTest {
         shop.kill();
         shop.restart();
 
-        followAdvice();
+        assertThat(followAdvice()).contains("DATA_LOST stays");
 
         assertThat(shop.run("GET order:1") + shop.run("GET order:2")).isEqualTo("openpaid");
+        assertThat(json("backup", place, "--keep", 1).findPath("deleted")).hasSize(1);
+        assertThat(followAdvice()).contains("Would write 0 keys");
+        shop.clusterctl(0, "accept-data-loss", shop.address(), "--yes");
         shop.clusterctl(0, "check");
         assertThat(json("backup", place, "--keep", 1).findPath("deleted")).hasSize(2);
     }
@@ -125,7 +128,7 @@ class RestartLossTest {
                     "the node has stored the location",
                     () -> Files.exists(shop.directory(0).resolve("nodes.conf.copies")));
             loseFiles();
-            shop.run("SET order:2 paid");
+            shop.run("SET order:4 paid");
             Await.until(
                     "the archive has the emptied shard",
                     () ->
@@ -138,9 +141,23 @@ class RestartLossTest {
             archive.stop();
         }
 
-        assertThat(shop.run("MGET order:3") + shop.run("GET order:2")).contains("open", "paid");
-        assertThat(shop.run("DBSIZE")).isEqualTo("3");
+        assertThat(shop.run("GET order:3") + shop.run("GET order:4")).isEqualTo("openpaid");
+        assertThat(shop.run("DBSIZE")).isEqualTo("4");
         assertThat(shop.run("INFO")).doesNotContain("restart_loss_0");
+    }
+
+    @Test
+    void givenAMemberThatIsDown_whenBackupsArePruned_thenThoseFromBeforeItsOutageStay()
+            throws Exception {
+        shop.clusterctl(0, "backup", place);
+        shop.run("CONFIG SET cluster-node-timeout 1000");
+        TestServers.ofReplica(temp, shop).close();
+        Await.until("it is suspected", () -> shop.run("CLUSTER NODES").contains("fail"));
+
+        assertThat(shop.clusterctl(0, "backup", place, "--keep", 1))
+                .contains("a node is down")
+                .doesNotContain("Deleted");
+        assertThat(shop.clusterctl(0, "backup", place, "--keep", 1)).containsOnlyOnce("Deleted");
     }
 
     @Test

@@ -38,18 +38,30 @@ final class RestartLossChecks {
                 "node " + lost.node().name(),
                 "it "
                         + lost.loss().text()
-                        + lost.source()
-                                .map(copy -> ". Its writes may be in " + copy.text())
-                                .orElse(
-                                        expected
-                                                ? ". With appendonly no, every crash loses writes"
-                                                : ""),
+                        + (expected
+                                ? ". With appendonly no, every crash loses writes"
+                                : copies(lost)),
                 remedy(lost, standby));
+    }
+
+    /// An archive gets no time, because its log may have a gap before the restart.
+    private static String copies(LostWrites lost) {
+        List<String> texts =
+                lost.copies().stream()
+                        .map(copy ->
+                                copy.kind() == Copy.Kind.ARCHIVE
+                                        ? "the archive in " + copy.place()
+                                        : copy.text())
+                        .toList();
+        return texts.isEmpty() ? "" : ". Its writes may be in " + String.join(" or ", texts);
     }
 
     private static Remedy remedy(LostWrites lost, boolean standby) {
         Remedy accept = Remedy.clusterctl("accept-data-loss", lost.node().name());
-        Optional<Remedy> load = lost.source().map(copy -> load(lost.loss(), copy));
+        if (lost.loss().keptKeys() > 0) {
+            return valuesLeft(lost, accept);
+        }
+        Optional<Remedy> load = lost.source().map(copy -> load(lost.loss(), copy, false));
         if (standby) {
             return Remedy.clusterctl("standby status")
                     .noting(
@@ -67,26 +79,48 @@ final class RestartLossChecks {
                 .orElse(
                         accept.noting(
                                 "this gives the lost writes up. The node knows of no backup that has them; if you have one, first run "
-                                        + restore(lost.loss(), "PLACE/NAME").line()));
+                                        + restore(lost.loss(), "PLACE/NAME", false).line()));
     }
 
-    private static Remedy load(RestartLoss loss, Copy copy) {
+    /// Only the operator knows which value is right, and a second load of all keys would bring back deleted ones.
+    private static Remedy valuesLeft(LostWrites lost, Remedy accept) {
+        return lost.source()
+                .map(copy -> load(lost.loss(), copy, true))
+                .orElse(restore(lost.loss(), "PLACE/NAME", true))
+                .with("--match", "PATTERN", "--dry-run")
+                .noting(
+                        "the missing keys are back, but "
+                                + lost.loss().keptKeys()
+                                + " of the copy's keys kept their present values, which may lack lost updates."
+                                + " Without --dry-run, this takes the copy's values of the matching keys, and loses any later writes to them."
+                                + " When you have what you need, end this finding with "
+                                + accept.line());
+    }
+
+    /// @param replace whether keys that exist get the copy's values
+    private static Remedy load(RestartLoss loss, Copy copy, boolean replace) {
         return switch (copy.kind()) {
-            case SET_ASIDE -> Remedy.clusterctl("set-aside merge", copy.place(), copy.name());
+            case SET_ASIDE -> {
+                Remedy merge = Remedy.clusterctl("set-aside merge", copy.place(), copy.name());
+                yield replace ? merge.with("--replace") : merge;
+            }
             case ARCHIVE ->
-                    restore(loss, copy.place())
+                    restore(loss, copy.place(), replace)
                             .with(
                                     "--to-time",
-                                    Instant.ofEpochMilli(copy.timeMs()).toString(),
+                                    Instant.ofEpochMilli(loss.restartMs()).toString(),
                                     "--or-earlier");
-            case BACKUP -> restore(loss, copy.place());
+            case BACKUP -> restore(loss, copy.place(), replace);
             case LAST_SIZE, NODE, LOST_NODE, STANDBY ->
                     throw new IllegalArgumentException("no load reads a " + copy.kind());
         };
     }
 
-    private static Remedy restore(RestartLoss loss, String place) {
+    private static Remedy restore(RestartLoss loss, String place, boolean replace) {
         return Remedy.clusterctl("restore", place)
-                .with("--slots", loss.slots().toString().replace(' ', ','), "--only-missing");
+                .with(
+                        "--slots",
+                        loss.slots().toString().replace(' ', ','),
+                        replace ? "--merge" : "--only-missing");
     }
 }

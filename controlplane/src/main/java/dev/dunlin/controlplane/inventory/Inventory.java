@@ -11,6 +11,7 @@ import dev.dunlin.base.cluster.SetAsideCopy;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.base.feed.FollowerNote;
+import dev.dunlin.base.feed.PartnerAnswer;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.FormerMember;
 import dev.dunlin.controlplane.nodeclient.Survivors;
@@ -182,13 +183,17 @@ public final class Inventory {
         return copies;
     }
 
+    /// A cluster that has lost all data has lost its role too.
     public boolean hasStandby() {
-        return infos.stream().anyMatch(info -> FollowerNote.standbyOf(info).isPresent());
+        return infos.stream()
+                .anyMatch(info ->
+                        FollowerNote.standbyOf(info).isPresent()
+                                || FeedStatus.of(info).answer() == PartnerAnswer.HAS_DATA);
     }
 
     /// {@return what nodes have lost in restarts, the latest first}
     public List<LostWrites> lostWrites() {
-        return LostWrites.of(snapshot, setAside());
+        return LostWrites.of(snapshot, setAside(), stored());
     }
 
     /// {@return the shards that have slots, in their order}

@@ -19,40 +19,62 @@ public record LostWrites(ClusterNode node, RestartLoss loss, List<Copy> copies) 
     /// {@return the losses of all nodes, the latest first}
     ///
     /// @param setAside the copies that nodes have set aside
-    static List<LostWrites> of(ClusterSnapshot snapshot, List<Copy> setAside) {
+    /// @param stored the backups and archives, as the nodes know them now
+    static List<LostWrites> of(
+            ClusterSnapshot snapshot, List<Copy> setAside, List<KnownCopy> stored) {
         return snapshot.topology().nodes().stream()
                 .flatMap(node ->
                         RestartLoss.of(snapshot.infoOf(node)).stream()
-                                .map(loss -> new LostWrites(node, loss, copies(loss, setAside))))
+                                .map(loss ->
+                                        new LostWrites(node, loss, copies(loss, setAside, stored))))
                 .sorted(
                         Comparator.comparingLong((LostWrites lost) -> lost.loss.restartMs())
                                 .reversed())
                 .toList();
     }
 
-    private static List<Copy> copies(RestartLoss loss, List<Copy> setAside) {
-        return Stream.concat(
-                        loss.copies().stream().map(known -> stored(loss, known)), setAside.stream())
-                .filter(copy -> copy.slots().intersects(loss.slots()))
-                .filter(copy -> copy.keys() != 0 && loss.mayBeIn(copy.timeMs()))
+    private static List<Copy> copies(
+            RestartLoss loss, List<Copy> setAside, List<KnownCopy> stored) {
+        return Stream.of(
+                        loss.archives().map(archive -> ofArchive(loss, archive, stored)),
+                        loss.backups().map(backup -> ofBackup(loss, backup)),
+                        setAside.stream()
+                                .filter(copy -> copy.slots().intersects(loss.slots()))
+                                .filter(copy -> copy.keys() != 0 && loss.mayBeIn(copy.timeMs())))
+                .flatMap(copies -> copies)
                 .sorted(Comparator.comparingLong(Copy::timeMs).reversed())
                 .toList();
     }
 
-    /// Later backups lack the writes, and an archive's log goes on without them. So a copy is one backup, or the log up to the restart.
-    private static Copy stored(RestartLoss loss, KnownCopy known) {
-        boolean archive = known.kind() == KnownCopy.Kind.ARCHIVE;
+    /// Later backups in that location lack the writes, so the copy has the name of this one.
+    private static Copy ofBackup(RestartLoss loss, KnownCopy backup) {
+        String name = BackupName.of(Instant.ofEpochMilli(backup.timeMs()));
         return new Copy(
                 loss.slots(),
-                archive ? Copy.Kind.ARCHIVE : Copy.Kind.BACKUP,
+                Copy.Kind.BACKUP,
                 Copy.State.READABLE,
-                archive
-                        ? known.place()
-                        : known.place().replaceFirst("/?$", "/")
-                                + BackupName.of(Instant.ofEpochMilli(known.timeMs())),
+                backup.place().replaceFirst("/?$", "/") + name,
                 "",
-                archive ? loss.restartMs() : known.timeMs(),
-                archive ? -1 : known.keysIn(loss.slots()));
+                backup.timeMs(),
+                backup.keysIn(loss.slots()));
+    }
+
+    /// Its log counts up to the restart, because it goes on without the writes.
+    private static Copy ofArchive(RestartLoss loss, KnownCopy archive, List<KnownCopy> stored) {
+        long endMs =
+                stored.stream()
+                        .filter(now ->
+                                now.kind() == archive.kind() && now.place().equals(archive.place()))
+                        .mapToLong(KnownCopy::timeMs)
+                        .reduce(archive.timeMs(), Math::max);
+        return new Copy(
+                loss.slots(),
+                Copy.Kind.ARCHIVE,
+                Copy.State.READABLE,
+                archive.place(),
+                "",
+                Math.min(endMs, loss.restartMs()),
+                -1);
     }
 
     /// {@return the copy that loses least}

@@ -226,11 +226,12 @@ public final class Catalog {
     /// A partial backup does not count as a newer one, so it never replaces another. Those of another cluster are left alone: after a
     /// rebuild, they may be the only copy of its data.
     ///
-    /// @param lossTimes when nodes have lost data. The last backup before each stays, because the later ones lack those keys
-    public List<String> prune(Retention retention, StoredBackup latest, List<Instant> lossTimes)
+    /// @param losses the last backup before each stays, because the later ones lack those keys
+    public List<String> prune(
+            Retention retention, StoredBackup latest, RestartLosses.Summary losses)
             throws IOException {
         List<String> deleted = new ArrayList<>();
-        List<Instant> uncovered = new ArrayList<>(lossTimes);
+        List<Instant> uncovered = new ArrayList<>(losses.times());
         ClusterTag own = latest.cluster();
         int newer = 0;
         for (StoredBackup backup : all().reversed()) {
@@ -240,7 +241,9 @@ public final class Catalog {
             if (age.isNegative() || backup.cluster().mismatch(own).isPresent()) {
                 continue;
             }
-            boolean kept = retention.keeps(backup.isComplete(), newer, age);
+            boolean kept =
+                    retention.keeps(backup.isComplete(), newer, age)
+                            || time.isBefore(losses.knownFrom());
             if ((kept || uncovered.stream().anyMatch(time::isBefore)) && isWhole(backup)) {
                 uncovered.removeIf(time::isBefore);
                 newer++;

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// The writes that nodes of a cluster have lost in restarts (ADR 103).
 ///
@@ -21,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 public record RestartLosses(Servers servers) {
     /// What a new backup lacks.
     ///
-    /// @param doubt why that is not known, or null
-    public record Summary(List<Instant> times, List<String> warnings, @Nullable String doubt) {}
+    /// @param knownFrom a loss before this time may be missing in `times`, because its node is down
+    public record Summary(List<Instant> times, Instant knownFrom, List<String> warnings) {}
 
     public Summary forBackup() {
         List<Instant> times = new ArrayList<>();
@@ -31,7 +30,7 @@ public record RestartLosses(Servers servers) {
             for (var node : read().entrySet()) {
                 for (RestartLoss loss : node.getValue()) {
                     times.add(Instant.ofEpochMilli(loss.restartMs()));
-                    if (!loss.expected() || !loss.copies().isEmpty()) {
+                    if (!loss.isRoutine()) {
                         warnings.add(
                                 node.getKey()
                                         + " "
@@ -40,12 +39,10 @@ public record RestartLosses(Servers servers) {
                     }
                 }
             }
-            return new Summary(times, warnings, null);
+            return new Summary(times, servers.lastOutageStart(), warnings);
         } catch (IOException e) {
-            return new Summary(
-                    times,
-                    warnings,
-                    "it is not known whether a node has lost data (" + e.getMessage() + ")");
+            warnings.add("it is not known whether a node has lost data: " + e.getMessage());
+            return new Summary(times, Instant.MAX, warnings);
         }
     }
 
@@ -66,8 +63,13 @@ public record RestartLosses(Servers servers) {
     /// Ends the losses whose writes a load has brought back. A failure is only a warning, because the keys are loaded.
     ///
     /// @param copyTime up to when the source has the writes
+    /// @param keptKeys how many keys of the source were not written, because the target had them
     public void restored(
-            ClusterTag source, ChosenSlots slots, Instant copyTime, Progress progress) {
+            ClusterTag source,
+            ChosenSlots slots,
+            Instant copyTime,
+            long keptKeys,
+            Progress progress) {
         long copyMs = copyTime.toEpochMilli();
         try {
             for (var node : read().entrySet()) {
@@ -82,7 +84,19 @@ public record RestartLosses(Servers servers) {
                                             "DURABILITY",
                                             "RESTORED",
                                             slots.set().toString(),
-                                            copyMs));
+                                            copyMs,
+                                            keptKeys));
+                    if (node.getValue().stream()
+                            .anyMatch(loss ->
+                                    loss.mayBeIn(copyMs)
+                                            && !loss.afterLoad(slots.set(), copyMs, keptKeys)
+                                                    .slots()
+                                                    .isEmpty())) {
+                        progress.note(
+                                "warning: DATA_LOST stays, because "
+                                        + node.getKey()
+                                        + " may still lack writes that a copy has; see clusterctl check");
+                    }
                 }
             }
         } catch (IOException e) {

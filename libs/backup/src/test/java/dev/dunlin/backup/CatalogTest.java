@@ -27,16 +27,20 @@ class CatalogTest {
         return new Catalog(new DirectoryStore(place));
     }
 
+    private static Instant atHour(int hour) {
+        return Instant.EPOCH.plus(Duration.ofHours(hour));
+    }
+
+    private static RestartLosses.Summary lossesAt(Instant... times) {
+        return new RestartLosses.Summary(List.of(times), Instant.MIN, List.of());
+    }
+
     private String add(int hour, boolean partial) throws IOException {
         return add(hour, partial, SHOP);
     }
 
     private String add(int hour, boolean partial, ClusterTag cluster) throws IOException {
-        Path folder =
-                Files.createDirectory(
-                        place.resolve(
-                                Catalog.folderAt(
-                                        Instant.EPOCH.plus(Duration.ofHours(hour)), partial)));
+        Path folder = Files.createDirectory(place.resolve(Catalog.folderAt(atHour(hour), partial)));
         var shard = new Manifest.ShardFile("shard-0.rdb", partial ? "0-99" : "0-16383", "a:1", 0);
         byte[] manifest =
                 new Manifest(
@@ -87,7 +91,7 @@ class CatalogTest {
         String partial = add(3, true);
         String newest = add(4, false);
 
-        assertThat(catalog().prune(new Retention(2, Duration.ZERO), catalog().chosen(), List.of()))
+        assertThat(catalog().prune(new Retention(2, Duration.ZERO), catalog().chosen(), lossesAt()))
                 .containsExactly(oldPartial);
 
         assertThat(catalog().all()).map(StoredBackup::name).containsExactly(whole, partial, newest);
@@ -102,7 +106,7 @@ class CatalogTest {
         add(4, false, staging);
         add(5, false);
 
-        assertThat(catalog().prune(new Retention(2, Duration.ZERO), catalog().chosen(), List.of()))
+        assertThat(catalog().prune(new Retention(2, Duration.ZERO), catalog().chosen(), lossesAt()))
                 .containsExactly(withoutId);
     }
 
@@ -115,10 +119,22 @@ class CatalogTest {
         String afterFirst = add(5, false);
         add(6, false);
         add(8, false);
-        var losses = List.of(Instant.ofEpochSecond(4 * 3600), Instant.ofEpochSecond(7 * 3600));
+        var losses = lossesAt(atHour(4), atHour(7));
 
         assertThat(catalog().prune(new Retention(1, Duration.ZERO), catalog().chosen(), losses))
                 .containsExactly(afterFirst, partial, old);
+    }
+
+    @Test
+    void givenANodeThatIsDown_whenPruned_thenOnlyTheBackupsOfItsOutageRotate() throws IOException {
+        add(1, false);
+        add(2, false);
+        String during = add(4, false);
+        add(5, false);
+        var unknown = new RestartLosses.Summary(List.of(), atHour(3), List.of());
+
+        assertThat(catalog().prune(new Retention(1, Duration.ZERO), catalog().chosen(), unknown))
+                .containsExactly(during);
     }
 
     @Test

@@ -123,7 +123,8 @@ final class RestartLossRules {
                             before.countedMs,
                             loaded.keys,
                             !loaded.appendOnly && (loaded.filesMs > 0 || !loaded.saves),
-                            copies);
+                            copies,
+                            0);
             served = null;
         }
         writeMs = served == null ? 0 : Math.min(served.writeMs, loaded.filesMs);
@@ -131,7 +132,8 @@ final class RestartLossRules {
 
     private static boolean lacksWrites(Loaded loaded, Served before) {
         if (loaded.keys > 0) {
-            return loaded.filesMs + SYNC_LAG_MS < before.writeMs;
+            return loaded.filesMs + (loaded.appendOnly ? SYNC_LAG_MS : ROUNDING_MS)
+                    < before.writeMs;
         }
         return before.keys > 0
                 && (loaded.filesMs == 0 || loaded.filesMs + ROUNDING_MS < before.writeMs);
@@ -190,10 +192,9 @@ final class RestartLossRules {
         recordDue = true;
     }
 
-    /// The slots were loaded from a copy with the writes up to `copyMs`.
-    void restored(SlotSet slots, long copyMs) {
-        losses.replaceAll(
-                loss -> loss.mayBeIn(copyMs) ? loss.withSlots(loss.slots().minus(slots)) : loss);
+    /// See [RestartLoss#afterLoad].
+    void restored(SlotSet slots, long copyMs, long keptKeys) {
+        losses.replaceAll(loss -> loss.afterLoad(slots, copyMs, keptKeys));
         losses.removeIf(loss -> loss.slots().isEmpty());
     }
 

@@ -121,9 +121,9 @@ public final class RestartLosses {
         rules.backupMade();
     }
 
-    /// The slots were loaded from a copy with the writes up to the Unix time `copyMs`.
-    public void restored(SlotSet slots, long copyMs) {
-        rules.restored(slots, copyMs);
+    /// See [RestartLoss#afterLoad].
+    public void restored(SlotSet slots, long copyMs, long keptKeys) {
+        rules.restored(slots, copyMs, keptKeys);
         store();
     }
 

@@ -118,15 +118,15 @@ class RestartLossRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2000, 0", "20000, 1"})
+    @CsvSource({"2000, true, 0", "20000, true, 1", "2000, false, 1", "0, false, 0"})
     void givenFilesOlderThanABackup_whenItServes_thenOnlyTheLagOfASyncIsNoLoss(
-            long lagMs, int losses) {
+            long lagMs, boolean appendOnly, int losses) {
         write(10);
         nowMs += 30_000;
         write(10);
         rules.backupMade();
         tick(Role.SERVING);
-        restart(lastWriteMs - lagMs, 10);
+        restart(lastWriteMs - lagMs, 10, appendOnly, true);
 
         assertThat(lossesOnceItServes()).hasSize(losses);
     }
@@ -156,12 +156,27 @@ class RestartLossRulesTest {
         restart(0, 0);
         tick(Role.SERVING);
 
-        rules.restored(SlotSet.ALL, nowMs);
+        rules.restored(SlotSet.ALL, nowMs, 0);
         assertThat(rules.losses()).hasSize(2);
-        rules.restored(SlotSet.ALL, beforeSecondMs);
-        rules.restored(SlotSet.parse("0-49"), beforeFirstMs);
+        rules.restored(SlotSet.ALL, beforeSecondMs, 0);
+        rules.restored(SlotSet.parse("0-49"), beforeFirstMs, 0);
 
         assertThat(rules.losses()).map(RestartLoss::slots).containsExactly(SlotSet.parse("50-99"));
+    }
+
+    @Test
+    void givenALoadThatKeptKeys_whenItIsReported_thenTheLossStaysUntilTheyAreReplaced() {
+        write(10);
+        long copyMs = nowMs;
+        restart(0, 0);
+        tick(Role.SERVING);
+
+        rules.restored(SlotSet.parse("0-49"), copyMs, 7);
+        assertThat(lossesOnceItServes()).map(RestartLoss::keptKeys).containsExactly(0L);
+        rules.restored(SLOTS, copyMs, 3);
+        assertThat(lossesOnceItServes()).map(RestartLoss::keptKeys).containsExactly(3L);
+        rules.restored(SLOTS, copyMs, 0);
+        assertThat(rules.losses()).isEmpty();
     }
 
     @Test

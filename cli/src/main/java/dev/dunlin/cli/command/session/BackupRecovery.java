@@ -146,7 +146,7 @@ public record BackupRecovery(
         LoadCounts written = load.write(backup.inputs(), log);
         load.release();
         LoadSource.of(backup, logEnd)
-                .reportLoaded(servers, new ChosenSlots(load.slots()), run.progress());
+                .reportLoaded(servers, new ChosenSlots(load.slots()), written, run.progress());
         String loaded =
                 Results.loaded("Restore", List.of(source), false, written, run.seconds()).text();
         return preview.addTo(

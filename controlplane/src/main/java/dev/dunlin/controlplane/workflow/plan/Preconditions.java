@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow.plan;
 
 import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.cluster.RestartLoss;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
@@ -27,7 +28,27 @@ public final class Preconditions {
         int replicasMin(ClusterNode node) throws NodeException;
     }
 
+    private static final String ONLY_RECORD =
+            "it has lost data in a restart, and has the only record of that";
+
     private Preconditions() {}
+
+    /// Refuses a plan that would end the finding `DATA_LOST` by removing its node.
+    static void requireRemovable(ClusterSnapshot snapshot, ClusterNode node) throws Refused {
+        if (hasRecordOfLoss(snapshot, node)) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    node.name()
+                            + " cannot leave yet: "
+                            + ONLY_RECORD
+                            + ". Restore the keys or accept the loss first",
+                    "clusterctl check");
+        }
+    }
+
+    private static boolean hasRecordOfLoss(ClusterSnapshot snapshot, ClusterNode node) {
+        return !RestartLoss.of(snapshot.infoOf(node)).stream().allMatch(RestartLoss::isRoutine);
+    }
 
     /// {@return why the step must not act now, or null}
     public static @Nullable String obstacle(Step step, Cluster cluster) throws NodeException {
@@ -130,6 +151,9 @@ public final class Preconditions {
         ClusterNode node = member(snapshot, step.node());
         if (node == null) {
             return null;
+        }
+        if (hasRecordOfLoss(snapshot, node)) {
+            return ONLY_RECORD + "; see clusterctl check";
         }
         return new Voting(snapshot).dependsOn(node)
                 ? "without it, the nodes that answer are no majority"

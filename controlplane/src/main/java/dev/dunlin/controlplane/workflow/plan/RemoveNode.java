@@ -23,6 +23,7 @@ public final class RemoveNode {
     /// Plans to let `node` leave.
     public static Plan plan(ClusterSnapshot snapshot, ClusterNode node) throws Refused {
         Topology topology = snapshot.topology();
+        Preconditions.requireRemovable(snapshot, node);
         boolean answers = snapshot.answerOf(node).isPresent();
         if (new Voting(snapshot).dependsOn(node)) {
             throw new Refused(

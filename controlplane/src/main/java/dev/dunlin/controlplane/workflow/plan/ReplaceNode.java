@@ -17,6 +17,7 @@ public final class ReplaceNode {
             throws Refused {
         Topology topology = snapshot.topology();
         fresh.requireNew(topology);
+        Preconditions.requireRemovable(snapshot, old);
         boolean answers = snapshot.answerOf(old).isPresent();
         if (!answers && !old.slots().isEmpty()) {
             throw new Refused(

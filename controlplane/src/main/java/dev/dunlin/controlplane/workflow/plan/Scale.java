@@ -206,6 +206,7 @@ public final class Scale {
         }
         for (ClusterNode node :
                 Stream.concat(leavingReplicas.stream(), leavingPrimaries.stream()).toList()) {
+            Preconditions.requireRemovable(snapshot, node);
             steps.add(new Step.ForgetNode(SlotChanges.member(node), copiesLeft(node)));
         }
         if (!leavingReplicas.isEmpty() || !leavingPrimaries.isEmpty()) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// A primary has restarted with files that lack some of its writes, and has served its slots without them (ADR 103).
 ///
@@ -22,6 +23,7 @@ import java.util.regex.Pattern;
 /// @param keysBefore the number of keys that the node last recorded, at `countedMs`
 /// @param expected whether its settings lose such writes at every crash
 /// @param copies the backups and archives that the node knew of at that start
+/// @param keptKeys after a load of the missing keys: how many keys kept their values, which may differ from the copy's; else 0
 public record RestartLoss(
         long restartMs,
         SlotSet slots,
@@ -30,7 +32,8 @@ public record RestartLoss(
         long countedMs,
         long keysLoaded,
         boolean expected,
-        List<KnownCopy> copies) {
+        List<KnownCopy> copies,
+        long keptKeys) {
     /// INFO has one field for each loss: this text and a number.
     public static final String FIELD_PREFIX = "restart_loss_";
 
@@ -64,7 +67,8 @@ public record RestartLoss(
                             fields.flag("expected"),
                             fields.all("copy", copy -> URLDecoder.decode(copy, UTF_8)).stream()
                                     .flatMap(copy -> KnownCopy.parse(copy).stream())
-                                    .toList()));
+                                    .toList(),
+                            fields.number("kept")));
         } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
@@ -79,13 +83,63 @@ public record RestartLoss(
                 .add("counted", countedMs)
                 .add("keys-loaded", keysLoaded)
                 .add("expected", expected)
+                .add("kept", keptKeys)
                 .addAll("copy", copies, copy -> URLEncoder.encode(copy.toString(), UTF_8))
                 .encode();
     }
 
     public RestartLoss withSlots(SlotSet other) {
+        return with(other, copies, keptKeys);
+    }
+
+    private RestartLoss with(SlotSet left, List<KnownCopy> sources, long kept) {
         return new RestartLoss(
-                restartMs, other, filesMs, keysBefore, countedMs, keysLoaded, expected, copies);
+                restartMs,
+                left,
+                filesMs,
+                keysBefore,
+                countedMs,
+                keysLoaded,
+                expected,
+                sources,
+                kept);
+    }
+
+    /// {@return what is left after a load of these slots} It has no slots if nothing is left.
+    ///
+    /// @param copyMs the Unix time up to which the source has the writes
+    /// @param kept how many keys of the source were not written, because the target had them
+    public RestartLoss afterLoad(SlotSet loaded, long copyMs, long kept) {
+        if (!mayBeIn(copyMs)) {
+            return this;
+        }
+        boolean whole = loaded.containsAll(slots);
+        List<KnownCopy> newer = backups().filter(backup -> backup.timeMs() > copyMs).toList();
+        if (!newer.isEmpty()) {
+            // The source may have been an archive that seemed to go further.
+            return whole ? with(slots, newer, keptKeys) : this;
+        }
+        if (kept > 0) {
+            return whole ? with(slots, copies, kept) : this;
+        }
+        return withSlots(slots.minus(loaded));
+    }
+
+    /// {@return the backups that may have some of the lost writes}
+    public Stream<KnownCopy> backups() {
+        return copies.stream()
+                .filter(copy -> copy.kind() == KnownCopy.Kind.BACKUP)
+                .filter(copy -> mayBeIn(copy.timeMs()) && copy.keysIn(slots) != 0);
+    }
+
+    /// {@return the archives} How far their logs go is not known.
+    public Stream<KnownCopy> archives() {
+        return copies.stream().filter(copy -> copy.kind() == KnownCopy.Kind.ARCHIVE);
+    }
+
+    /// {@return whether it is that of a cache, of which no copy is known}
+    public boolean isRoutine() {
+        return expected && backups().findAny().isEmpty() && archives().findAny().isEmpty();
     }
 
     /// {@return whether a copy with the writes up to this Unix time may have some of the lost ones}
@@ -104,9 +158,9 @@ public record RestartLoss(
                                 + " ("
                                 + keys(keysLoaded)
                                 + ")")
-                + ", and has served the slots "
+                + ", and kept the slots "
                 + slots
-                + " since. It had "
+                + ". It had "
                 + keys(keysBefore)
                 + " at "
                 + time(countedMs);

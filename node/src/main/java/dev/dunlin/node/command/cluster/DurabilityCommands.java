@@ -49,7 +49,7 @@ final class DurabilityCommands {
             BackupCommands.holdSlots(ctx, args, reply);
         } else if (args.count() == 4 && args.is(2, "load-slots")) {
             BackupCommands.loadSlots(ctx, args, reply);
-        } else if (args.count() == 5 && args.is(2, "restored")) {
+        } else if (args.count() == 6 && args.is(2, "restored")) {
             BackupCommands.restored(ctx, args, reply);
         } else if (args.count() == 3 && args.is(2, "accept-restart-loss")) {
             ctx.services().restartLosses().accept();

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.dunlin.base.cluster.ClusterNodesParser;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.KnownCopy;
+import dev.dunlin.base.cluster.RestartLoss;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.cluster.Topology;
+import dev.dunlin.controlplane.inventory.Inventory;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.workflow.plan.RemoveNode;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// A primary has restarted without its data in the second 100.
+class RestartLossAdviceTest {
+    private static final HostPort PRIMARY = new HostPort("192.0.2.1", 6379);
+    private static final KnownCopy ARCHIVE = copy(KnownCopy.Kind.ARCHIVE, "/archive", 10_000);
+    private static final KnownCopy BACKUP = copy(KnownCopy.Kind.BACKUP, "/backups", 90_000);
+
+    private final Map<String, String> info = new HashMap<>();
+
+    private static KnownCopy copy(KnownCopy.Kind kind, String place, long timeMs) {
+        return new KnownCopy(kind, place, timeMs, List.of(new KnownCopy.Part(SlotSet.ALL, 5)));
+    }
+
+    private static RestartLoss loss(boolean expected, KnownCopy... copies) {
+        return new RestartLoss(100_000, SlotSet.ALL, 0, 5, 95_000, 0, expected, List.of(copies), 0);
+    }
+
+    private ClusterSnapshot snapshot(RestartLoss loss) {
+        info.put(RestartLoss.FIELD_PREFIX + 0, loss.encode());
+        var view =
+                ClusterNodesParser.parse(
+                        "1".repeat(40)
+                                + " 192.0.2.1:6379@16379 myself,master - 0 0 1 connected 0-16383");
+        return new ClusterSnapshot(
+                new Topology(view),
+                Map.of(PRIMARY, new ClusterSnapshot.Report.Answered(view, info, Map.of())));
+    }
+
+    private Finding finding(RestartLoss loss) {
+        return RestartLossChecks.run(new Inventory(snapshot(loss))).getFirst();
+    }
+
+    @Test
+    void givenAnArchiveThatHasEnded_whenChecked_thenTheNewerBackupIsAdvised() {
+        Finding finding = finding(loss(false, ARCHIVE, BACKUP));
+
+        assertThat(finding.remedy().line()).contains("restore /backups/19700101T000130.000Z");
+        assertThat(finding.evidence()).endsWith(" or the archive in /archive");
+    }
+
+    @Test
+    void givenALoadThatEndsBeforeTheBackup_whenChecked_thenTheLossStaysAndTheBackupIsAdvised() {
+        RestartLoss left = loss(false, ARCHIVE, BACKUP).afterLoad(SlotSet.ALL, 20_000, 0);
+
+        assertThat(left.slots()).isEqualTo(SlotSet.ALL);
+        assertThat(left.copies()).containsExactly(BACKUP);
+        assertThat(left.afterLoad(SlotSet.ALL, 90_000, 0).slots().isEmpty()).isTrue();
+    }
+
+    @Test
+    void givenACache_whenChecked_thenItIsOnlyANoteUnlessABackupHasTheKeys() {
+        assertThat(finding(loss(true)).severity()).isEqualTo(Finding.Severity.INFO);
+        assertThat(finding(loss(true, BACKUP)).severity()).isEqualTo(Finding.Severity.WARN);
+    }
+
+    @Test
+    void givenTheNodeWithTheRecord_whenItIsToBeRemoved_thenThatIsRefused() {
+        ClusterSnapshot snapshot = snapshot(loss(false, BACKUP));
+
+        assertThatThrownBy(() -> RemoveNode.plan(snapshot, snapshot.topology().nodes().getFirst()))
+                .hasMessageContaining("only record");
+    }
+}
