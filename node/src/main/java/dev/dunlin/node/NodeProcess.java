@@ -2,7 +2,8 @@
 package dev.dunlin.node;
 
 import dev.dunlin.clusterbus.store.NodesConfException;
-import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.command.NodeServices;
+import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.CommandLine;
 import dev.dunlin.node.config.ConfigException;
 import dev.dunlin.node.config.Directives;
@@ -20,9 +21,10 @@ import dev.dunlin.node.process.SharedSettings;
 import dev.dunlin.node.process.Signals;
 import dev.dunlin.node.process.Supervisor;
 import dev.dunlin.node.server.Node;
+import dev.dunlin.node.warmup.Activity;
+import dev.dunlin.node.warmup.ActivityRules;
 import dev.dunlin.node.warmup.CompilerThreads;
 import dev.dunlin.node.warmup.WarmUp;
-import dev.dunlin.node.warmup.WarmUpRules.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,7 +70,7 @@ final class NodeProcess {
         endOn("INT", ProcessDirectives.SHUTDOWN_ON_SIGINT);
         Signals.handle("HUP", () -> LOG.debug("SIGHUP is ignored"));
         if (warmUp.comesFirst()) {
-            warmUp.run(signalled::isDone, this::role);
+            warmUp.run(signalled::isDone, new RealNodes());
         }
         List<Node> nodes = new ArrayList<>();
         Optional<PidFile> pidFile = Optional.empty();
@@ -109,12 +111,22 @@ final class NodeProcess {
         return node;
     }
 
-    /// On the thread of the warm-up, which starts after all nodes.
-    private Role role() {
-        return followers.stream()
-                .map(follower -> follower.role)
-                .min(Role::compareTo)
-                .orElse(Role.PRIMARY);
+    /// On the thread of the warm-up, which runs before or after the start of all nodes.
+    private final class RealNodes implements WarmUp.RealNodes {
+        @Override
+        public Activity activity() {
+            Activity first = Activity.IDLE;
+            for (Follower follower : followers) {
+                Activity own = follower.activity;
+                first = own.compareTo(first) < 0 ? own : first;
+            }
+            return first;
+        }
+
+        @Override
+        public boolean anyLossless() {
+            return followers.stream().anyMatch(follower -> follower.lossless);
+        }
     }
 
     /// Connects a node to the process-wide state. On the node's loop.
@@ -122,7 +134,9 @@ final class NodeProcess {
         private final Node node;
         private final SharedSettings.Member member;
         private boolean primary = true;
-        private volatile Role role = Role.LOADING;
+        private final ActivityRules activityRules = new ActivityRules();
+        private volatile Activity activity = Activity.LOADING;
+        private volatile boolean lossless;
 
         Follower(Node node, SharedSettings.Member member) {
             this.node = node;
@@ -137,16 +151,17 @@ final class NodeProcess {
                 primary = primaryNow;
                 oomScore.roleChanged(primary);
             }
-            if (node.services().isLoading()) {
-                role = Role.LOADING;
-            } else {
-                // After a restart, the bus knows the role before replication begins.
-                ClusterMember cluster = node.services().cluster();
-                role =
-                        (cluster == null ? primary : cluster.view().isPrimary())
-                                ? Role.PRIMARY
-                                : Role.REPLICA;
-            }
+            NodeServices services = node.services();
+            KeyspaceStats stats = services.stats();
+            lossless = services.inSync().isLossless();
+            activity =
+                    activityRules.tick(
+                            services.isLoading(),
+                            primary,
+                            new ActivityRules.Counters(
+                                    stats.keyspaceHits + stats.keyspaceMisses,
+                                    node.changes(),
+                                    stats.commandsProcessed));
         }
     }
 
@@ -194,7 +209,7 @@ final class NodeProcess {
         }
         reportWarmUp(nodes, true);
         return CompletableFuture.runAsync(
-                        () -> warmUp.run(stopping::isDone, this::role),
+                        () -> warmUp.run(stopping::isDone, new RealNodes()),
                         Thread.ofPlatform().name("warm-up")::start)
                 .whenComplete((_, _) -> reportWarmUp(nodes, false));
     }

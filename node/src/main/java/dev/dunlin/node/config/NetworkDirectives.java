@@ -215,4 +215,15 @@ public final class NetworkDirectives {
                     Math.min(settings.get(Directives.DATABASES), Directives.CLUSTER_DATABASES_MAX));
         }
     }
+
+    /// {@return whether any connection uses TLS}
+    public static boolean usesTls(Settings settings) {
+        return settings.get(TLS_PORT) != 0
+                || settings.get(TLS_PRIMARY_PORT) != 0
+                || settings.get(TLS_REPLICA_PORT) != 0
+                || settings.get(TLS_SENTINEL_PORT) != 0
+                || settings.get(TLS_EXTERNAL_PORT) != 0
+                || settings.get(TLS_REPLICATION)
+                || settings.get(TLS_CLUSTER);
+    }
 }

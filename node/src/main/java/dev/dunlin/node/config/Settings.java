@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.config;
 
+import dev.dunlin.base.secrets.TlsMaterial;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,6 +36,7 @@ public final class Settings {
     private @Nullable Path file;
     private @Nullable Origin origin;
     private boolean awaitsNews = true;
+    private @Nullable TlsMaterial certificate;
     private int nodesInProcess = 1;
     private int changes;
 
@@ -66,6 +68,7 @@ public final class Settings {
         copy.file = file;
         copy.origin = origin;
         copy.awaitsNews = awaitsNews;
+        copy.certificate = certificate;
         copy.nodesInProcess = nodesInProcess;
         return copy;
     }
@@ -143,6 +146,16 @@ public final class Settings {
     /// For clusters within one process, whose data does not matter. There is no directive for this.
     public void awaitsNews(boolean yes) {
         awaitsNews = yes;
+    }
+
+    /// {@return what TLS uses instead of the files that the directives name, or null}
+    public @Nullable TlsMaterial certificate() {
+        return certificate;
+    }
+
+    /// For the nodes of a warm-up. There is no directive for this.
+    public void certificate(TlsMaterial inMemory) {
+        certificate = inMemory;
     }
 
     /// {@return the file that a directive names} As in Redis, a relative name begins at `dir`.

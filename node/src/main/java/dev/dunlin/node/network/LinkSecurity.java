@@ -39,7 +39,7 @@ public final class LinkSecurity {
         this.network = network;
         this.settings = settings;
         tls =
-                TlsOptions.areNeeded(settings)
+                NetworkDirectives.usesTls(settings)
                         ? TlsContexts.load(TlsOptions.read(settings), network.tlsInUse())
                         : null;
         Path file = BusGuard.secretFile(settings);

@@ -59,7 +59,7 @@ final class NodeTls {
     }
 
     private void load() throws IOException {
-        if (TlsOptions.areNeeded(settings)) {
+        if (NetworkDirectives.usesTls(settings)) {
             var options = TlsOptions.read(settings);
             contexts.watch(() -> read(options));
             LOG.info("TLS configured {}", contexts.current());

@@ -76,7 +76,8 @@ final class TlsContexts {
     ///
     /// @return `before` itself if nothing has changed
     static TlsContexts load(TlsOptions options, @Nullable TlsContexts before) throws IOException {
-        TlsMaterial asServer = options.server().load();
+        TlsMaterial inMemory = options.inMemory();
+        TlsMaterial asServer = inMemory != null ? inMemory : options.server().load();
         TlsMaterial asClient =
                 options.client().equals(options.server()) ? asServer : options.client().load();
         if (before != null

@@ -2,11 +2,13 @@
 package dev.dunlin.node.network;
 
 import dev.dunlin.base.secrets.TlsFiles;
+import dev.dunlin.base.secrets.TlsMaterial;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The directives from which [TlsContexts] are made, in a form that another thread may read.
 ///
@@ -14,6 +16,7 @@ import java.util.List;
 /// @param client the files for those that it opens
 /// @param suites of both protocols, the preferred one first
 /// @param sessionsMax how many sessions are kept to be resumed; 0 for none
+/// @param inMemory replaces the files
 record TlsOptions(
         TlsFiles server,
         TlsFiles client,
@@ -21,19 +24,10 @@ record TlsOptions(
         List<String> suites,
         boolean ownOrder,
         int sessionsMax,
-        int sessionSeconds) {
+        int sessionSeconds,
+        @Nullable TlsMaterial inMemory) {
     /// What `tls-session-cache-size 0` stands for: in Redis it means no limit.
     private static final int SESSIONS_MAX = 100_000;
-
-    /// {@return whether any connection uses TLS}
-    static boolean areNeeded(Settings settings) {
-        return settings.get(NetworkDirectives.TLS_PORT) != 0
-                || settings.get(NetworkDirectives.TLS_PRIMARY_PORT) != 0
-                || settings.get(NetworkDirectives.TLS_REPLICA_PORT) != 0
-                || settings.get(NetworkDirectives.TLS_SENTINEL_PORT) != 0
-                || settings.get(NetworkDirectives.TLS_EXTERNAL_PORT) != 0
-                || betweenNodes(settings);
-    }
 
     private static boolean betweenNodes(Settings settings) {
         return settings.get(NetworkDirectives.TLS_REPLICATION)
@@ -82,7 +76,8 @@ record TlsOptions(
                 List.copyOf(suites),
                 settings.get(NetworkDirectives.TLS_PREFER_SERVER_CIPHERS),
                 settings.get(NetworkDirectives.TLS_SESSION_CACHING) ? sessions : 0,
-                settings.get(NetworkDirectives.TLS_SESSION_CACHE_TIMEOUT));
+                settings.get(NetworkDirectives.TLS_SESSION_CACHE_TIMEOUT),
+                settings.certificate());
     }
 
     private static TlsFiles files(
@@ -90,6 +85,9 @@ record TlsOptions(
             Setting<String> certificate,
             Setting<String> key,
             Setting<String> passphrase) {
+        if (settings.certificate() != null) {
+            return new TlsFiles(null, null, "", null, null);
+        }
         if (settings.get(certificate).isEmpty() || settings.get(key).isEmpty()) {
             throw new IllegalArgumentException("TLS needs both " + certificate + " and " + key);
         }

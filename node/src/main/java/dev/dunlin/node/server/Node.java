@@ -261,6 +261,11 @@ public final class Node implements AutoCloseable {
         return parts.services;
     }
 
+    /// {@return a number that rises with each change to the data} On the loop.
+    public long changes() {
+        return parts.keyspace.changes();
+    }
+
     /// {@return all parts, for tasks of tests that run on the loop}
     NodeParts parts() {
         return parts;

@@ -3,12 +3,13 @@ package dev.dunlin.node.warmup;
 
 import dev.dunlin.formats.memory.CLibrary;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +23,10 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread: any.
 public final class CompilerThreads {
+    // The kernel cuts a thread's name to 15 characters.
+    static final String QUICK = "C1 Compiler";
+    static final String OPTIMISING = "C2 Compiler";
+
     private static final int C2_NICENESS = 8;
 
     /// By then the compilers have done nearly all of their work.
@@ -43,16 +48,15 @@ public final class CompilerThreads {
             return;
         }
         int changed = 0;
-        try (DirectoryStream<Path> threads = Files.newDirectoryStream(THREADS)) {
+        try {
             CLibrary.Function setPriority = CLibrary.function("setpriority");
-            for (Path thread : threads) {
+            for (Path thread : named(OPTIMISING)) {
                 int id = Integer.parseInt(thread.getFileName().toString());
-                if (isOptimising(thread)
-                        && (int) setPriority.call(PRIO_PROCESS, id, C2_NICENESS) == 0) {
+                if ((int) setPriority.call(PRIO_PROCESS, id, C2_NICENESS) == 0) {
                     changed++;
                 }
             }
-        } catch (IOException | LinkageError refused) {
+        } catch (LinkageError refused) {
             LOG.warn("Compiler threads keep their priority, so clients may wait for them", refused);
         }
         LOG.debug("compiler thread priority lowered threads={}", changed);
@@ -71,10 +75,19 @@ public final class CompilerThreads {
         }
     }
 
-    /// The kernel cuts a thread's name to 15 characters.
-    private static boolean isOptimising(Path thread) {
+    /// {@return the directories in `/proc` of the threads whose names begin so; none on other systems}
+    static List<Path> named(String prefix) {
+        String[] ids = THREADS.toFile().list();
+        return Stream.ofNullable(ids)
+                .flatMap(Stream::of)
+                .map(THREADS::resolve)
+                .filter(thread -> hasName(thread, prefix))
+                .toList();
+    }
+
+    private static boolean hasName(Path thread, String prefix) {
         try {
-            return Files.readString(thread.resolve("comm")).startsWith("C2 Compiler");
+            return Files.readString(thread.resolve("comm")).startsWith(prefix);
         } catch (IOException ended) {
             return false;
         }

@@ -41,31 +41,27 @@ public final class Recording {
     private Recording() {}
 
     public static void run() throws IOException {
+        exerciseLosslessWithTls();
         exerciseCluster();
         exerciseAlone();
     }
 
     private static void exerciseCluster() throws IOException {
-        try (var nodes = new ScratchNodes()) {
-            ScratchNode owner =
-                    nodes.startCluster(
-                            ScratchNodes.REPLICA,
-                            List.of(
-                                    "--appendonly",
-                                    "yes",
-                                    "--repl-diskless-sync-delay",
-                                    "0",
-                                    "--cluster-manual-failover-timeout",
-                                    "30000",
-                                    "--maxmemory",
-                                    "1gb"));
+        try (var nodes =
+                new ScratchNodes(
+                        List.of(
+                                "--appendonly",
+                                "yes",
+                                "--cluster-manual-failover-timeout",
+                                "30000",
+                                "--maxmemory",
+                                "1gb"))) {
+            ScratchNode owner = nodes.startCluster(ScratchNodes.EMPTY);
             try (var exercise = new Exercise(owner);
                     var moves = new MigrationExercise(owner, nodes.get(ScratchNodes.EMPTY));
                     var client = owner.connect()) {
                 client.await("WAIT 1 100", 1);
-                while (exercise.rounds() < ROUNDS) {
-                    exercise.round();
-                }
+                rounds(exercise, ROUNDS / 2);
                 client.ask("INFO", "CLUSTER NODES", "CLUSTER SLOTS", "CLUSTER SHARDS", "FLUSHALL");
                 for (int i = 1; i <= MOVES; i++) {
                     moves.keyByKey();
@@ -75,6 +71,30 @@ public final class Recording {
                 }
             }
             failOver(nodes.get(ScratchNodes.REPLICA));
+        }
+    }
+
+    private static void exerciseLosslessWithTls() throws IOException {
+        try (var nodes = new ScratchNodes(List.of("--appendonly", "yes"))) {
+            ScratchNode owner = nodes.startCluster(ScratchNodes.EMPTY);
+            owner.offerTls();
+            try (var exercise = new Exercise(owner);
+                    var client = owner.connect();
+                    var replica = nodes.get(ScratchNodes.REPLICA).connect()) {
+                client.await("WAIT 1 100", 1);
+                client.await("CLUSTER DURABILITY LOSSLESS");
+                rounds(exercise, ROUNDS / 6);
+                // Only a few, because each waits for the disk.
+                client.ask("CONFIG SET appendfsync always");
+                replica.ask("CONFIG SET appendfsync always");
+                rounds(exercise, ROUNDS / 50);
+            }
+        }
+    }
+
+    private static void rounds(Exercise exercise, int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            exercise.round();
         }
     }
 
@@ -89,13 +109,12 @@ public final class Recording {
     }
 
     private static void exerciseAlone() throws IOException {
-        try (var nodes = new ScratchNodes();
-                var exercise =
-                        new Exercise(nodes.startAlone(List.of("--enable-debug-command", "yes")));
+        try (var nodes = new ScratchNodes(List.of("--enable-debug-command", "yes"));
+                var exercise = new Exercise(nodes.startAlone());
                 var client = nodes.get(ScratchNodes.OWNER).connect()) {
             var often = new Pipeline(OFTEN);
             var seldom = new Pipeline(SELDOM);
-            while (exercise.rounds() < ROUNDS) {
+            while (exercise.rounds() < ROUNDS / 2) {
                 exercise.round();
                 client.send(exercise.rounds() % ROUNDS_PER_LONG_READ == 0 ? seldom : often);
                 client.awaitReplies();

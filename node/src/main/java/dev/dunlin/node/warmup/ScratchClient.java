@@ -6,11 +6,13 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /// A connection to a [ScratchNode]. It does as little as it can, because whatever it does is compiled too.
@@ -21,19 +23,32 @@ final class ScratchClient implements AutoCloseable {
     private static final long PAUSE_NS = 1_000_000;
 
     private final Socket socket;
-    private final byte[] received = new byte[8192];
+    private final @Nullable ScratchTls tls;
+    private final byte[] received = new byte[ScratchTls.RECORD_BYTES];
     private int at;
     private int end;
     private long repliesDue;
     private long lastNumber;
 
-    ScratchClient(int port, String password) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setTcpNoDelay(true);
-        socket.setSoTimeout(TIMEOUT_MS);
-        // A port in TIME_WAIT could be the one that a node is about to listen on.
-        socket.setSoLinger(true, 0);
-        send(new Pipeline(List.of("AUTH " + password)));
+    /// @param engine null for a plain connection
+    /// @param login the arguments of AUTH
+    ScratchClient(int port, @Nullable SSLEngine engine, String login) throws IOException {
+        socket = new Socket();
+        tls = engine == null ? null : new ScratchTls(socket, engine);
+        try {
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            socket.setTcpNoDelay(true);
+            socket.setSoTimeout(TIMEOUT_MS);
+            // A port in TIME_WAIT could be the one that a node is about to listen on.
+            socket.setSoLinger(true, 0);
+            if (tls != null) {
+                tls.handshake(received);
+            }
+            send(new Pipeline(List.of("AUTH " + login)));
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
     }
 
     /// Runs commands; see [Pipeline] for their form.
@@ -42,10 +57,21 @@ final class ScratchClient implements AutoCloseable {
         awaitReplies();
     }
 
+    /// {@return the reply to a command that gives a number}
+    long number(String command) throws IOException {
+        ask(command);
+        return lastNumber;
+    }
+
+    /// Runs a command that may fail.
+    boolean succeeds(String command) throws IOException {
+        send(new Pipeline(List.of(command)));
+        return readReplies() == null;
+    }
+
     /// Runs a command that must fail.
     void expectError(String command) throws IOException {
-        send(new Pipeline(List.of(command)));
-        if (readReplies() == null) {
+        if (succeeds(command)) {
             throw new IOException(command + " was not refused");
         }
     }
@@ -78,7 +104,11 @@ final class ScratchClient implements AutoCloseable {
     }
 
     void send(Pipeline pipeline) throws IOException {
-        socket.getOutputStream().write(pipeline.next());
+        if (tls == null) {
+            socket.getOutputStream().write(pipeline.next());
+        } else {
+            tls.write(pipeline.next());
+        }
         repliesDue += pipeline.size();
     }
 
@@ -127,7 +157,7 @@ final class ScratchClient implements AutoCloseable {
     private int read() throws IOException {
         if (at == end) {
             at = 0;
-            end = socket.getInputStream().read(received);
+            end = tls == null ? socket.getInputStream().read(received) : tls.read(received);
             if (end < 0) {
                 throw new EOFException("the node closed the connection");
             }
@@ -137,6 +167,9 @@ final class ScratchClient implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        if (tls != null) {
+            tls.close();
+        }
         socket.close();
     }
 }

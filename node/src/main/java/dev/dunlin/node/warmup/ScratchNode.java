@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.warmup;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.dunlin.base.secrets.TlsMaterial;
 import dev.dunlin.clusterbus.store.NodesConfException;
 import dev.dunlin.node.config.CommandLine;
 import dev.dunlin.node.config.ConfigException;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -16,6 +22,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A node that exists only to be exercised. It listens on the loopback address, has a password, and leaves no file.
@@ -32,6 +40,8 @@ final class ScratchNode implements AutoCloseable {
     private final String password;
 
     private @Nullable Node node;
+    private @Nullable SslContext tls;
+    private int tlsPort;
 
     /// Chooses ports and a directory.
     ScratchNode(String password) throws IOException {
@@ -68,6 +78,10 @@ final class ScratchNode implements AutoCloseable {
                                 password,
                                 "--maxclients",
                                 "32",
+                                "--repl-backlog-size",
+                                "1mb",
+                                "--repl-diskless-sync-delay",
+                                "0",
                                 "--save",
                                 ""));
         words.addAll(options);
@@ -97,12 +111,48 @@ final class ScratchNode implements AutoCloseable {
         return port;
     }
 
+    int busPort() {
+        return busPort;
+    }
+
     String password() {
         return password;
     }
 
+    /// Opens a port for TLS, if it has none yet.
+    void offerTls() throws IOException {
+        if (tls != null) {
+            return;
+        }
+        TlsMaterial certificate = ScratchCertificate.create();
+        Node running = requireNonNull(node);
+        CompletableFuture.runAsync(
+                        () -> running.settings().certificate(certificate), running::offer)
+                .completeOnTimeout(null, 30, TimeUnit.SECONDS)
+                .join();
+        tlsPort = reservePort();
+        try (var client = connect()) {
+            releasePorts();
+            client.ask("CONFIG SET tls-auth-clients no tls-port " + tlsPort);
+        }
+        tls =
+                SslContextBuilder.forClient()
+                        .trustManager(certificate.trustManagers())
+                        .endpointIdentificationAlgorithm(null)
+                        .build();
+    }
+
     ScratchClient connect() throws IOException {
-        return new ScratchClient(port, password);
+        return connect("default", false);
+    }
+
+    /// @param user has the node's password
+    /// @param secure whether to use TLS if the node offers it
+    ScratchClient connect(String user, boolean secure) throws IOException {
+        String login = user.equals("default") ? password : user + " " + password;
+        return secure && tls != null
+                ? new ScratchClient(tlsPort, tls.newEngine(ByteBufAllocator.DEFAULT), login)
+                : new ScratchClient(port, null, login);
     }
 
     @Override

@@ -12,34 +12,85 @@ import java.util.stream.Stream;
 ///
 /// Thread: one owner.
 final class ScratchNodes implements AutoCloseable {
-    // The members of a cluster: a primary with all slots, one with none, and a replica of the
-    // first.
+    // The members: a primary with all slots, its replica, and a primary without slots.
     static final int OWNER = 0;
-    static final int EMPTY = 1;
-    static final int REPLICA = 2;
+    static final int REPLICA = 1;
+    static final int EMPTY = 2;
 
     private final Runnable unmute = ProcessLog.mute();
     private final String password = UUID.randomUUID().toString();
     private final List<ScratchNode> nodes = new ArrayList<>();
+    private final List<String> options;
+    private boolean clustered;
+    private boolean replicated;
+    private boolean lossless;
 
-    /// @param options as on the command line
-    ScratchNode startAlone(List<String> options) throws IOException {
+    /// @param options of each node, as on the command line
+    ScratchNodes(List<String> options) {
+        this.options = options;
+    }
+
+    ScratchNode startAlone() throws IOException {
         nodes.add(new ScratchNode(password));
-        nodes.getFirst().start(options);
-        return nodes.getFirst();
+        get(OWNER).start(options);
+        return get(OWNER);
     }
 
     /// Starts the members up to `last`, and returns the owner.
-    ScratchNode startCluster(int last, List<String> options) throws IOException {
+    ScratchNode startCluster(int last) throws IOException {
+        clustered = true;
         while (nodes.size() <= last) {
             nodes.add(new ScratchNode(password));
         }
         for (int i = 0; i <= last; i++) {
-            get(i).start(
-                            Stream.concat(get(i).join(nodesConf(i)).stream(), options.stream())
-                                    .toList());
+            start(i, get(i).join(nodesConf(i)));
         }
         return get(OWNER);
+    }
+
+    /// Starts those members up to `last` that do not run yet. They join after this returns. Only a cluster has [#EMPTY].
+    ///
+    /// The owner must not know them earlier: after its start, it would wait for its replica.
+    private void grow(int last) throws IOException {
+        for (int i = nodes.size(); i <= last; i++) {
+            nodes.add(new ScratchNode(password));
+            if (clustered) {
+                start(i, get(i).join(nodesConf(i)));
+                try (var owner = get(OWNER).connect()) {
+                    owner.ask("CLUSTER MEET 127.0.0.1 " + get(i).port() + " " + get(i).busPort());
+                }
+            } else {
+                start(i, List.of("--replicaof", "127.0.0.1", Integer.toString(get(OWNER).port())));
+            }
+        }
+    }
+
+    private void start(int member, List<String> own) throws IOException {
+        get(member).start(Stream.concat(own.stream(), options.stream()).toList());
+    }
+
+    /// Takes the next steps towards an owner with a replica that is in sync. It waits for none of them, so call it again.
+    ///
+    /// @param wantsLossless only for a cluster
+    /// @return whether that is reached
+    boolean complete(boolean wantsLossless) throws IOException {
+        // A lossless shard needs three keepers.
+        grow(wantsLossless ? EMPTY : REPLICA);
+        if (!replicated) {
+            try (var owner = get(OWNER).connect()) {
+                replicated = owner.number("WAIT 1 1") == 1;
+            }
+        }
+        if (replicated && wantsLossless && !lossless) {
+            try (var owner = get(OWNER).connect();
+                    var replica = get(REPLICA).connect()) {
+                lossless =
+                        replica.succeeds("CONFIG SET appendonly yes")
+                                && owner.succeeds("CONFIG SET appendonly yes")
+                                && owner.succeeds("CLUSTER DURABILITY LOSSLESS");
+            }
+        }
+        return replicated && (lossless || !wantsLossless);
     }
 
     ScratchNode get(int member) {

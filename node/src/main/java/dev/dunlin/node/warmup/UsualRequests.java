@@ -54,7 +54,23 @@ final class UsualRequests {
     static final String LOAD_SCRIPT = "SCRIPT LOAD " + ACKNOWLEDGE;
 
     /// Creates what the other requests need.
-    static final String SET_UP = "XGROUP CREATE stream group 0 MKSTREAM";
+    static final List<String> SET_UP =
+            List.of(
+                    "XGROUP CREATE stream group 0 MKSTREAM",
+                    "XGROUP CREATE news readers 0 MKSTREAM");
+
+    /// The rights of an application's user. Each key is compared with the patterns until one matches.
+    static final String RIGHTS = "~other:* ~*:* ~?* +@all -@admin";
+
+    /// A read that blocks, and the write of another client that ends the wait.
+    record Blocking(String read, String write) {}
+
+    static final List<Blocking> BLOCKING =
+            List.of(
+                    new Blocking("BLPOP {w}urgent {w}work 10", "RPUSH {w}work " + TEXT),
+                    new Blocking(
+                            "XREADGROUP GROUP readers one BLOCK 10000 NOACK STREAMS news >",
+                            "XADD news MAXLEN 20 * field " + TEXT));
 
     static final List<String> STRINGS =
             List.of(

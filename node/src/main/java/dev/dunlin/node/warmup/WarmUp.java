@@ -4,42 +4,56 @@ package dev.dunlin.node.warmup;
 import dev.dunlin.base.HeapBudget;
 import dev.dunlin.node.config.ConfigException;
 import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
-import dev.dunlin.node.warmup.WarmUpRules.Next;
-import dev.dunlin.node.warmup.WarmUpRules.Role;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Exercises a scratch node for a moment when the process starts, so that the real ones find their code compiled.
+/// Exercises scratch nodes when the process starts, so that the real ones find their code compiled.
 ///
 /// Thread: the caller's.
 public final class WarmUp {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
     private static final String VARIABLE = "DUNLIN_WARM_UP_MS";
     private static final long BEFORE_START_MS = 1500;
-
-    /// A primary of a cluster waits 2 s for cluster updates before it serves. The scratch node must
-    /// be gone by then, or the first clients wait for it. So this time includes the scratch node's
-    /// own start.
-    private static final long BESIDE_START_MS = 1800;
-
     private static final long MS_MAX = 60_000;
 
-    /// Leaves CPU time to replication and to the compilers.
+    /// The scratch replica starts only then. So a short warm-up stays cheap, and so does that of a restarted
+    /// primary, whose clients return after 2 s.
+    private static final long REPLICA_AFTER_MS = 2500;
+
+    /// The rules are asked again after so many rounds.
+    private static final int STEP_ROUNDS = 10;
+
+    /// Between two rounds, this leaves CPU time to replication.
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(3);
 
-    private final long lengthMs;
-    private final boolean extensible;
+    private static final long WAIT_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /// The real nodes of the process. Any thread.
+    public interface RealNodes {
+        Activity activity();
+
+        boolean anyLossless();
+    }
+
+    /// Empty if [WarmUpRules] decide.
+    private final OptionalLong lengthMs;
+
     private final List<String> options;
     private final boolean clustered;
     private final boolean awaited;
+    private final boolean tls;
+
+    /// A new node becomes lossless only when its cluster is created, but it has this setting from the start.
+    private final boolean syncsAlways;
 
     /// @throws ConfigException when the environment names no valid length
     public WarmUp(Settings settings, Map<String, String> environment) throws ConfigException {
@@ -59,9 +73,15 @@ public final class WarmUp {
                         settings.text(Directives.APPEND_ONLY));
         clustered = settings.get(Directives.CLUSTER_ENABLED);
         awaited = clustered || !settings.get(Directives.REPLICA_OF).isEmpty();
-        long usualMs = awaited ? BESIDE_START_MS : BEFORE_START_MS;
-        lengthMs = length.isEmpty() ? usualMs : Long.parseLong(length);
-        extensible = awaited && length.isEmpty();
+        tls = NetworkDirectives.usesTls(settings);
+        syncsAlways =
+                settings.get(Directives.APPEND_ONLY)
+                        && settings.get(Directives.APPEND_FSYNC).equals("always");
+        if (!length.isEmpty()) {
+            lengthMs = OptionalLong.of(Long.parseLong(length));
+        } else {
+            lengthMs = awaited ? OptionalLong.empty() : OptionalLong.of(BEFORE_START_MS);
+        }
     }
 
     /// {@return whether it comes before the node starts} Otherwise it runs while the node loads and joins: other nodes are waiting for a member of a
@@ -71,51 +91,142 @@ public final class WarmUp {
     }
 
     public boolean isOff() {
-        return lengthMs == 0;
+        return lengthMs.equals(OptionalLong.of(0));
     }
 
-    /// Takes as long as planned, or until `stopped`. A failure is logged, because the node works without this too.
-    ///
-    /// @param role that of the real nodes
-    public void run(BooleanSupplier stopped, Supplier<Role> role) {
+    /// Runs to its end, or until `stopped`. A failure is logged, because the node works without this too.
+    public void run(BooleanSupplier stopped, RealNodes real) {
         if (isOff()) {
             return;
         }
+        long calledNs = System.nanoTime();
         try {
-            LOG.info("warmed up rounds={}", exercise(stopped, role));
+            String result;
+            try (var nodes = new ScratchNodes(options);
+                    var exercise =
+                            new Exercise(
+                                    clustered
+                                            ? nodes.startCluster(ScratchNodes.OWNER)
+                                            : nodes.startAlone())) {
+                var run =
+                        new Run(
+                                nodes,
+                                exercise,
+                                real,
+                                stopped,
+                                comesFirst() ? System.nanoTime() : calledNs);
+                String end =
+                        lengthMs.isPresent() ? run.until(lengthMs.getAsLong()) : run.untilDone();
+                result = "rounds=" + exercise.rounds() + " ms=" + run.elapsedMs() + " end=" + end;
+            }
+            LOG.info("warmed up {}", result);
         } catch (IOException e) {
             LOG.warn("not warmed up, so the first seconds are slow reason=\"{}\"", e.toString());
         }
         // Otherwise the first clients wait while the objects that survive from startup are copied.
-        HeapBudget.collectGarbage();
+        // If they have come already, they would wait for this.
+        if (real.activity() != Activity.SERVING) {
+            HeapBudget.collectGarbage();
+        }
     }
 
-    /// {@return how many rounds there were}
-    private int exercise(BooleanSupplier stopped, Supplier<Role> role) throws IOException {
-        long calledNs = System.nanoTime();
-        try (var nodes = new ScratchNodes();
-                var exercise =
-                        new Exercise(
-                                clustered
-                                        ? nodes.startCluster(ScratchNodes.OWNER, options)
-                                        : nodes.startAlone(options))) {
-            long fromNs = comesFirst() ? System.nanoTime() : calledNs;
-            long endNs = fromNs + TimeUnit.MILLISECONDS.toNanos(lengthMs);
-            while (System.nanoTime() - endNs < 0 && !stopped.getAsBoolean()) {
-                exercise.round();
-            }
-            while (extensible && !stopped.getAsBoolean()) {
-                long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - calledNs);
-                Next next = WarmUpRules.next(role.get(), exercise.rounds(), elapsedMs);
-                if (next == Next.END) {
-                    break;
+    /// The rounds of a warm-up. Each way to run them returns why they have ended, for the log.
+    private final class Run {
+        private static final String STOPPED = "shutdown";
+
+        private final ScratchNodes nodes;
+        private final Exercise exercise;
+        private final RealNodes real;
+        private final BooleanSupplier stopped;
+        private final long fromNs;
+
+        Run(
+                ScratchNodes nodes,
+                Exercise exercise,
+                RealNodes real,
+                BooleanSupplier stopped,
+                long fromNs) {
+            this.nodes = nodes;
+            this.exercise = exercise;
+            this.real = real;
+            this.stopped = stopped;
+            this.fromNs = fromNs;
+        }
+
+        long elapsedMs() {
+            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - fromNs);
+        }
+
+        String until(long endMs) throws IOException {
+            while (elapsedMs() < endMs) {
+                if (stopped.getAsBoolean()) {
+                    return STOPPED;
                 }
-                if (next == Next.ROUND) {
-                    exercise.round();
+                if (elapsedMs() >= REPLICA_AFTER_MS && exercise.rounds() % STEP_ROUNDS == 0) {
+                    boolean _ = complete();
                 }
-                LockSupport.parkNanos(PAUSE_NS);
+                round();
             }
-            return exercise.rounds();
+            return "fixed-time";
+        }
+
+        String untilDone() throws IOException {
+            var rules = new WarmUpRules();
+            var compilers = new CompilerWork();
+            while (!stopped.getAsBoolean()) {
+                Activity activity = real.activity();
+                boolean grows =
+                        activity != Activity.SERVING
+                                && activity != Activity.LOADING
+                                && elapsedMs() >= REPLICA_AFTER_MS;
+                boolean complete = grows && complete();
+                var facts =
+                        new WarmUpRules.Facts(
+                                elapsedMs(),
+                                activity,
+                                complete,
+                                exercise.rounds(),
+                                compilers.compiling(),
+                                compilers.codeBytes());
+                switch (rules.next(facts)) {
+                    case ROUNDS -> step(0);
+                    case ROUNDS_WITH_PAUSES -> step(PAUSE_NS);
+                    case WAIT -> LockSupport.parkNanos(WAIT_NS);
+                    case END_COMPILED -> {
+                        return "compiled";
+                    }
+                    case END_CLIENTS -> {
+                        return "clients";
+                    }
+                    case END_TIME_LIMIT -> {
+                        return "time-limit";
+                    }
+                }
+            }
+            return STOPPED;
+        }
+
+        private void step(long pauseNs) throws IOException {
+            for (int i = 0;
+                    i < STEP_ROUNDS
+                            && !stopped.getAsBoolean()
+                            && real.activity() != Activity.SERVING;
+                    i++) {
+                round();
+                LockSupport.parkNanos(pauseNs);
+            }
+        }
+
+        private void round() throws IOException {
+            if (tls) {
+                nodes.get(ScratchNodes.OWNER).offerTls();
+            }
+            exercise.round();
+        }
+
+        /// {@return whether the scratch nodes have a replica, and the real ones' durability}
+        private boolean complete() throws IOException {
+            return nodes.complete(clustered && (syncsAlways || real.anyLossless()));
         }
     }
 }

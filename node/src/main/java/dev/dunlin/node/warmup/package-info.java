@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Makes the JVM compile a node's code before clients have to wait for it (ADR 15, 30 and 86).
+/// Makes the JVM compile a node's code before clients have to wait for it (ADR 15, 30 and 105).
 ///
-/// Read [WarmUp] first, which runs a scratch node at startup; then [Exercise], its workload; then
+/// Read [WarmUp] first, which runs scratch nodes at startup; then [WarmUpRules], which end it; then [Exercise], its workload; then
 /// [Recording], the training run of the launcher.
 @NullMarked
 package dev.dunlin.node.warmup;

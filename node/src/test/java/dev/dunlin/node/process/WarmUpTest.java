@@ -53,8 +53,24 @@ class WarmUpTest {
             if (cluster.equals("no")) {
                 assertThat(node.output()).containsSubsequence("warmed up rounds", "ready port");
             } else {
+                assertThat(node.output()).containsPattern("end=(compiled|time-limit)");
                 Await.until("it is warm", () -> node.ask("INFO").contains("warming_up:0"));
             }
+        }
+    }
+
+    @Test
+    void givenAMemberThatWarmsUp_whenAClientUsesAKey_thenTheWarmUpEnds() throws Exception {
+        Path temporary = Files.createDirectory(dir.resolve("tmp"));
+        try (Started node = start("", temporary, "yes")) {
+            node.awaitOutput("ready port");
+            assertThat(node.ask("CLUSTER", "ADDSLOTSRANGE", "0", "16383")).isEqualTo("+OK");
+            Await.until("it serves", () -> node.ask("SET", "key", "value").equals("+OK"));
+
+            node.awaitOutput("warmed up rounds");
+
+            assertThat(node.output()).contains("end=clients");
+            assertThat(temporary).isEmptyDirectory();
         }
     }
 

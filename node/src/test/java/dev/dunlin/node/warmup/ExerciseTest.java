@@ -1,21 +1,65 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.warmup;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.testkit.Await;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// One refused request would end each warm-up, and leave the launcher without a class cache.
 class ExerciseTest {
     @Test
-    void givenAScratchCluster_whenItGetsAllUsualRequests_thenNoneIsRefused() throws IOException {
-        try (var nodes = new ScratchNodes();
-                var exercise = new Exercise(nodes.startCluster(ScratchNodes.OWNER, List.of()))) {
-            while (exercise.rounds() < UsualRequests.OTHERS.size()) {
-                assertThatCode(exercise::round).doesNotThrowAnyException();
-            }
+    void givenALosslessClusterWithTls_whenItGetsAllUsualRequests_thenNoneIsRefused()
+            throws IOException {
+        try (var nodes = new ScratchNodes(List.of());
+                var exercise = new Exercise(nodes.startCluster(ScratchNodes.OWNER))) {
+            ScratchNode owner = nodes.get(ScratchNodes.OWNER);
+            owner.offerTls();
+            Await.until("it is lossless", () -> nodes.complete(true));
+            Await.until(
+                    "the replica is in the in-sync set",
+                    () -> ask(owner, "INFO").matches("(?s).*durability_members:\\w+,\\w+.*"));
+
+            sendAll(exercise);
+
+            assertThat(ask(owner, "INFO")).contains("durability_mode:lossless");
+            assertThat(ask(owner, "CLIENT LIST")).contains("user=application", "user=default");
+            String tlsPort = ask(owner, "CONFIG GET tls-port").lines().toList().get(4);
+            assertThat(ask(owner, "CLIENT LIST")).contains("laddr=127.0.0.1:" + tlsPort + " ");
+        }
+    }
+
+    @Test
+    void givenANodeWithoutACluster_whenItGetsAllUsualRequests_thenItsReplicaGetsTheWrites()
+            throws IOException {
+        try (var nodes = new ScratchNodes(List.of());
+                var exercise = new Exercise(nodes.startAlone())) {
+            Await.until("it has a replica", () -> nodes.complete(false));
+            ScratchNode replica = nodes.get(ScratchNodes.REPLICA);
+
+            sendAll(exercise);
+
+            Await.until("it has them", () -> ask(replica, "XLEN news").matches("(?s):[1-9].*"));
+        }
+    }
+
+    private static void sendAll(Exercise exercise) throws IOException {
+        while (exercise.rounds() < UsualRequests.OTHERS.size()) {
+            exercise.round();
+        }
+    }
+
+    private static String ask(ScratchNode node, String command) throws IOException {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
+            String requests = "AUTH " + node.password() + "\r\n" + command + "\r\nQUIT\r\n";
+            socket.getOutputStream().write(requests.getBytes(US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), US_ASCII)
+                    .substring("+OK\r\n".length());
         }
     }
 }
