@@ -116,9 +116,9 @@ record_cache() (
     flock 9
   fi
   ! is_current || return 0
-  [ ! -t 2 ] || echo "$program: preparing for fast starts (once) ..." >&2
+  echo "$program: preparing for fast starts (once) ..." >&2
   rm -f "$cache"
-  # Each takes about 45 MB. Two others stay, for those who switch between versions.
+  # Each takes up to 60 MB. Two others stay, for those who switch between versions.
   # shellcheck disable=SC2012
   ls -t "$stem"-*.aot 2>/dev/null | tail -n +3 | while IFS= read -r old; do rm -f "$old"; done
   # No machine code: the JVM would run it unchecked on a CPU with fewer features, once the disk or image gets there (JDK-8350209).

@@ -4,6 +4,7 @@ package dev.dunlin.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.SystemTest;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,6 +80,17 @@ class LaunchersTest {
         shell.run("echo 'JAVA_VERSION=\"28\"' >jre/release; " + START);
         shell.run("echo -Xss1m >>a*/bin/lib/node.options; " + START);
         assertThat(temp.resolve("recordings")).hasSize(4);
+    }
+
+    @Test
+    void givenNoTerminal_whenAClassCacheIsRecorded_thenOneLineSaysSo() throws Exception {
+        assertThat(shell.run(START + "; " + START)).containsOnlyOnce("preparing for fast starts");
+    }
+
+    @Test
+    void givenAKernel_whenANodeStarts_thenItAsksForHugePagesOnlyIfThatKnowsThem() throws Exception {
+        assertThat(shell.run(START).contains("<-XX:+UseTransparentHugePages><-Xlog:pagesize=off>"))
+                .isEqualTo(Files.isDirectory(Path.of("/sys/kernel/mm/transparent_hugepage")));
     }
 
     @Test
