@@ -7,6 +7,7 @@ import dev.dunlin.cli.command.options.ChangeOptions;
 import dev.dunlin.cli.command.options.CommonOptions;
 import dev.dunlin.cli.command.options.MigrationOptions;
 import dev.dunlin.cli.command.options.NodeOptions;
+import dev.dunlin.cli.command.options.WarmUpOptions;
 import dev.dunlin.cli.command.session.ChangeFlow;
 import dev.dunlin.cli.command.session.LocalNodes;
 import dev.dunlin.cli.command.session.Session;
@@ -43,6 +44,7 @@ final class AddNodeCommand implements Callable<Integer> {
     private final Session session;
 
     @Mixin MigrationOptions change = new MigrationOptions();
+    @Mixin WarmUpOptions warmUp = new WarmUpOptions();
     @Mixin NodeOptions node = new NodeOptions();
 
     @Parameters(
@@ -85,7 +87,7 @@ final class AddNodeCommand implements Callable<Integer> {
                             node,
                             address.isEmpty() ? List.of() : List.of(address),
                             1,
-                            new ChangeFlow(session, connection, common.output, change),
+                            new ChangeFlow(session, connection, common.output, change).with(warmUp),
                             command(),
                             addresses -> plan(connection, addresses.getFirst()));
         }

@@ -9,6 +9,7 @@ import dev.dunlin.cli.command.options.NameOptions;
 import dev.dunlin.cli.command.options.NodeTlsOptions;
 import dev.dunlin.cli.command.options.OutputOptions;
 import dev.dunlin.cli.command.options.PasswordOptions;
+import dev.dunlin.cli.command.options.WarmUpOptions;
 import dev.dunlin.cli.command.session.ChangeFlow;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.controlplane.v1.CreateClusterRequest;
@@ -61,6 +62,7 @@ final class CreateCommand implements Callable<Integer> {
 
     @Mixin NameOptions naming = new NameOptions();
     @Mixin ChangeOptions change = new ChangeOptions();
+    @Mixin WarmUpOptions warmUp = new WarmUpOptions();
     @Mixin PasswordOptions password = new PasswordOptions();
     @Mixin NodeTlsOptions nodeTls = new NodeTlsOptions();
 
@@ -83,7 +85,7 @@ final class CreateCommand implements Callable<Integer> {
         NodeLogin login = session.login(password, nodeTls);
         try (Connection connection = session.inProcess(addresses, login)) {
             Plan plan = connection.call(c -> c.cluster().create(request)).getPlan();
-            var flow = new ChangeFlow(session, connection, format.output, change);
+            var flow = new ChangeFlow(session, connection, format.output, change).with(warmUp);
             Plan.Builder shown = plan.toBuilder();
             name.ifPresent(wanted -> shown.addSteps("name the cluster " + wanted));
             if (flow.run(shown.build(), "the same with --yes") == ChangeFlow.Outcome.DONE) {

@@ -6,6 +6,7 @@ import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;
 import dev.dunlin.cli.command.options.CommonOptions;
+import dev.dunlin.cli.command.options.WarmUpOptions;
 import dev.dunlin.cli.command.session.ChangeFlow;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.controlplane.v1.FailoverRequest;
@@ -34,6 +35,7 @@ final class FailoverCommand implements Callable<Integer> {
     private final Session session;
 
     @Mixin ChangeOptions change = new ChangeOptions();
+    @Mixin WarmUpOptions warmUp = new WarmUpOptions();
 
     @Parameters(
             paramLabel = "NODE",
@@ -70,6 +72,7 @@ final class FailoverCommand implements Callable<Integer> {
         try (Connection connection = session.connect(common)) {
             var plan = connection.call(c -> c.failovers().execute(request)).getPlan();
             new ChangeFlow(session, connection, common.output, change)
+                    .with(warmUp)
                     .run(
                             plan,
                             "clusterctl failover "

@@ -8,6 +8,7 @@ import dev.dunlin.cli.command.options.ChangeOptions;
 import dev.dunlin.cli.command.options.CommonOptions;
 import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.command.options.SettleOptions;
+import dev.dunlin.cli.command.options.WarmUpOptions;
 import dev.dunlin.cli.command.session.ChangeFlow;
 import dev.dunlin.cli.command.session.LocalNodes;
 import dev.dunlin.cli.command.session.NodeRestarts;
@@ -78,6 +79,7 @@ final class RestartCommand implements Callable<Integer> {
     boolean acceptChanges;
 
     @Mixin ChangeOptions change = new ChangeOptions();
+    @Mixin WarmUpOptions warmUp = new WarmUpOptions();
 
     @Mixin SettleOptions settle = new SettleOptions();
 
@@ -103,6 +105,7 @@ final class RestartCommand implements Callable<Integer> {
                     new NodeRestarts(session, new LocalNodes(session, common), node, command);
             ChangeFlow flow =
                     new ChangeFlow(session, connection, common.output, change)
+                            .with(warmUp)
                             .restartingWith(workflow -> {
                                 restart(connection, restarts, workflow);
                                 restarted.add(workflow.getProgress().getRestartAddress());

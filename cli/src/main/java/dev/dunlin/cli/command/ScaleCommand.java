@@ -9,6 +9,7 @@ import dev.dunlin.cli.command.options.CommonOptions;
 import dev.dunlin.cli.command.options.MigrationOptions;
 import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.command.options.SettleOptions;
+import dev.dunlin.cli.command.options.WarmUpOptions;
 import dev.dunlin.cli.command.session.ChangeFlow;
 import dev.dunlin.cli.command.session.LocalNodes;
 import dev.dunlin.cli.command.session.Session;
@@ -66,6 +67,7 @@ final class ScaleCommand implements Callable<Integer> {
     List<String> addresses = new ArrayList<>();
 
     @Mixin MigrationOptions change = new MigrationOptions();
+    @Mixin WarmUpOptions warmUp = new WarmUpOptions();
 
     @Mixin SettleOptions settle = new SettleOptions();
 
@@ -99,7 +101,7 @@ final class ScaleCommand implements Callable<Integer> {
                             node,
                             addresses,
                             needed,
-                            new ChangeFlow(session, connection, common.output, change),
+                            new ChangeFlow(session, connection, common.output, change).with(warmUp),
                             "clusterctl scale"
                                     + (shards == null ? "" : " --shards " + shards)
                                     + (replicas == null ? "" : " --replicas " + replicas),

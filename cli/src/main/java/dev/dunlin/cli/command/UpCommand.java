@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ClientCredentials;
@@ -13,6 +14,7 @@ import dev.dunlin.cli.command.options.LocalOptions;
 import dev.dunlin.cli.command.options.NameOptions;
 import dev.dunlin.cli.command.options.NodeOptions;
 import dev.dunlin.cli.command.options.PasswordOptions;
+import dev.dunlin.cli.command.options.WarmUpOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.session.WorkflowWatcher;
 import dev.dunlin.cli.command.view.StatusView;
@@ -22,11 +24,13 @@ import dev.dunlin.cli.local.ClusterState;
 import dev.dunlin.cli.local.LocalCluster;
 import dev.dunlin.cli.local.WaitNotes;
 import dev.dunlin.cli.output.Document;
+import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.CreateClusterRequest;
 import dev.dunlin.controlplane.v1.DurabilityMode;
 import dev.dunlin.controlplane.v1.GetStatusRequest;
 import dev.dunlin.controlplane.v1.ListWorkflowsRequest;
+import dev.dunlin.controlplane.v1.Node;
 import dev.dunlin.controlplane.v1.RetryWorkflowRequest;
 import dev.dunlin.controlplane.v1.SetDurabilityRequest;
 import dev.dunlin.controlplane.v1.Workflow;
@@ -75,6 +79,7 @@ final class UpCommand implements Callable<Integer> {
     private static final long NODE_TIMEOUT_MS = 5_000;
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long WARM_POLL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Session session;
 
@@ -130,6 +135,7 @@ final class UpCommand implements Callable<Integer> {
                     "async, or lossless: no acknowledged write is lost, and the nodes have appendfsync always. Default: async.")
     DurabilityCommand.@Nullable Mode durability;
 
+    @Mixin WarmUpOptions warmUp = new WarmUpOptions();
     @Mixin NameOptions naming = new NameOptions();
     @Mixin DirectiveOptions directives = new DirectiveOptions();
 
@@ -182,7 +188,7 @@ final class UpCommand implements Callable<Integer> {
                     }
                     state = cluster.created(state);
                 }
-                ClusterStatus ready = awaitReady(connection);
+                ClusterStatus ready = awaitWarm(connection, awaitReady(connection));
                 ClusterStatus status =
                         name.map(wanted -> named(connection, ready, wanted)).orElse(ready);
                 requireDurability(status);
@@ -312,7 +318,7 @@ final class UpCommand implements Callable<Integer> {
         WorkflowWatcher.requireSuccess(ended);
     }
 
-    private static Workflow start(Connection connection, ClusterState state) {
+    private Workflow start(Connection connection, ClusterState state) {
         var addresses = state.nodePorts().stream().map(port -> "127.0.0.1:" + port).toList();
         var request =
                 CreateClusterRequest.newBuilder()
@@ -321,6 +327,9 @@ final class UpCommand implements Callable<Integer> {
                         .setLossless(state.appendfsync() != null)
                         // A new cluster with two nodes gets here only with that option.
                         .setAcceptNoFailover(true)
+                        .setOptions(
+                                dev.dunlin.controlplane.v1.ChangeOptions.newBuilder()
+                                        .setNoWaitWarmUp(warmUp.skip))
                         .build();
         return connection.call(c -> c.cluster().create(request)).getWorkflow();
     }
@@ -412,6 +421,28 @@ final class UpCommand implements Callable<Integer> {
             }
             LockSupport.parkNanos(POLL_NS);
         }
+    }
+
+    /// The nodes of an existing cluster serve while they warm up. No workflow has waited for them.
+    private ClusterStatus awaitWarm(Connection connection, ClusterStatus ready) {
+        if (warmUp.skip || coldNodes(ready) == 0) {
+            return ready;
+        }
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(Info.WARM_UP_SECONDS_MAX);
+        var waiting = new WaitNotes(session::note);
+        for (ClusterStatus status = ready;
+                coldNodes(status) > 0 && System.nanoTime() - deadlineNs < 0; ) {
+            waiting.still("for " + Words.count(coldNodes(status), "node") + " to warm up");
+            LockSupport.parkNanos(WARM_POLL_NS);
+            status =
+                    connection.call(
+                            c -> c.cluster().getStatus(GetStatusRequest.getDefaultInstance()));
+        }
+        return awaitReady(connection);
+    }
+
+    private static long coldNodes(ClusterStatus status) {
+        return status.getNodesList().stream().filter(Node::getWarmingUp).count();
     }
 
     private void report(

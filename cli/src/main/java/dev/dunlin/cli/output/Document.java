@@ -178,6 +178,9 @@ public final class Document {
         if (!node.getZone().isEmpty()) {
             map.put("zone", node.getZone());
         }
+        if (node.getWarmingUp()) {
+            map.put("warmingUp", true);
+        }
         if (node.getDrained()) {
             map.put("drained", true);
         }

@@ -60,16 +60,22 @@ public final class ProgressBar {
             terminal.err().println("      " + share(progress));
             printedNs = clockNs.getAsLong();
         }
-        // Short waits are normal; only a failure that is being retried is worth a line in a log.
+        // Short waits are normal; only a failure that is being retried, or a warm-up, is worth a
+        // line in a log.
         String stall = progress.getStallReason();
-        if (stall.contains("(try ") && !stall.equals(lastStall)) {
+        if ((stall.contains("(try ") && !stall.equals(lastStall))
+                || (isWarmUp(stall) && !isWarmUp(lastStall))) {
             terminal.err().println("      waiting: " + stall);
         }
         lastStall = stall;
     }
 
+    private static boolean isWarmUp(String stall) {
+        return stall.contains(" warming up");
+    }
+
     private static String share(Progress progress) {
-        if (progress.getSlotsTotal() == 0) {
+        if (progress.getSlotsTotal() == 0 || isWarmUp(progress.getStallReason())) {
             return "still at it"
                     + (progress.getStallReason().isEmpty() ? "" : ": " + progress.getStallReason());
         }

@@ -241,7 +241,7 @@ class HelpTest {
         for (String word : new String[] {"rebalance", "remove-node", "dry-run", "threshold"}) {
             assertThat(result.out()).as(shell).contains(word);
         }
-        assertThat(result.out()).doesNotContain("warm-up");
+        assertThat(result.out()).doesNotContainPattern("(?<!--no-wait-|-l no-wait-)warm-up");
         Path script = temp.resolve("completion." + shell);
         Files.writeString(script, result.out());
         Path program = Path.of("/usr/bin", shell);

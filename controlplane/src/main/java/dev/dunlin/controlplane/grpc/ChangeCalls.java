@@ -34,7 +34,8 @@ final class ChangeCalls {
                                     options.getRequestId(),
                                     options.getReason(),
                                     options.getSlotsPerSecondMax(),
-                                    options.getBackoff()));
+                                    options.getBackoff(),
+                                    options.getNoWaitWarmUp()));
             response.setWorkflow(ProtoMapper.workflow(workflow.status()));
         }
         return response.build();
@@ -45,7 +46,8 @@ final class ChangeCalls {
             String requestId,
             String reason,
             int slotsPerSecondMax,
-            dev.dunlin.controlplane.v1.BackoffLimits given)
+            dev.dunlin.controlplane.v1.BackoffLimits given,
+            boolean noWaitWarmUp)
             throws Refused {
         var limits =
                 new BackoffLimits(
@@ -66,6 +68,7 @@ final class ChangeCalls {
                 reason,
                 AccessInterceptor.currentCall().who(),
                 slotsPerSecondMax,
-                limits);
+                limits,
+                noWaitWarmUp);
     }
 }

@@ -167,6 +167,7 @@ final class ProtoMapper {
                     .setMaxMemoryPolicy(report.get().info().getOrDefault("maxmemory_policy", ""))
                     .setEvictedKeys(report.get().number("evicted_keys", 0))
                     .setDunlinVersion(report.get().info().getOrDefault("dunlin_version", ""))
+                    .setWarmingUp(Info.isWarmingUp(report.get().info()))
                     .setDunlinCommit(report.get().info().getOrDefault("dunlin_commit", ""))
                     .setVersion(report.get().info().getOrDefault("redis_version", ""));
             if (!node.isPrimary()) {

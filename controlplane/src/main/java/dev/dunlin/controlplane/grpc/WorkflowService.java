@@ -75,7 +75,8 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
                                                     request.getRequestId(),
                                                     request.getReason(),
                                                     request.getSlotsPerSecondMax(),
-                                                    request.getBackoff()))
+                                                    request.getBackoff(),
+                                                    request.getNoWaitWarmUp()))
                                     .status());
                 });
     }

@@ -12,6 +12,7 @@ import dev.dunlin.controlplane.workflow.ConfigurationChanges;
 import dev.dunlin.controlplane.workflow.Recoveries;
 import dev.dunlin.controlplane.workflow.context.Pacer;
 import dev.dunlin.controlplane.workflow.journal.Failure;
+import dev.dunlin.controlplane.workflow.journal.Order;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.known.KnownNodes;
 import dev.dunlin.controlplane.workflow.plan.Plan;
@@ -196,11 +197,26 @@ public final class Reconciler implements AutoCloseable {
         return true;
     }
 
-    private void start(Plan plan) throws Refused, IOException {
+    private void start(Plan plan, boolean awaitsWarmUp) throws Refused, IOException {
         plan.warnings()
                 .forEach(warning -> LOG.warn("reconcile plan={} warning={}", plan.id(), warning));
-        started = changes.start(plan, "", reason(), 0).status().id();
+        Order order = Order.own("", reason(), 0);
+        started =
+                changes.start(plan, awaitsWarmUp ? order : order.withoutWaitForWarmUp())
+                        .status()
+                        .id();
         watchedNs = pacer.nowNs();
+    }
+
+    /// A repair never waits: its node is needed, and the next repair would wait too. That includes a cluster that is formed again.
+    private boolean awaitsWarmUp(Decision decision) {
+        return switch (decision) {
+            case Decision.Form _, Decision.FinishShards _ ->
+                    runner.list(Integer.MAX_VALUE).stream()
+                            .noneMatch(earlier -> earlier.state() == Workflow.State.SUCCEEDED);
+            case Decision.JoinPrimary join -> join.gone().isEmpty();
+            default -> false;
+        };
     }
 
     /// Resumes the last change of this reconciler if it has failed. While a failed migration has
@@ -332,7 +348,7 @@ public final class Reconciler implements AutoCloseable {
                 }
                 if (!plan.steps().isEmpty()) {
                     report(false, "Changing", decision.text());
-                    start(plan);
+                    start(plan, awaitsWarmUp(decision));
                 }
             }
         }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -190,6 +191,44 @@ class ReconcilerTest {
                 .containsExactly(7000, 7010, 7020);
         assertThat(platform.ledWhenRestarted).isEmpty();
         assertThat(cluster.verify()).isEmpty();
+    }
+
+    @Test
+    void givenColdNodes_whenKept_thenTheFirstInstallWaitsAndARepairDoesNot() throws Exception {
+        var stalls = new LinkedHashSet<String>();
+        Layout layout = layout(3, 1);
+        try (var kept = new Kept(layout, Fault.NONE, 0)) {
+            cluster.beforeGossip =
+                    () -> {
+                        cluster.nodes
+                                .values()
+                                .forEach(node ->
+                                        node.moreInfo.putAll(
+                                                Map.of(
+                                                        "warming_up",
+                                                        "1",
+                                                        "uptime_in_seconds",
+                                                        "1")));
+                        kept.harness
+                                .runner
+                                .running()
+                                .forEach(running -> stalls.add(running.progress().stallReason()));
+                    };
+            cluster.beforeGossip.run();
+            kept.turn();
+            assertThat(stalls).contains("6 nodes are warming up (74 s)");
+            assertShards(3, 1);
+
+            stalls.clear();
+            cluster.loseVolume(node(1, 1));
+            cluster.beforeGossip.run();
+            for (int turn = 0; turn < TURNS_MAX; turn++) {
+                kept.turn();
+            }
+        }
+
+        assertShards(3, 1);
+        assertThat(stalls).noneMatch(stall -> stall.contains("warming up"));
     }
 
     @Test

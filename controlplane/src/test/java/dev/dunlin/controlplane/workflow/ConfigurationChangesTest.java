@@ -284,7 +284,8 @@ class ConfigurationChangesTest {
         harness.complete(configuration.setUser("app", List.of(RULES)));
         Plan failover = harness.changes.failover("127.0.0.1:7004", false);
         harness.store.append(
-                "wf-000002", new WorkflowStore.Entry.Started(failover, "", "", 0, 1, null, null));
+                "wf-000002",
+                new WorkflowStore.Entry.Started(failover, "", "", 0, 1, null, null, false));
         harness.store.append("wf-000002", new WorkflowStore.Entry.Paused(true, 2));
         harness.close();
         start();

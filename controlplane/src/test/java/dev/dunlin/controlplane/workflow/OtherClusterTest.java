@@ -110,7 +110,8 @@ class OtherClusterTest {
             Plan plan = WorkflowFaultTest.Scenario.MIGRATE.plan(harness.changes);
             before = plan.fingerprint();
             harness.store.append(
-                    "wf-000001", new WorkflowStore.Entry.Started(plan, "", "", 0, 1, null, null));
+                    "wf-000001",
+                    new WorkflowStore.Entry.Started(plan, "", "", 0, 1, null, null, false));
         }
         identity = TEST;
 

@@ -6,6 +6,7 @@ import dev.dunlin.cli.ClusterLabel;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.options.ChangeOptions;
+import dev.dunlin.cli.command.options.WarmUpOptions;
 import dev.dunlin.cli.command.view.PlanView;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.OutputFormat;
@@ -23,6 +24,7 @@ public final class ChangeFlow {
     private final OutputFormat format;
     private final ChangeOptions options;
     private Consumer<Workflow> restarter = _ -> {};
+    private boolean noWaitWarmUp;
 
     public ChangeFlow(
             Session session, Connection connection, OutputFormat format, ChangeOptions options) {
@@ -35,6 +37,12 @@ public final class ChangeFlow {
     /// {@return this flow, which calls `restart` whenever its workflow asks for the restart of a node}
     public ChangeFlow restartingWith(Consumer<Workflow> restart) {
         restarter = restart;
+        return this;
+    }
+
+    /// {@return this flow, whose workflow waits for the warm-up of nodes as the option says}
+    public ChangeFlow with(WarmUpOptions warmUp) {
+        noWaitWarmUp = warmUp.skip;
         return this;
     }
 
@@ -156,6 +164,7 @@ public final class ChangeFlow {
                         .setReason(options.reason)
                         .setSlotsPerSecondMax(options.slotsPerSecondMax())
                         .setBackoff(options.backoff())
+                        .setNoWaitWarmUp(noWaitWarmUp)
                         .build();
         return connection.call(c -> c.workflows().start(request));
     }

@@ -10,10 +10,20 @@ public record Order(
         String reason,
         String caller,
         int slotsPerSecondMax,
-        BackoffLimits backoff) {
+        BackoffLimits backoff,
+        boolean noWaitWarmUp) {
     /// {@return an order that the control plane gives itself}
     public static Order own(String requestId, String reason, int slotsPerSecondMax) {
         return new Order(
-                requestId, reason, "the control plane", slotsPerSecondMax, BackoffLimits.DEFAULT);
+                requestId,
+                reason,
+                "the control plane",
+                slotsPerSecondMax,
+                BackoffLimits.DEFAULT,
+                false);
+    }
+
+    public Order withoutWaitForWarmUp() {
+        return new Order(requestId, reason, caller, slotsPerSecondMax, backoff, true);
     }
 }

@@ -88,7 +88,8 @@ public final class WorkflowStore implements Closeable {
                 int slotsPerSecondMax,
                 long atMs,
                 @Nullable String caller,
-                @Nullable BackoffLimits backoff)
+                @Nullable BackoffLimits backoff,
+                boolean noWaitWarmUp)
                 implements Entry {
             public Order order() {
                 return new Order(
@@ -96,7 +97,8 @@ public final class WorkflowStore implements Closeable {
                         reason,
                         Objects.requireNonNullElse(caller, ""),
                         slotsPerSecondMax,
-                        Objects.requireNonNullElse(backoff, BackoffLimits.DEFAULT));
+                        Objects.requireNonNullElse(backoff, BackoffLimits.DEFAULT),
+                        noWaitWarmUp);
             }
         }
 

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Carries out the restart of one node. The control plane runs no commands on machines, so it only asks its caller to restart the node.
 ///
-/// It asks for as long as the `Preconditions` hold. The step is done when the node has a new `run_id`, is in sync
-/// again, and has warmed up.
+/// It asks for as long as the `Preconditions` hold. The step is done when the node has a new `run_id` and is in sync
+/// again.
 ///
 /// Thread: that of the workflow.
 final class NodeRestart {
@@ -64,9 +64,7 @@ final class NodeRestart {
         if (lag != null) {
             return lag;
         }
-        return Info.isWarmingUp(snapshot.infoOf(member))
-                ? address + " is warming up"
-                : RollingRestart.problem(snapshot, member);
+        return RollingRestart.problem(snapshot, member);
     }
 
     private @Nullable String unchanged() throws NodeException, Failure.StepFailed {

@@ -15,6 +15,7 @@ import dev.dunlin.controlplane.workflow.known.KnownNodes;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import dev.dunlin.controlplane.workflow.plan.Step;
+import dev.dunlin.controlplane.workflow.plan.WarmNodes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -188,7 +189,8 @@ public final class WorkflowRunner implements AutoCloseable {
                         order.slotsPerSecondMax(),
                         nowMs,
                         order.caller(),
-                        order.backoff()));
+                        order.backoff(),
+                        order.noWaitWarmUp()));
         var workflow = new Workflow(id, plan, order, nowMs);
         workflows.put(id, workflow);
         forgetOldest();
@@ -437,7 +439,9 @@ public final class WorkflowRunner implements AutoCloseable {
                 }
                 Step step = plan.steps().get(i);
                 meter.stepStarted(step.text());
+                awaitWarm(context, status.order(), WarmNodes.before(plan, i));
                 StepRunner.run(context, step, plan.lostBefore(i));
+                awaitWarm(context, status.order(), WarmNodes.after(plan, i));
                 store.append(status.id(), new WorkflowStore.Entry.StepDone(i, pacer.nowMs()));
                 meter.stepDone();
                 workflow.stepDone(i + 1);
@@ -461,6 +465,13 @@ public final class WorkflowRunner implements AutoCloseable {
                             e.toString(),
                             "unknown; the steps done so far are in the journal",
                             "clusterctl check"));
+        }
+    }
+
+    private static void awaitWarm(StepContext context, Order order, List<Step.Member> nodes)
+            throws Failure.StepCancelled, InterruptedException {
+        if (!order.noWaitWarmUp() && !nodes.isEmpty()) {
+            WarmUpWait.run(context, nodes);
         }
     }
 

@@ -107,7 +107,8 @@ class WorkflowStoreTest {
 
     private void writeEndedWorkflow(Workflow.State end) throws IOException {
         try (var store = new WorkflowStore(temp)) {
-            store.append(ID, new WorkflowStore.Entry.Started(NOTHING, "", "", 0, 1, null, null));
+            store.append(
+                    ID, new WorkflowStore.Entry.Started(NOTHING, "", "", 0, 1, null, null, false));
             store.append(ID, new WorkflowStore.Entry.StateChanged(end, null, 2));
         }
     }

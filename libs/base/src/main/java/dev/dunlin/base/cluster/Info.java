@@ -11,12 +11,12 @@ public final class Info {
     private static final Pattern DATABASE = Pattern.compile("db\\d{1,9}");
     private static final Pattern NUMBER = Pattern.compile("-?\\d{1,18}");
 
-    /// A node warms up for a minute at most. This is longer, but shorter than the deadline of a workflow's step.
-    private static final long WARM_UP_SECONDS_MAX = 75;
+    /// A node warms up for a minute at most. Nobody waits for it longer than this.
+    public static final long WARM_UP_SECONDS_MAX = 75;
 
     private Info() {}
 
-    /// {@return whether a planned handover to the node should wait} Redis and earlier releases count as warm.
+    /// {@return whether planned work should wait for the node} Redis and earlier releases count as warm.
     public static boolean isWarmingUp(Map<String, String> info) {
         long uptimeSeconds = number(info, "uptime_in_seconds", -1);
         return number(info, "warming_up", 0) == 1
