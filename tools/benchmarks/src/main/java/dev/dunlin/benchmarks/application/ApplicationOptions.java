@@ -14,7 +14,7 @@ public final class ApplicationOptions {
     @Option(
             names = "--application",
             description =
-                    "Measure new clusters under an application's traffic: mixed commands at a fixed rate, no pipeline, no warm-up. Reports CPU time for a"
+                    "Measure new clusters under an application's traffic: mixed commands at a fixed rate, no pipeline, from when the nodes are ready. Reports CPU time for a"
                             + " request and latency over time, and draws them. --quick runs ten times as fast, which only tests the setup.")
     private boolean wanted;
 
@@ -23,7 +23,7 @@ public final class ApplicationOptions {
             paramLabel = "NAME",
             split = ",",
             description =
-                    "With --application: cluster (3+3 on two cores; the default), own_core (a primary with a core of its own), promotion (a replica after a"
+                    "With --application: cluster (3+3 on two cores; the default), cold (the same without waiting for the warm-up), own_core (a primary with a core of its own), promotion (a replica after a"
                             + " planned failover), restart (rolling), tls (with an ACL user), lossless (the peers use WAITAOF), idle.")
     private @Nullable List<Setup> setups;
 

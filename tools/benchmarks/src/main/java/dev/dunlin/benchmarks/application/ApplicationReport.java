@@ -44,10 +44,10 @@ record ApplicationReport(Report report) {
         }
         report.title(
                 "%-12s %-9s %16s %16s %12s",
-                "server", "version", "s until it serves", "CPU s until then", "RSS MB/node");
+                "server", "version", "s until ready", "CPU s until then", "RSS MB/node");
         for (String server : comparison.servers()) {
             report.line(
-                    "%-12s %-9s %17.1f %16.1f %12.0f",
+                    "%-12s %-9s %16.1f %16.1f %12.0f",
                     server,
                     comparison.of(server).getFirst().version(),
                     comparison.median(server, Trial.Result::startSeconds),

@@ -10,10 +10,11 @@ import java.util.Locale;
 /// What is deployed, what happens to it under load, and which parts of the run are reported. Each primary has a replica.
 enum Setup {
     CLUSTER("3+3 nodes share two cores with the generator", 3, 30, 120, 180),
+    COLD("3+3 nodes on two cores; nothing waits for their warm-up", 3, 30, 120, 180),
     OWN_CORE("a primary has one core; its replica shares the other with the generator", 1, 10, 30),
     PROMOTION("a replica has one core, and takes over after 30 s", 1, 30, 40, 50),
     RESTART(
-            "3+3 nodes on two cores; from 30 s on, one restarts every 10 s, a primary after a failover",
+            "3+3 nodes on two cores; from 30 s on, one restarts every 10 s or when the one before is warm, a primary after a failover",
             3,
             30,
             90,

@@ -21,7 +21,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
-/// One run: new nodes of one server in one [Setup], loaded as soon as they serve.
+/// One run: new nodes of one server in one [Setup], loaded as soon as they are ready.
 ///
 /// Thread: the caller's is the generator. One more samples the CPU time, and one changes the cluster.
 ///
@@ -104,6 +104,9 @@ record Trial(
         }
         if (setup == Setup.TLS) {
             cluster.useTls();
+        }
+        if (setup == Setup.COLD) {
+            cluster.skipWarmUp();
         }
         cluster.form(
                 setup.shards,

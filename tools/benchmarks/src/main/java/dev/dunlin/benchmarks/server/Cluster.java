@@ -81,6 +81,7 @@ public final class Cluster implements AutoCloseable {
     private final List<Member> primaries = new ArrayList<>();
     private final List<Member> replicas = new ArrayList<>();
     private @Nullable SelfSigned certificate;
+    private boolean awaitsWarmUp = true;
 
     public Cluster(ServerSpec spec) throws IOException {
         this.spec = spec;
@@ -89,6 +90,11 @@ public final class Cluster implements AutoCloseable {
     /// Lets [#form] start each node with a TLS port.
     public void useTls() throws IOException {
         certificate = new SelfSigned(root);
+    }
+
+    /// Lets [#form] go on while the nodes still warm up.
+    public void skipWarmUp() {
+        awaitsWarmUp = false;
     }
 
     /// Starts all nodes at once, and returns as soon as the cluster serves and its replicas are in sync. Close it even if this fails.
@@ -102,6 +108,11 @@ public final class Cluster implements AutoCloseable {
         members.addAll(primaries);
         members.addAll(replicas);
         startAll();
+        if (awaitsWarmUp) {
+            for (Member member : members) {
+                NodeWaits.awaitWarm(member.running());
+            }
+        }
         for (int i = 0; i < members.size(); i++) {
             ControlClient node = members.get(i).running().control();
             node.ask("CLUSTER", "SET-CONFIG-EPOCH", Integer.toString(i + 1));
@@ -205,6 +216,7 @@ public final class Cluster implements AutoCloseable {
     /// Lets the replica of a shard take over, and waits until the old primary follows it.
     public void failOver(int shard) throws IOException {
         ServerProcess replica = replicas.get(shard).running();
+        NodeWaits.awaitWarm(replica);
         replica.control().ask("CLUSTER", "FAILOVER");
         await(
                 replica,
@@ -214,11 +226,12 @@ public final class Cluster implements AutoCloseable {
         awaitInSync(replicas.get(shard).running());
     }
 
-    /// Restarts the replica of a shard, and waits until it is in sync.
+    /// Restarts the replica of a shard, and waits until it is in sync and warm.
     public void restartReplica(int shard) throws IOException, InterruptedException {
         Member replica = replicas.get(shard);
         replica.stop();
         awaitInSync(replica.start());
+        NodeWaits.awaitWarm(replica.running());
     }
 
     /// {@return the processes of the running nodes}

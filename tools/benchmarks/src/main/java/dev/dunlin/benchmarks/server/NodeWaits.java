@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.benchmarks.server;
 
+import dev.dunlin.base.cluster.Info;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -25,6 +26,14 @@ final class NodeWaits {
                         control.info("replication", "master_link_status").equals("up")
                                 && control.info("persistence", "aof_rewrite_in_progress")
                                         .equals("0"));
+    }
+
+    /// Waits as `clusterctl` does. Other servers have no warm-up.
+    static void awaitWarm(ServerProcess node) throws IOException {
+        await(
+                node,
+                "the node has warmed up",
+                () -> !Info.isWarmingUp(Info.parse(node.control().ask("INFO"))));
     }
 
     /// Switches lossless mode on, and waits until the replica is in the in-sync set.
