@@ -97,7 +97,9 @@ class Cluster:
             raise SystemExit(f"bin/dev clients: {done.stdout}")
 
     def control(self, *arguments):
-        done = subprocess.run([ROOT / "clusterctl", *arguments, "--dir", self.folder], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+        # Restarted nodes get the short warm-up that scratch-cluster gives new ones.
+        environment = {"DUNLIN_WARM_UP_MS": "1800", **os.environ}
+        done = subprocess.run([ROOT / "clusterctl", *arguments, "--dir", self.folder], env=environment, capture_output=True, text=True)
         if done.returncode:
             raise RuntimeError(f"clusterctl {' '.join(arguments)}: {done.stdout}{done.stderr}")
         return done.stdout

@@ -336,6 +336,12 @@ final class Trial implements AutoCloseable {
 
     private List<String> options() {
         List<String> options = new ArrayList<>(settings.helmOptions());
+        String warmUpMs = System.getenv("DUNLIN_WARM_UP_MS");
+        if (warmUpMs != null) {
+            options.addFirst(
+                    "--set-string=extraEnv[0].name=DUNLIN_WARM_UP_MS,extraEnv[0].value="
+                            + warmUpMs);
+        }
         values.forEach((name, value) -> options.add("--set=" + name + "=" + value));
         return options;
     }

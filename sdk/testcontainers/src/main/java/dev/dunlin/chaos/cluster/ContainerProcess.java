@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -53,8 +52,9 @@ final class ContainerProcess implements NodeProcess {
                     Stream.of(javaOptions, Stream.of("dev.dunlin.node.Main"), arguments.stream())
                             .flatMap(part -> part)
                             .toArray(String[]::new));
-            Optional.ofNullable(System.getenv("DUNLIN_WARM_UP_MS"))
-                    .ifPresent(ms -> server.addEnv("DUNLIN_WARM_UP_MS", ms));
+            // A test's nodes live too briefly to win back a whole warm-up.
+            server.addEnv(
+                    "DUNLIN_WARM_UP_MS", System.getenv().getOrDefault("DUNLIN_WARM_UP_MS", "1800"));
         } else {
             server.runFromHost(spec.server().executable(), arguments);
         }
