@@ -18,6 +18,7 @@ import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
 import dev.dunlin.cli.remedy.ShellWords;
 import dev.dunlin.controlplane.v1.ChecklistItem;
+import dev.dunlin.controlplane.v1.DataCopy;
 import dev.dunlin.controlplane.v1.Finding;
 import dev.dunlin.controlplane.v1.GetChecklistRequest;
 import dev.dunlin.controlplane.v1.ListNodesRequest;
@@ -60,6 +61,9 @@ import picocli.CommandLine.Spec;
             "  clusterctl check -o json"
         })
 final class CheckCommand implements Callable<Integer> {
+    /// A follower tells the source every 5 s how far the standby is. One that was killed reports no exit.
+    private static final long STANDBY_SILENCE_MS_MAX = 15_000;
+
     private final Session session;
 
     /// What makes the exit status 5: any warning; a node or replica that is missing, or open slots;
@@ -224,10 +228,19 @@ final class CheckCommand implements Callable<Integer> {
     /// Without a follower that reaches both clusters, no node knows whether the partner is active too.
     private RunCheckResponse withPartner(RunCheckResponse result) {
         List<String> found = result.getFindingsList().stream().map(Finding::getId).toList();
-        if (!found.contains("STANDBY_MISSING")
+        List<DataCopy> standbys =
+                result.getInventoryList().stream()
+                        .filter(copy -> copy.getKind().equals("standby"))
+                        .toList();
+        boolean overdue =
+                found.contains("STANDBY_MISSING")
+                        || standbys.stream()
+                                .anyMatch(copy -> copy.getAgeMs() > STANDBY_SILENCE_MS_MAX);
+        if ((!overdue && standbys.isEmpty())
                 || found.contains("BOTH_ACTIVE")
                 || !new DataRun(session.terminal())
-                        .query(run -> PartnerProbe.findsBothActive(session, common.seed, run))) {
+                        .query(run ->
+                                PartnerProbe.findsBothActive(session, common.seed, overdue, run))) {
             return result;
         }
         List<String> remedy =

@@ -2,6 +2,7 @@
 package dev.dunlin.cli.data;
 
 import dev.dunlin.backup.standby.PairStatus;
+import dev.dunlin.backup.standby.RebuildAdvice;
 import dev.dunlin.backup.standby.Rejoin;
 import dev.dunlin.backup.standby.Switchover;
 import dev.dunlin.cli.output.Document;
@@ -30,14 +31,19 @@ public final class StandbyResults {
         }
         document.put("status", fields);
         other.ifPresent(status -> document.put("other", document(status)));
+        Optional<String> rebuild = RebuildAdvice.of(own, other);
         return new Results.Result(
                 text("This cluster", own)
-                        + advice(own).map(next -> "Next: " + next + "\n").orElse("")
+                        + rebuild.or(() -> advice(own))
+                                .map(next -> "Next: " + next + "\n")
+                                .orElse("")
                         + warningLines(warnings)
                         + other.map(status ->
                                         "\n"
                                                 + text("The other cluster", status)
-                                                + adviceForOther(status))
+                                                + (rebuild.isPresent()
+                                                        ? ""
+                                                        : adviceForOther(status)))
                                 .orElse(""),
                 document);
     }
@@ -68,6 +74,9 @@ public final class StandbyResults {
         if (status.isFenced()) {
             return subject
                     + " is fenced: it has no role, and refuses writes because its partner was active.\n";
+        }
+        if (status.waiting() != null) {
+            return subject + " has no role, and waits for one.\n";
         }
         if (status.generation() == 0) {
             return subject + " is not a standby, and has no standby.\n";

@@ -117,6 +117,34 @@ class PairAdviceTest {
     }
 
     @Test
+    @Tag(Repetition.TAG)
+    void givenAnEmptiedSourceThatWaitsForARole_whenTheAdviceIsRun_thenItFollowsTheFormerStandby()
+            throws Exception {
+        TestServers east =
+                named("east", TestServers.ofOneShard(temp, "--standby-require-role", "yes"));
+        TestServers west = named("west", TestServers.ofOneShard(temp));
+        Background follower = follow(west, east);
+        east.run("SET a 1");
+        follower.await("it follows", () -> west.run("GET a").equals("1"));
+        expect(0, "backup", temp.resolve("backups"), "--context", "east");
+        east.kill();
+        east.restart();
+        follower.awaitOutput("waits for a role");
+        assertThat(expect(5, "check", "--context", "east")).contains("DATA_LOST");
+
+        List<List<String>> steps = commands(expect(0, "standby", "status", "--context", "east"));
+        assertThat(commands(expect(0, "standby", "status", "--context", "west")))
+                .hasSize(2)
+                .isEqualTo(steps);
+        steps.forEach(step -> expect(0, step, "--yes"));
+
+        follower.await("it is copied", () -> east.run("GET a").equals("1"));
+        follower.await(
+                "the findings are gone", () -> run("check", "--context", "east").status() == 0);
+        assertThat(expect(0, "check", "--context", "east")).doesNotContain("DATA_LOST");
+    }
+
+    @Test
     void givenTwoActiveClustersWithoutAFollower_whenChecked_thenThePartnerIsAsked()
             throws Exception {
         TestServers east = named("east", TestServers.ofOneShard(temp));
@@ -124,6 +152,7 @@ class PairAdviceTest {
         follow(west, east).stop();
         expect(0, "standby", "promote", "--context", "west", "--yes");
 
+        assertThat(expect(5, "check", "--context", "east")).contains("BOTH_ACTIVE");
         assertThat(expect(0, "standby", "status", "--context", "west"))
                 .contains("both clusters accept writes", "--context east --from-context west");
         assertThat(expect(0, "standby", "status", "--seed", east.address()))

@@ -42,7 +42,9 @@ final class PairChecks {
                     Severity.ERROR,
                     (refusesWrites ? "it refuses writes and fails" : "it fails")
                             + " /active, because it has no role and its partner has the data",
-                    REJOIN.noting("promote the partner first, unless it is active"));
+                    Remedy.clusterctl("standby status")
+                            .noting(
+                                    "that prints the commands to promote the partner, and to make this cluster its standby"));
         }
         if (refusesWrites) {
             return one(

@@ -21,21 +21,26 @@ import java.util.Optional;
 /// A reported next step is only a note. It never becomes the command of a remedy, because a user with few rights can
 /// send a report.
 final class ServiceChecks {
+    private static final Remedy STATUS =
+            Remedy.clusterctl("standby status").noting("that prints the next steps");
+
     private ServiceChecks() {}
 
     static List<Finding> run(ClusterSnapshot snapshot) {
         ServiceStatus status = ServiceStatus.of(infos(snapshot));
         List<Finding> findings = new ArrayList<>();
+        Optional<Finding> kept =
+                hazard(status, Problem.Code.SOURCE_LACKS_WRITES, Check.SOURCE_LACKS_WRITES);
         for (Service service : List.of(Service.ARCHIVE, Service.STANDBY)) {
             for (ServiceReport report : status.current(service)) {
                 report.problems().stream()
                         .filter(problem -> problem.code() == Problem.Code.NONE)
-                        .forEach(problem -> findings.add(finding(report, problem)));
+                        .forEach(problem ->
+                                findings.add(finding(report, problem, kept.isPresent())));
             }
         }
         hazard(status, Problem.Code.BOTH_ACTIVE, Check.BOTH_ACTIVE).ifPresent(findings::add);
-        hazard(status, Problem.Code.SOURCE_LACKS_WRITES, Check.SOURCE_LACKS_WRITES)
-                .ifPresent(findings::add);
+        kept.ifPresent(findings::add);
         FeedSummary feed = FeedSummary.of(snapshot);
         // Without a primary that answers, the archive's lag is unknown.
         if (!feed.roles().isEmpty() && status.hasEmptyArchive(feed.archiveLagMs())) {
@@ -53,7 +58,7 @@ final class ServiceChecks {
                                                     + " archive --end turns this check off")));
         }
         // Its advice to rejoin the standby would replace the only copy.
-        if (findings.stream().noneMatch(found -> found.check() == Check.SOURCE_LACKS_WRITES)
+        if (kept.isEmpty()
                 && infos(snapshot).stream()
                         .anyMatch(info -> info.containsKey(ServiceStatus.STANDBY_MISSING_FIELD))) {
             findings.add(
@@ -105,12 +110,15 @@ final class ServiceChecks {
                                 Severity.ERROR,
                                 "pair",
                                 "a follower reports: " + problem.whatWithoutAdvice(),
-                                Remedy.clusterctl("standby status")
-                                        .noting(
-                                                "that prints the next steps; so does the follower's log")));
+                                STATUS));
     }
 
-    private static Finding finding(ServiceReport report, Problem problem) {
+    /// @param keepsSlots whether the standby does. Then `standby status` has the follower's commands, with the right clusters
+    private static Finding finding(ServiceReport report, Problem problem, boolean keepsSlots) {
+        boolean refers =
+                keepsSlots
+                        && report.service() == Service.STANDBY
+                        && problem.sentence().contains("clusterctl ");
         Check check =
                 switch (problem.kind()) {
                     case ERROR -> Check.FOLLOWER_FAILING;
@@ -126,8 +134,8 @@ final class ServiceChecks {
                         + " ("
                         + report.state().word()
                         + ")",
-                problem.what(),
-                Remedy.NONE.noting(problem.next()));
+                refers ? problem.whatWithoutAdvice() : problem.what(),
+                refers ? STATUS : Remedy.NONE.noting(problem.next()));
     }
 
     private static Finding rehearsal(ClusterSnapshot snapshot, ReceivedReport last) {

@@ -120,4 +120,33 @@ class ServiceHealthTest {
                     .doesNotContain("STANDBY_MISSING");
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PARTNER_HAS_DATA, the+cause/",
+        "FOLLOWER_FAILING, the+cause/save+it:+clusterctl+backup+b",
+        "FOLLOWER_FAILING, the+cause.+Next:+clusterctl+standby+promote/",
+    })
+    void givenAnEmptiedSource_whenChecked_thenOnlyTheStatusIsAdvised(String check, String problem)
+            throws Exception {
+        FakeCluster cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+        Map<String, String> info = cluster.at(WorkflowFaultTest.at(7001)).moreInfo;
+        String report =
+                "received=1;since=1;service=standby;state=stalled;restored=0;duration=0;keys=0;";
+        info.put("server_time_usec", "1000");
+        info.put("standby_partner_answer", "has-data");
+        info.put("service_0", report + "process=p;problem=source-lacks-writes/a/b");
+        info.put("service_1", report + "process=q;problem=error/" + problem);
+
+        try (var harness = new Harness(temp, cluster)) {
+            assertThat(HealthChecks.run(harness.changes.snapshot(), false))
+                    .filteredOn(finding -> finding.check().name().equals(check))
+                    .singleElement()
+                    .satisfies(finding -> {
+                        assertThat(finding.remedy().line()).startsWith("clusterctl standby status");
+                        assertThat(finding.evidence() + finding.remedy().note())
+                                .doesNotContain("clusterctl");
+                    });
+        }
+    }
 }

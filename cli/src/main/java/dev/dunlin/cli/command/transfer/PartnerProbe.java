@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Asks a cluster's partner that the command line does not name. A failure is only a note.
@@ -34,12 +35,17 @@ public final class PartnerProbe {
 
     private static final NodeLogin NO_LOGIN = new NodeLogin("", "", null, null);
 
+    /// Each one that does not answer takes 15 s.
+    private static final int SEARCHED_CONTEXTS_MAX = 4;
+
     private PartnerProbe() {}
 
     /// {@return empty without a known partner, or if that cannot be asked}
     public static Optional<Answer> ask(Session session, PairStatus own, DataRun run) {
         if (own.partnerId().isEmpty()) {
-            return Optional.empty();
+            return own.waiting() != null && session.context().isPresent()
+                    ? search(session, own.clusterId(), run)
+                    : Optional.empty();
         }
         Optional<Context> context =
                 session.context().flatMap(_ -> contextOf(session, own.partnerId(), run));
@@ -72,10 +78,43 @@ public final class PartnerProbe {
         }
     }
 
+    /// A cluster that has lost its role has forgotten its partner, but the partner still names it.
+    private static Optional<Answer> search(Session session, String ownId, DataRun run) {
+        List<Context> others =
+                contexts(session, run).filter(each -> !each.clusterId().equals(ownId)).toList();
+        if (ownId.isEmpty() || others.size() > SEARCHED_CONTEXTS_MAX) {
+            return Optional.empty();
+        }
+        for (Context context : others) {
+            try {
+                Servers servers = servers(context, run);
+                PairStatus status = PairStatus.read(servers);
+                if (status.partnerId().equals(ownId)) {
+                    var route = new Route(Map.of("--context", context.name()), true);
+                    return Optional.of(
+                            new Answer(
+                                    status,
+                                    servers,
+                                    session.terminal().remedies().withPartner(route)));
+                }
+            } catch (IOException e) {
+                run.progress()
+                        .note(
+                                "note: the context "
+                                        + context.name()
+                                        + " may be the partner, and does not answer: "
+                                        + e.getMessage());
+            }
+        }
+        return Optional.empty();
+    }
+
     /// {@return whether the partner has answered, and both clusters are active} It is for `check`, which has no nodes' login of its own.
     ///
     /// @param seeds those of the command line; null without any
-    public static boolean findsBothActive(Session session, @Nullable String seeds, DataRun run) {
+    /// @param overdue whether the standby's report is; otherwise the partner is asked only if no follower runs
+    public static boolean findsBothActive(
+            Session session, @Nullable String seeds, boolean overdue, DataRun run) {
         Optional<Context> context = session.context();
         if (context.isPresent()
                 ? !context.get().options().containsKey("--seed")
@@ -83,14 +122,18 @@ public final class PartnerProbe {
             return false;
         }
         try {
-            PairStatus own =
-                    PairStatus.read(
-                            context.isPresent()
-                                    ? servers(context.get(), run)
-                                    : servers(
-                                            DataOptions.addresses(String.valueOf(seeds)),
-                                            NO_LOGIN,
-                                            run));
+            List<String> addresses =
+                    DataOptions.addresses(
+                            context.map(known -> known.options().get("--seed"))
+                                    .orElse(String.valueOf(seeds)));
+            Servers servers =
+                    context.isPresent()
+                            ? servers(context.get(), run)
+                            : servers(addresses, NO_LOGIN, run);
+            if (!overdue && !PairWarnings.lacksFollower(servers, addresses)) {
+                return false;
+            }
+            PairStatus own = PairStatus.read(servers);
             return ask(session, own, run)
                     .filter(other ->
                             !PairWarnings.ofRoles(own.pairing(), other.status().pairing())
@@ -111,19 +154,24 @@ public final class PartnerProbe {
     }
 
     private static Optional<Context> contextOf(Session session, String clusterId, DataRun run) {
+        return contexts(session, run)
+                .filter(each -> each.clusterId().equals(clusterId))
+                .findFirst();
+    }
+
+    /// {@return those that name nodes}
+    private static Stream<Context> contexts(Session session, DataRun run) {
         var store = new ContextStore(session.environment());
-        for (String name : store.names()) {
-            try {
-                Context context = store.load(name);
-                if (context.clusterId().equals(clusterId)
-                        && context.options().containsKey("--seed")) {
-                    return Optional.of(context);
-                }
-            } catch (CliException e) {
-                run.progress().note("warning: " + e.getMessage());
-            }
-        }
-        return Optional.empty();
+        return store.names().stream()
+                .flatMap(name -> {
+                    try {
+                        return Stream.of(store.load(name));
+                    } catch (CliException e) {
+                        run.progress().note("warning: " + e.getMessage());
+                        return Stream.empty();
+                    }
+                })
+                .filter(context -> context.options().containsKey("--seed"));
     }
 
     private static Servers servers(Context context, DataRun run) throws IOException {

@@ -25,6 +25,8 @@ final class HazardRules {
                             PairRules.hasData(own) && PairRules.roleOf(other).equals(Pairing.NONE)
                                     ? SlotSet.ALL
                                     : SlotSet.EMPTY);
+            case PairRules.Decision.Wait wait when wait.need() == PairRules.Need.PROMOTION ->
+                    kept(SlotSet.ALL);
             case PairRules.Decision.Wait _ when acceptWrites(own, other) ->
                     Optional.of(problem(Problem.BOTH_ACTIVE, Problem.Code.BOTH_ACTIVE));
             default -> Optional.empty();

@@ -99,7 +99,7 @@ final class MemberRules {
         // Without a known partner, an earlier release may have ended the pair, and left no note.
         Partner partner = partnerOf(other);
         return role.equals(Pairing.FENCED)
-                || cluster.owners().stream().allMatch(shard -> shard.feed().member().empty())
+                || isEmpty(cluster)
                 || (claims && partner.isKnown())
                 || names(other, cluster)
                 || seeds.stream().anyMatch(partner.seeds()::contains);
@@ -107,6 +107,23 @@ final class MemberRules {
 
     static boolean asksPartner(ClusterReport cluster) {
         return cluster.owners().stream().anyMatch(shard -> shard.feed().member().asksPartner());
+    }
+
+    /// {@return whether a cluster has no role, and all its shards keep clients away because of its partner}
+    static boolean awaitsRole(ClusterReport cluster) {
+        return !cluster.owners().isEmpty()
+                && PairRules.roleOf(cluster).equals(Pairing.NONE)
+                && cluster.owners().stream().allMatch(MemberRules::awaitsRole);
+    }
+
+    private static boolean awaitsRole(NodeReport shard) {
+        return shard.feed().member().asksPartner()
+                && (answerOf(shard) == PartnerAnswer.HAS_DATA
+                        || (answerOf(shard).isSilence() && shard.feed().member().empty()));
+    }
+
+    static boolean isEmpty(ClusterReport cluster) {
+        return cluster.owners().stream().allMatch(shard -> shard.feed().member().empty());
     }
 
     /// {@return what the shards of a cluster without a role are told about the other one}

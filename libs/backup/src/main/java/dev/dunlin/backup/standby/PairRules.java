@@ -79,7 +79,9 @@ public final class PairRules {
         NOTHING,
         REPAIR,
         /// The standby's data is at stake.
-        ACCEPTANCE
+        ACCEPTANCE,
+        /// The same, but the source is empty and waits for a role. No option of a follower gives it one.
+        PROMOTION
     }
 
     /// @param enrolls whether a cluster without a role may become the standby
@@ -283,6 +285,11 @@ public final class PairRules {
             return new Decision.Wait(
                     "the source has no role, and refuses writes. Next: clusterctl standby promote"
                             + (side == Side.OWN ? "" : " --seed OTHER"));
+        }
+        if (hasData(standby) && MemberRules.awaitsRole(source) && MemberRules.isEmpty(source)) {
+            return new Decision.Wait(
+                    "the source has no keys, and waits for a role. The standby keeps its data. Next: clusterctl standby status",
+                    Need.PROMOTION);
         }
         if (!(samePair && admitted)
                 && !options.acceptsSource()

@@ -12,6 +12,7 @@ import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.base.feed.FeedReport;
 import dev.dunlin.base.feed.FeedStatus;
 import dev.dunlin.base.feed.Pairing;
+import dev.dunlin.base.feed.PartnerAnswer;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param kept null unless [#read] has found such slots
 /// @param clusterId empty if it is not known, like `partnerId`
 /// @param partnerSeeds by which followers have reached the partner
+/// @param waiting null unless it is fenced or waits for a role
 public record PairStatus(
         Pairing pairing,
         boolean uniform,
@@ -31,7 +33,13 @@ public record PairStatus(
         @Nullable Kept kept,
         String clusterId,
         String partnerId,
-        List<String> partnerSeeds) {
+        List<String> partnerSeeds,
+        @Nullable Waiting waiting) {
+    /// A cluster that has no role, and keeps clients away because of its partner.
+    ///
+    /// @param partnerHasData whether a follower has told it so
+    public record Waiting(boolean partnerHasData, boolean empty) {}
+
     /// Slots of a standby that get no writes until an operator decides, because the source may lack some that they have.
     ///
     /// @param untilMs the Unix time up to which they have writes
@@ -69,7 +77,13 @@ public record PairStatus(
                 kept,
                 MemberRules.idOf(cluster),
                 MemberRules.partnerOf(cluster).clusterId(),
-                MemberRules.partnerOf(cluster).seeds());
+                MemberRules.partnerOf(cluster).seeds(),
+                (cluster.isWhole() && MemberRules.awaitsRole(cluster))
+                                || PairRules.roleOf(cluster).equals(Pairing.FENCED)
+                        ? new Waiting(
+                                MemberRules.hasAnswer(cluster, PartnerAnswer.HAS_DATA),
+                                MemberRules.isEmpty(cluster))
+                        : null);
     }
 
     /// Asks the nodes. A cluster that is down is shown as far as it answers.

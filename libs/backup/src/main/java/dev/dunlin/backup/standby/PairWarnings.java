@@ -46,6 +46,25 @@ public final class PairWarnings {
         return Stream.concat(of(infos).stream(), unasked.stream()).toList();
     }
 
+    /// {@return whether the first seed that answers knows of no running follower} Followers report to every node.
+    public static boolean lacksFollower(Servers cluster, List<String> seeds) throws IOException {
+        IOException failure = new IOException("no address of a node is known");
+        try (Servers servers = cluster.impatient(SILENCE_MAX)) {
+            for (HostPort seed :
+                    seeds.stream().map(HostPort::parse).filter(Objects::nonNull).toList()) {
+                try {
+                    return ServiceStatus.of(List.of(servers.ask(seed, Link::info).fields()))
+                            .current(ServiceReport.Service.STANDBY)
+                            .stream()
+                            .noneMatch(report -> report.state().isRunning());
+                } catch (IOException e) {
+                    failure = e;
+                }
+            }
+        }
+        throw failure;
+    }
+
     /// {@return a warning if both clusters of a pair are active}
     public static List<String> ofRoles(Pairing mine, Pairing theirs) {
         return mine.role() == Pairing.Role.ACTIVE

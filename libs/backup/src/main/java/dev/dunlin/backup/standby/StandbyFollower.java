@@ -258,7 +258,7 @@ public final class StandbyFollower {
                 notices.waiting(wait.reason());
                 notices.repeated("waiting: " + wait.reason());
             }
-            case REPAIR -> notices.blocked(wait.reason());
+            case REPAIR, PROMOTION -> notices.blocked(wait.reason());
             case ACCEPTANCE ->
                     notices.blocked(
                             wait.reason()

@@ -20,6 +20,7 @@ import dev.dunlin.base.feed.StandbyPosition;
 import dev.dunlin.base.service.Problem;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -185,6 +186,14 @@ class MemberRulesTest {
                     e>w active,1,false/- asks     | w down                  | OWN active
                     e>w active,1,false/- asks     | w>e active,2,true       | OWN demoted
                     e>w active,1,false/- asks ended | w down                | wait REPAIR
+                    # An emptied source that waits for a role gets none, until an operator frees it
+                    w>e standby,1,false keys --accept | e - asks            | wait PROMOTION
+                    w>e standby,1,false keys --accept | e -/- asks has-data | wait PROMOTION
+                    w>e standby,1,false keys          | n - asks unreached  | wait PROMOTION
+                    w>e standby,1,false keys --accept | e - asks ended      | follow
+                    w>e standby,1,false keys --accept | e - asks clear      | follow
+                    w>e standby,1,false keys --accept | e - asks keys has-data | follow
+                    w standby,1,false                 | e - asks            | follow
                     # A clone of the standby
                     w>e active,2,true has=60      | e>w active,1,false reported=58 now=61 | OTHER demoted
                     w>e active,2,true has=30      | e>w active,1,false reported=58 now=99 | wait REPAIR
@@ -303,6 +312,7 @@ class MemberRulesTest {
                     w>e active,2,true        | e - ended keys       | BOTH_ACTIVE
                     e>w active,3,true        | e>w active,3,true    | BOTH_ACTIVE
                     w>e standby,1,false keys | e -                  | SOURCE_LACKS_WRITES
+                    w>e standby,1,false keys | e - asks             | SOURCE_LACKS_WRITES
                     w>e standby,1,false      | t>n active,1,false   | NONE
                     w>e standby,1,false keys | e>w active,1,false   | NONE
                     w>e active,2,true        | e>w active,1,false   | NONE
@@ -321,5 +331,41 @@ class MemberRulesTest {
                                 .map(Problem::code)
                                 .orElse(Problem.Code.NONE))
                 .isEqualTo(code);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    e - asks                 | w>e standby,1,false keys | promote --seed OTHER, rejoin
+                    w>e standby,1,false keys | e - asks                 | promote, rejoin --seed OTHER
+                    e fenced                 | w>e standby,1,false keys | promote --seed OTHER, rejoin
+                    e - asks has-data keys   | w>e demoted,1,false      | promote --seed OTHER, rejoin --save before-rejoin
+                    e - asks has-data        | ?                        | promote --seed OTHER, rejoin
+                    e - asks                 | ?                        | status
+                    e - asks                 | w>e standby,1,false      | activate
+                    w>e standby,1,false keys | e -                      | ''
+                    w>e standby,1,false keys | e - asks ended           | ''
+                    w>e standby,1,false keys | e -/down asks            | ''
+                    """)
+    void givenAClusterThatWaitsForARole_whenAdvised_thenTheOneWithTheDataIsPromotedFirst(
+            String own, String other, String expected) {
+        String advice =
+                RebuildAdvice.of(
+                                PairStatus.of(cluster(own)),
+                                Optional.of(other)
+                                        .filter(text -> !text.equals("?"))
+                                        .map(text -> PairStatus.of(cluster(text))))
+                        .orElse("");
+
+        assertThat(
+                        advice.lines()
+                                .filter(line -> line.contains("clusterctl standby "))
+                                .map(line ->
+                                        line.replaceAll(
+                                                ".*clusterctl standby | --from HOST:PORT", ""))
+                                .collect(Collectors.joining(", ")))
+                .isEqualTo(expected);
     }
 }

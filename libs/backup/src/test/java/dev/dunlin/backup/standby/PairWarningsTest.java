@@ -45,7 +45,8 @@ class PairWarningsTest {
                 addresses.stream()
                         .map(address -> new PairStatus.Shard(address, "", "", 0, 0, "", 0))
                         .toList();
-        var status = new PairStatus(Pairing.NONE, true, true, shards, null, "", "", List.of());
+        var status =
+                new PairStatus(Pairing.NONE, true, true, shards, null, "", "", List.of(), null);
 
         try (var servers =
                 new Servers(addresses, new NodeLogin("", "", null, null), Duration.ZERO)) {
