@@ -62,6 +62,13 @@ final class RestartLossChecks {
             return valuesLeft(lost, accept);
         }
         Optional<Remedy> load = lost.source().map(copy -> load(lost.loss(), copy, false));
+        if (!lost.absent().isEmpty()) {
+            return Remedy.NONE.noting(
+                    "first start "
+                            + lost.absent().getFirst().name()
+                            + ", which may have the newest copy. If it is gone for good, run "
+                            + load.orElse(accept).line());
+        }
         if (standby) {
             return Remedy.clusterctl("standby status")
                     .noting(

@@ -6,6 +6,7 @@ import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.base.cluster.KnownCopy;
 import dev.dunlin.base.cluster.RestartLoss;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -15,7 +16,9 @@ import java.util.stream.Stream;
 /// Writes that a node has lost in a restart, and the copies that may have them (ADR 103). Pure.
 ///
 /// @param copies the newest first
-public record LostWrites(ClusterNode node, RestartLoss loss, List<Copy> copies) {
+/// @param absent the other nodes of its shard that do not answer. Their files may have the writes
+public record LostWrites(
+        ClusterNode node, RestartLoss loss, List<Copy> copies, List<ClusterNode> absent) {
     /// {@return the losses of all nodes, the latest first}
     ///
     /// @param setAside the copies that nodes have set aside
@@ -26,10 +29,20 @@ public record LostWrites(ClusterNode node, RestartLoss loss, List<Copy> copies) 
                 .flatMap(node ->
                         RestartLoss.of(snapshot.infoOf(node)).stream()
                                 .map(loss ->
-                                        new LostWrites(node, loss, copies(loss, setAside, stored))))
+                                        new LostWrites(
+                                                node,
+                                                loss,
+                                                copies(loss, setAside, stored),
+                                                absent(snapshot, node))))
                 .sorted(
                         Comparator.comparingLong((LostWrites lost) -> lost.loss.restartMs())
                                 .reversed())
+                .toList();
+    }
+
+    private static List<ClusterNode> absent(ClusterSnapshot snapshot, ClusterNode node) {
+        return ShardDurability.of(snapshot, node).nodes().stream()
+                .filter(other -> snapshot.answerOf(other).isEmpty())
                 .toList();
     }
 

@@ -25,6 +25,7 @@ class RestartLossAdviceTest {
     private static final KnownCopy BACKUP = copy(KnownCopy.Kind.BACKUP, "/backups", 90_000);
 
     private final Map<String, String> info = new HashMap<>();
+    private String otherNodes = "";
 
     private static KnownCopy copy(KnownCopy.Kind kind, String place, long timeMs) {
         return new KnownCopy(kind, place, timeMs, List.of(new KnownCopy.Part(SlotSet.ALL, 5)));
@@ -39,7 +40,8 @@ class RestartLossAdviceTest {
         var view =
                 ClusterNodesParser.parse(
                         "1".repeat(40)
-                                + " 192.0.2.1:6379@16379 myself,master - 0 0 1 connected 0-16383");
+                                + " 192.0.2.1:6379@16379 myself,master - 0 0 1 connected 0-16383"
+                                + otherNodes);
         return new ClusterSnapshot(
                 new Topology(view),
                 Map.of(PRIMARY, new ClusterSnapshot.Report.Answered(view, info, Map.of())));
@@ -64,6 +66,21 @@ class RestartLossAdviceTest {
         assertThat(left.slots()).isEqualTo(SlotSet.ALL);
         assertThat(left.copies()).containsExactly(BACKUP);
         assertThat(left.afterLoad(SlotSet.ALL, 90_000, 0).slots().isEmpty()).isTrue();
+    }
+
+    @Test
+    void givenAReplicaThatIsDown_whenChecked_thenItIsToBeStartedBeforeABackupIsLoaded() {
+        otherNodes =
+                "\n"
+                        + "2".repeat(40)
+                        + " 192.0.2.2:6379@16379 slave,fail "
+                        + "1".repeat(40)
+                        + " 0 0 1 disconnected";
+
+        Remedy remedy = finding(loss(false, BACKUP)).remedy();
+
+        assertThat(remedy.arguments()).isEmpty();
+        assertThat(remedy.note()).contains("first start 192.0.2.2:6379", "restore /backups/");
     }
 
     @Test
