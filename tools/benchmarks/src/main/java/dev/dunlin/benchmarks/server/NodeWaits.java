@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.benchmarks.server;
 
-import dev.dunlin.base.cluster.Info;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -33,7 +32,7 @@ final class NodeWaits {
         await(
                 node,
                 "the node has warmed up",
-                () -> !Info.isWarmingUp(Info.parse(node.control().ask("INFO"))));
+                () -> !node.control().ask("INFO").contains("warming_up:1"));
     }
 
     /// Switches lossless mode on, and waits until the replica is in the in-sync set.
