@@ -148,31 +148,32 @@ class PreviewTest {
     }
 
     @Test
-    void givenBackupsOfTwoClusters_whenTheOthersIsNewest_thenTheOwnIsNamedAndOnlyATerminalIsAsked()
+    void givenBackupsOfTwoClusters_whenTheOthersIsNewest_thenOneMustBeNamedAndOnlyATerminalIsAsked()
             throws Exception {
         Path mixed = temp.resolve("mixed");
         shop.clusterctl(0, "backup", mixed);
         String own = preview(shop, "restore", mixed, "--merge").at("/source/name").asText();
         other.run("SET foreign 1");
-        other.clusterctl(0, "backup", mixed);
+        assertThat(other.clusterctl(0, "backup", mixed)).contains("backups of several clusters");
+        String foreign = preview(other, "restore", mixed, "--merge").at("/source/name").asText();
 
+        assertThat(shop.clusterctl(4, "restore", mixed, "--flush", "--yes")).contains(own, foreign);
         var declined =
                 shop.cli()
                         .runInteractive(
                                 "n\n",
                                 Programs.words(
                                         "restore",
-                                        mixed,
+                                        foreign,
                                         "--only-missing",
                                         "--seed",
                                         shop.address()));
 
         assertThat(declined.status()).as(declined.err()).isEqualTo(10);
-        assertThat(declined.err())
-                .contains("instead, name " + own, "not confirmed")
-                .doesNotContain("--yes");
-        assertThat(shop.clusterctl(0, "restore", mixed, "--only-missing")).contains("Wrote 1 key");
-        assertThat(preview(shop, "restore", mixed, "--merge").at("/backupArguments/2").asText())
+        assertThat(declined.err()).contains("not confirmed").doesNotContain("--yes");
+        assertThat(shop.clusterctl(0, "restore", foreign, "--only-missing"))
+                .contains("Wrote 1 key");
+        assertThat(preview(shop, "restore", foreign, "--merge").at("/backupArguments/2").asText())
                 .isNotEqualTo(
                         preview(other, "restore", mixed, "--merge")
                                 .at("/backupArguments/2")
