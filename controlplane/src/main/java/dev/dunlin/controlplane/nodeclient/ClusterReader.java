@@ -92,8 +92,8 @@ public final class ClusterReader {
 
     /// Throws unless a node answers at each of these addresses.
     ///
-    /// @param stranger the node in no cluster that has answered, for the message
-    public void requireAnswers(Collection<HostPort> addresses, String stranger)
+    /// @param unknownNode the node in no cluster that has answered, for the message
+    public void requireAnswers(Collection<HostPort> addresses, String unknownNode)
             throws NodeException {
         Optional<NodeException> failure =
                 round.ask(addresses, this::failure).values().stream()
@@ -102,7 +102,7 @@ public final class ClusterReader {
         if (failure.isPresent()) {
             throw failure.get()
                     .adding(
-                            "; " + stranger + " answers, but is in no cluster",
+                            "; " + unknownNode + " answers, but is in no cluster",
                             "start the members that are down; only if all their files are gone, create a new cluster and restore a backup");
         }
     }
