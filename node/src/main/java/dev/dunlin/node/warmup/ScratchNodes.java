@@ -36,7 +36,7 @@ final class ScratchNodes implements AutoCloseable {
         return get(OWNER);
     }
 
-    /// Starts the members up to `last`, and returns the owner.
+    /// Starts the members up to `last`, and returns the owner when it serves. It first has to hear from its replica.
     ScratchNode startCluster(int last) throws IOException {
         clustered = true;
         while (nodes.size() <= last) {
@@ -44,6 +44,9 @@ final class ScratchNodes implements AutoCloseable {
         }
         for (int i = 0; i <= last; i++) {
             start(i, get(i).join(nodesConf(i)));
+        }
+        try (var owner = get(OWNER).connect()) {
+            owner.await("DEL any");
         }
         return get(OWNER);
     }

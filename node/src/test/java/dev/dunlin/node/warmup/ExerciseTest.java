@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Repetition;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -45,6 +46,17 @@ class ExerciseTest {
             sendAll(exercise);
 
             Await.until("it has them", () -> ask(replica, "XLEN news").matches("(?s):[1-9].*"));
+        }
+    }
+
+    /// The owner starts first, and compares its data with the replica's before it serves.
+    @Test
+    void givenAClusterWithAReplica_whenItHasStarted_thenItServes() throws IOException {
+        for (int i = 0; i < Repetition.of(3, 30); i++) {
+            try (var nodes = new ScratchNodes(List.of())) {
+                assertThat(ask(nodes.startCluster(ScratchNodes.REPLICA), "SET k v"))
+                        .startsWith("+OK");
+            }
         }
     }
 
