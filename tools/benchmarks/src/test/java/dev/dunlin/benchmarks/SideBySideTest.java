@@ -78,6 +78,43 @@ class SideBySideTest {
 
     @Test
     @Tag(Repetition.TAG)
+    void givenWarmServersAndTwoMixes_whenTheyTakeTurns_thenOnlyTheTurnsCountAndEachMixHasARatio()
+            throws IOException {
+        Run run =
+                measureRounds(
+                        2,
+                        "--application --setup warm_tls --mix web,jobs --seconds 5 --server {} --server {} --keep kept",
+                        redis("one"),
+                        redis("two"));
+
+        assertThat(run.output).contains("0 to 5", "in the mix web: CPU", "in the mix jobs: CPU");
+        assertThat(kept("kept").at("/trials"))
+                .hasSize(4)
+                .allSatisfy(trial -> {
+                    assertThat(trial.at("/windows").findValuesAsText("requests"))
+                            .containsExactly("250");
+                    assertThat(trial.at("/intervals")).hasSize(5);
+                    assertThat(trial.at("/windows/0/cpuSeconds").asDouble()).isPositive();
+                });
+    }
+
+    @Test
+    @Tag(Repetition.TAG)
+    void givenIdleServers_whenMeasuredTogether_thenEachHasItsOwnCpuTime() throws IOException {
+        measure(
+                "--application --setup idle --seconds 10 --server {} --server {} --keep kept",
+                redis("one"),
+                redis("two"));
+
+        JsonNode trials = kept("kept").at("/trials");
+        assertThat(trials.findValuesAsText("server")).containsExactly("one", "two");
+        assertThat(trials.at("/0/windows/0/cpuSeconds").asDouble())
+                .isPositive()
+                .isNotEqualTo(trials.at("/1/windows/0/cpuSeconds").asDouble());
+    }
+
+    @Test
+    @Tag(Repetition.TAG)
     void givenTls_whenBatchesTakeManyRecords_thenEveryReplyIsRead() {
         Run run =
                 measure(
@@ -195,7 +232,12 @@ class SideBySideTest {
 
     /// Measures one short round, which must succeed. See [Words#of] for the arguments.
     private Run measure(String options, Object... arguments) {
-        String[] common = Words.of("--quick --pin none --wait 0 --rounds 1 --results {}", results);
+        return measureRounds(1, options, arguments);
+    }
+
+    private Run measureRounds(int rounds, String options, Object... arguments) {
+        String[] common =
+                Words.of("--quick --pin none --wait 0 --rounds {} --results {}", rounds, results);
         Run run = run(Programs.words(common, Words.of(options, arguments)));
         assertThat(run.exitCode).as(run.output).isZero();
         return run;

@@ -32,6 +32,11 @@ public final class ApplicationBenchmark {
     /// The generator is a Java program too. It is compiled while it sends so many times the rate to nodes that are then discarded.
     private static final int REHEARSAL_FACTOR = 2;
 
+    // For the first estimate of a run's length: what these steps take on two cores.
+    private static final int START_SECONDS = 3;
+    private static final int WARM_UP_SECONDS_PER_SHARD = 8;
+    private static final int FIRST_REQUESTS_SECONDS = 15;
+
     /// The content of the result file.
     record Run(
             String takenAt,
@@ -44,6 +49,7 @@ public final class ApplicationBenchmark {
     private final Duration interval;
     private final Report report;
     private final Set<ServerSpec> dunlins = new HashSet<>();
+    private final Set<Boolean> rehearsedWithTls = new HashSet<>();
 
     /// @param interval the real length of an interval; less than [#INTERVAL] shortens all times
     public ApplicationBenchmark(
@@ -68,7 +74,7 @@ public final class ApplicationBenchmark {
         }
         for (Setup setup : options.setups()) {
             List<ServerSpec> measured =
-                    setup == Setup.TLS ? TlsPeers.choose(specs, report::note) : specs;
+                    setup.hasTls() ? TlsPeers.choose(specs, report::note) : specs;
             var comparison = new Comparison(measure(setup, measured, rounds));
             new ApplicationReport(report).summary(comparison);
             run.trials().addAll(comparison.trials());
@@ -83,41 +89,79 @@ public final class ApplicationBenchmark {
 
     private List<Trial.Result> measure(Setup setup, List<ServerSpec> specs, int rounds)
             throws IOException, InterruptedException {
-        int rate = setup == Setup.IDLE ? 0 : options.rate();
-        var trial = new Trial(setup, pinning, rate, interval, windowEnds(setup));
-        long minutes =
-                1
-                        + interval.multipliedBy(
-                                        (long) rounds
-                                                * specs.size()
-                                                * (trial.windowEndsSeconds().getLast()
-                                                                / INTERVAL_SECONDS
-                                                        + 2))
-                                .toMinutes();
+        int rate = options.rate(setup);
         report.title(
                 "%s: %s; %,d requests a second; takes about %d min",
-                setup, setup.description, rate, minutes);
-        if (rate > 0) {
-            new Trial(
+                setup,
+                setup.description,
+                rate,
+                Math.ceilDiv(rounds * roundSeconds(setup, specs), 60));
+        if (rate > 0 && !setup.hasTurns() && rehearsedWithTls.add(setup.hasTls())) {
+            var _ =
+                    run(
                             setup,
-                            pinning,
+                            specs.subList(0, 1),
+                            options.mixes().getFirst(),
                             REHEARSAL_FACTOR * rate,
-                            interval,
-                            List.of(2 * INTERVAL_SECONDS))
-                    .run(
-                            specs.getFirst(),
-                            dunlins.contains(specs.getFirst()),
-                            options.mixes().getFirst());
+                            List.of(2 * INTERVAL_SECONDS));
         }
+        List<List<ServerSpec>> groups =
+                setup.hasTurns() || setup == Setup.IDLE
+                        ? List.of(specs)
+                        : specs.stream().map(List::of).toList();
         List<Trial.Result> results = new ArrayList<>();
-        for (int round = 0; round < rounds; round++) {
-            Mix mix = options.mixes().get(round % options.mixes().size());
-            for (ServerSpec spec : specs) {
-                results.add(trial.run(spec, dunlins.contains(spec), mix));
-                new ApplicationReport(report).trial(round + 1, rounds, results.getLast());
+        long beganNanos = System.nanoTime();
+        for (int round = 1; round <= rounds; round++) {
+            Mix mix = options.mixes().get((round - 1) % options.mixes().size());
+            for (List<ServerSpec> together : groups) {
+                for (Trial.Result result : run(setup, together, mix, rate, windowEnds(setup))) {
+                    results.add(result);
+                    new ApplicationReport(report).trial(round, rounds, result);
+                }
             }
+            long seconds = Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds();
+            report.line(
+                    "%d s so far, about %d s left", seconds, seconds * (rounds - round) / round);
         }
         return results;
+    }
+
+    /// Starts the servers one after the other, measures them together, and stops them.
+    private List<Trial.Result> run(
+            Setup setup, List<ServerSpec> specs, Mix mix, int rate, List<Integer> windowEnds)
+            throws IOException, InterruptedException {
+        // Garbage of earlier runs must not pause the generator.
+        System.gc();
+        List<Deployment> servers = new ArrayList<>();
+        try {
+            for (ServerSpec spec : specs) {
+                servers.add(new Deployment(setup, spec, mix));
+                servers.getLast().start(dunlins.contains(spec), pinning);
+            }
+            List<Measured> measured =
+                    setup.hasTurns()
+                            ? new Turns(rate, interval, windowEnds.getLast()).measure(servers)
+                            : new Trial(setup, rate, interval, windowEnds).measure(servers);
+            List<Trial.Result> results = new ArrayList<>();
+            for (int i = 0; i < servers.size(); i++) {
+                results.add(servers.get(i).result(measured.get(i), windowEnds));
+            }
+            return results;
+        } finally {
+            for (Deployment server : servers) {
+                server.close();
+            }
+        }
+    }
+
+    private long roundSeconds(Setup setup, List<ServerSpec> specs) {
+        long warming = setup == Setup.COLD ? 0 : specs.stream().filter(dunlins::contains).count();
+        long loadSeconds =
+                (windowEnds(setup).getLast() + (setup.hasTurns() ? FIRST_REQUESTS_SECONDS : 0L))
+                        * (setup == Setup.IDLE ? 1 : specs.size());
+        return (long) START_SECONDS * specs.size()
+                + warming * WARM_UP_SECONDS_PER_SHARD * setup.shards
+                + loadSeconds * interval.toMillis() / INTERVAL.toMillis();
     }
 
     private List<Integer> windowEnds(Setup setup) {

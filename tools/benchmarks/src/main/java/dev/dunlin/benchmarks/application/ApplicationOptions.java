@@ -9,6 +9,7 @@ import picocli.CommandLine.Option;
 /// The options of `bench --application`.
 public final class ApplicationOptions {
     private static final int RATE = 3000;
+    private static final int RATE_IN_TURNS = 1000;
     private static final int RATE_MAX = 100_000;
 
     @Option(
@@ -24,7 +25,8 @@ public final class ApplicationOptions {
             split = ",",
             description =
                     "With --application: cluster (3+3 on two cores; the default), cold (the same without waiting for the warm-up), own_core (a primary with a core of its own), promotion (a replica after a"
-                            + " planned failover), restart (rolling), tls (with an ACL user), lossless (the peers use WAITAOF), idle.")
+                            + " planned failover), restart (rolling), tls (with an ACL user), lossless (the peers use WAITAOF), idle,"
+                            + " warm (one shard after 300,000 requests; the servers take turns), warm_tls.")
     private @Nullable List<Setup> setups;
 
     @Option(
@@ -38,7 +40,12 @@ public final class ApplicationOptions {
     @Option(
             names = "--rate",
             paramLabel = "N",
-            description = "With --application: requests a second. Default: " + RATE + ".")
+            description =
+                    "With --application: requests a second. Default: "
+                            + RATE
+                            + ", and "
+                            + RATE_IN_TURNS
+                            + " in the warm setups.")
     private @Nullable Integer rate;
 
     @Option(
@@ -62,7 +69,7 @@ public final class ApplicationOptions {
             throw new IllegalArgumentException(
                     "--setup, --mix, --rate and --seconds need --application");
         }
-        if (rate() < 1 || rate() > RATE_MAX || secondsMax() < 1) {
+        if ((rate != null && (rate < 1 || rate > RATE_MAX)) || secondsMax() < 1) {
             throw new IllegalArgumentException(
                     "--rate must be 1 to " + RATE_MAX + ", and --seconds at least 1");
         }
@@ -76,8 +83,12 @@ public final class ApplicationOptions {
         return mixes == null ? List.of(Mix.values()) : mixes;
     }
 
-    int rate() {
-        return rate == null ? RATE : rate;
+    int rate(Setup setup) {
+        if (setup == Setup.IDLE) {
+            return 0;
+        }
+        int usual = setup.hasTurns() ? RATE_IN_TURNS : RATE;
+        return rate == null ? usual : rate;
     }
 
     int secondsMax() {

@@ -22,6 +22,13 @@ record ApplicationReport(Report report) {
                 figures.append(String.format(Locale.ROOT, ", p99 %6.2f ms", window.p99Ms()));
             }
         }
+        if (result.betweenTurnsCpuSeconds() > 0) {
+            figures.append(
+                    String.format(
+                            Locale.ROOT,
+                            "   between its turns: %.0f ms of CPU",
+                            1000 * result.betweenTurnsCpuSeconds()));
+        }
         report.line(
                 "round %d of %d  %-9s %-12s%s",
                 round, rounds, result.mix(), result.server(), figures);
@@ -70,18 +77,30 @@ record ApplicationReport(Report report) {
                     comparison.median(server, in(index, Window::p999Ms)),
                     comparison.median(server, in(index, Window::longestMs)));
         }
-        if (comparison.servers().size() > 1) {
-            String latency =
-                    first.requests() == 0
-                            ? ""
-                            : ", p99 "
-                                    + text(comparison.ratio(in(index, Window::p99Ms)))
-                                    + ", longest "
-                                    + text(comparison.ratio(in(index, Window::longestMs)));
-            report.line(
-                    "%-12s ratio to the best other (range of the rounds): CPU %s%s",
-                    "", text(comparison.ratio(in(index, Window::cpuMicros))), latency);
+        if (comparison.servers().size() == 1) {
+            return;
         }
+        report.line(
+                "%-12s ratio to the best other (range of the rounds): %s",
+                "", ratios(comparison, index));
+        if (first.requests() > 0 && comparison.mixes().size() > 1) {
+            for (String mix : comparison.mixes()) {
+                report.line(
+                        "%-12s %45s: %s",
+                        "", "in the mix " + mix, ratios(comparison.in(mix), index));
+            }
+        }
+    }
+
+    private static String ratios(Comparison comparison, int index) {
+        String cpu = "CPU " + text(comparison.ratio(in(index, Window::cpuMicros)));
+        return comparison.trials().getFirst().windows().get(index).requests() == 0
+                ? cpu
+                : cpu
+                        + ", p99 "
+                        + text(comparison.ratio(in(index, Window::p99Ms)))
+                        + ", longest "
+                        + text(comparison.ratio(in(index, Window::longestMs)));
     }
 
     private static ToDoubleFunction<Trial.Result> in(int window, ToDoubleFunction<Window> figure) {

@@ -23,6 +23,15 @@ record Comparison(List<Trial.Result> trials) {
         return trials.stream().filter(trial -> trial.server().equals(server)).toList();
     }
 
+    List<String> mixes() {
+        return trials.stream().map(Trial.Result::mix).distinct().toList();
+    }
+
+    /// {@return only the rounds with this mix}
+    Comparison in(String mix) {
+        return new Comparison(trials.stream().filter(trial -> trial.mix().equals(mix)).toList());
+    }
+
     double median(String server, ToDoubleFunction<Trial.Result> figure) {
         return Median.of(of(server), figure);
     }

@@ -23,6 +23,11 @@ final class CpuSampler {
         lastNanos = ProcessCpu.endedChildrenNanos();
     }
 
+    /// Leaves out what the nodes have used until now.
+    void skip() throws IOException {
+        var _ = next();
+    }
+
     /// {@return what the nodes have used since the last call}
     Used next() throws IOException {
         long nanos = ProcessCpu.endedChildrenNanos();

@@ -26,7 +26,12 @@ enum Setup {
             30,
             120,
             180),
-    IDLE("3+3 nodes without requests", 3, 30, 60);
+    IDLE("3+3 nodes without requests; all servers run at the same time", 3, 30, 60),
+    WARM("a primary and its replica after 300,000 requests; the servers take turns", 1, 15),
+    WARM_TLS(
+            "a primary and its replica after 300,000 requests with TLS and an ACL user; the servers take turns",
+            1,
+            15);
 
     private static final int FIRST_CHANGE_SECONDS = 30;
     private static final int RESTART_SECONDS = 10;
@@ -49,6 +54,15 @@ enum Setup {
         this.description = description;
         this.shards = shards;
         this.windowEndsSeconds = List.of(windowEndsSeconds);
+    }
+
+    boolean hasTls() {
+        return this == TLS || this == WARM_TLS;
+    }
+
+    /// {@return whether [Turns] measures it} Otherwise [Trial] does.
+    boolean hasTurns() {
+        return this == WARM || this == WARM_TLS;
     }
 
     List<Change> changes() {

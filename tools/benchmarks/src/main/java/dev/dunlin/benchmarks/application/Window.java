@@ -19,20 +19,17 @@ record Window(
         double p999Ms,
         double longestMs) {
 
-    /// {@return the intervals from `fromSeconds` to `toSeconds` taken together}
+    /// {@return the intervals, which last from `fromSeconds` to `toSeconds`, taken together}
     static Window of(
             int fromSeconds, int toSeconds, List<Histogram> latencies, List<CpuSampler.Used> cpu) {
-        int from = fromSeconds / ApplicationBenchmark.INTERVAL_SECONDS;
-        int to = toSeconds / ApplicationBenchmark.INTERVAL_SECONDS;
-        Histogram all = latencies.get(from).copy();
-        latencies.subList(from + 1, to).forEach(all::add);
+        Histogram all = latencies.getFirst().copy();
+        latencies.stream().skip(1).forEach(all::add);
         return new Window(
                 fromSeconds,
                 toSeconds,
                 all.getTotalCount(),
-                cpu.subList(from, to).stream().mapToLong(CpuSampler.Used::nanos).sum() / 1e9,
-                cpu.subList(from, to).stream().mapToLong(CpuSampler.Used::compilerNanos).sum()
-                        / 1e9,
+                cpu.stream().mapToLong(CpuSampler.Used::nanos).sum() / 1e9,
+                cpu.stream().mapToLong(CpuSampler.Used::compilerNanos).sum() / 1e9,
                 all.getValueAtPercentile(50) / 1e6,
                 all.getValueAtPercentile(99) / 1e6,
                 all.getValueAtPercentile(99.9) / 1e6,

@@ -13,7 +13,7 @@ import java.lang.foreign.StructLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 
-/// The socket functions of the C library that the generator needs, with nothing added.
+/// The functions of the C library that the generator needs, with nothing added.
 ///
 /// Each method returns what the C function returns; after -1, `errno` is in the segment that the caller passed.
 /// Sockets stay in blocking mode, and every transfer uses `MSG_DONTWAIT` instead, which saves a variadic `fcntl`.
@@ -63,6 +63,9 @@ final class Kernel {
             function(
                     "epoll_wait",
                     FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT));
+
+    private static final MethodHandle CLOCK_GETTIME =
+            function("clock_gettime", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS));
 
     /// Only glibc 2.35 and later has it, so it is looked up at its first use.
     private static final class Precise {
@@ -175,6 +178,15 @@ final class Kernel {
             return (int)
                     Precise.EPOLL_WAIT.invokeExact(
                             errno, epoll, events, max, timeout, MemorySegment.NULL);
+        } catch (Throwable t) {
+            throw impossible(t);
+        }
+    }
+
+    /// @param time gets a `struct timespec`
+    static int clockGettime(MemorySegment errno, int clock, MemorySegment time) {
+        try {
+            return (int) CLOCK_GETTIME.invokeExact(errno, clock, time);
         } catch (Throwable t) {
             throw impossible(t);
         }

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.benchmarks.os;
 
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -16,7 +20,6 @@ import java.util.stream.Stream;
 /// @param nanosByThread time on a core so far, by thread id
 public record ProcessCpu(Map<Long, Long> nanosByThread) {
     // Fields of /proc/PID/stat, counted from the one after the name.
-    private static final int USER_TICKS = 11;
     private static final int CHILDREN_USER_TICKS = 13;
     private static final int CHILDREN_SYSTEM_TICKS = 14;
 
@@ -52,17 +55,30 @@ public record ProcessCpu(Map<Long, Long> nanosByThread) {
         return new ProcessCpu(Map.copyOf(nanos));
     }
 
-    /// {@return the CPU time of a process, its ended threads and its ended children, to 10 ms; 0 when it is gone}
+    /// {@return the CPU time of a process, its ended threads and its ended children; 0 when it is gone} That of the children is to 10 ms.
     public static long totalNanos(long pid) throws IOException {
-        return statNanos(pid, USER_TICKS);
+        // Linux's name for the clock that counts a process's time on a core.
+        int clock = (~(int) pid << 3) | 2;
+        try (var arena = Arena.ofConfined()) {
+            MemorySegment time = arena.allocate(JAVA_LONG, 2);
+            if (Kernel.clockGettime(arena.allocate(Kernel.errnoLayout()), clock, time) < 0) {
+                if (ProcessHandle.of(pid).isPresent()) {
+                    throw new IOException("cannot read the CPU time of process " + pid);
+                }
+                return 0;
+            }
+            return time.getAtIndex(JAVA_LONG, 0) * 1_000_000_000
+                    + time.getAtIndex(JAVA_LONG, 1)
+                    + endedChildrenNanos(pid);
+        }
     }
 
     /// {@return the same for only the ended children of this process}
     public static long endedChildrenNanos() throws IOException {
-        return statNanos(ProcessHandle.current().pid(), CHILDREN_USER_TICKS);
+        return endedChildrenNanos(ProcessHandle.current().pid());
     }
 
-    private static long statNanos(long pid, int firstField) throws IOException {
+    private static long endedChildrenNanos(long pid) throws IOException {
         String stat;
         try {
             stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
@@ -73,10 +89,9 @@ public record ProcessCpu(Map<Long, Long> nanosByThread) {
             return 0;
         }
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-        long ticks = 0;
-        for (int i = firstField; i <= CHILDREN_SYSTEM_TICKS; i++) {
-            ticks += Long.parseLong(fields[i]);
-        }
+        long ticks =
+                Long.parseLong(fields[CHILDREN_USER_TICKS])
+                        + Long.parseLong(fields[CHILDREN_SYSTEM_TICKS]);
         return ticks * (1_000_000_000 / Cores.TICKS_PER_SECOND);
     }
 

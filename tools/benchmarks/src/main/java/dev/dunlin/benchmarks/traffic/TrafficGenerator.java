@@ -41,6 +41,7 @@ public final class TrafficGenerator implements AutoCloseable {
     /// Each kind of request, as often as its weight says.
     private final List<List<Step>> requests = new ArrayList<>();
 
+    private long nextId = FIRST_ID;
     private long unanswered;
 
     /// @param afterWrites a command that is sent with each write, such as WAIT; or no words
@@ -122,19 +123,42 @@ public final class TrafficGenerator implements AutoCloseable {
                 long dueNanos = startNanos + sent * SECOND_NANOS / rate;
                 sleepNanos = Math.min(sleepNanos, dueNanos - nowNanos);
                 if (sleepNanos <= 0) {
-                    unanswered++;
-                    submit(
-                            new Call(
-                                    requests.get(random.nextInt(requests.size())),
-                                    FIRST_ID + sent++,
-                                    users.next(),
-                                    dueNanos));
+                    begin(dueNanos);
+                    sent++;
                     continue;
                 }
             }
             receive(sleepNanos, record);
         }
         return latencies;
+    }
+
+    /// Sends `count` requests, each as soon as a connection is free, and waits for the last reply.
+    public void sendAtFullSpeed(long count) throws IOException {
+        long deadline = System.nanoTime() + BEHIND_SECONDS_MAX * SECOND_NANOS;
+        long sent = 0;
+        while (sent < count || unanswered > 0) {
+            long nowNanos = System.nanoTime();
+            if (sent < count && unanswered < CONNECTIONS) {
+                begin(nowNanos);
+                sent++;
+                deadline = nowNanos + BEHIND_SECONDS_MAX * SECOND_NANOS;
+            } else if (nowNanos - deadline > 0) {
+                throw new IOException("the servers have not answered for a minute");
+            } else {
+                receive(SLEEP_NANOS_MAX, _ -> {});
+            }
+        }
+    }
+
+    private void begin(long dueNanos) throws IOException {
+        unanswered++;
+        submit(
+                new Call(
+                        requests.get(random.nextInt(requests.size())),
+                        nextId++,
+                        users.next(),
+                        dueNanos));
     }
 
     private interface Listener {

@@ -26,7 +26,28 @@ class ComparisonTest {
                 .isEqualTo(new Comparison.Ratio(1, 0.5, 2));
     }
 
+    @Test
+    void givenTwoMixes_whenOneIsCompared_thenOnlyItsRoundsCount() {
+        var comparison =
+                new Comparison(
+                        List.of(
+                                trial("a", "web", 10),
+                                trial("judged", "web", 10),
+                                trial("a", "jobs", 10),
+                                trial("judged", "jobs", 90),
+                                trial("a", "web", 10),
+                                trial("judged", "web", 30)));
+
+        assertThat(comparison.mixes()).containsExactly("web", "jobs");
+        assertThat(comparison.in("web").ratio(Trial.Result::startSeconds))
+                .isEqualTo(new Comparison.Ratio(2, 1, 3));
+    }
+
     private static Trial.Result trial(String server, double figure) {
-        return new Trial.Result("cluster", server, "1", "web", figure, 0, 0, List.of(), List.of());
+        return trial(server, "web", figure);
+    }
+
+    private static Trial.Result trial(String server, String mix, double figure) {
+        return new Trial.Result("cluster", server, "1", mix, figure, 0, 0, 0, List.of(), List.of());
     }
 }

@@ -50,6 +50,8 @@ class ProcTest {
         long pid = ProcessHandle.current().pid();
 
         assertThat(ProcessCpu.of(pid).nanosSince(new ProcessCpu(Map.of()))).isPositive();
+        long ofThreads = ProcessCpu.of(pid).nanosSince(new ProcessCpu(Map.of()));
+        assertThat(ProcessCpu.totalNanos(pid)).isGreaterThanOrEqualTo(ofThreads);
         assertThat(ProcessMemory.residentBytes(pid)).isGreaterThan(1_000_000);
     }
 

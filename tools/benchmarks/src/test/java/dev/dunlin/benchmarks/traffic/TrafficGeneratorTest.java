@@ -52,6 +52,22 @@ class TrafficGeneratorTest {
     }
 
     @Test
+    void givenTwoSlicesAtFullSpeed_whenSent_thenNoIdIsUsedAgain() throws IOException {
+        try (var generator =
+                new TrafficGenerator(
+                        new Target(List.of(redis.port()), null, List.of()), Mix.JOBS, List.of())) {
+            generator.connect();
+            generator.sendAtFullSpeed(500);
+            generator.sendAtFullSpeed(500);
+        }
+
+        String results = redis.control().ask("EVAL", "return #redis.call('KEYS', 'result:*')", "0");
+        assertThat(redis.control().info("commandstats", "cmdstat_get"))
+                .startsWith("calls=" + results + ",");
+        assertThat(Integer.parseInt(results)).isBetween(120, 180);
+    }
+
+    @Test
     void givenACommandAfterWrites_whenSent_thenItFollowsWritesAndNoReads() throws IOException {
         assertThat(Step.parse("GET page:<user>", List.of("WAIT", "0", "0")).commands()).hasSize(1);
 
