@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 /// A target with an [ExpiryHold] needs no shift. Its times are only made absolute.
 ///
 /// Thread: any.
-final class DeferredExpiry {
+public final class DeferredExpiry {
     /// Small enough for the expiry times of hash fields, which have 46 bits in Redis.
     static final long SHIFT_MS = 1L << 45;
 
@@ -30,6 +30,11 @@ final class DeferredExpiry {
 
     DeferredExpiry(boolean shifts) {
         this.shifts = shifts;
+    }
+
+    /// {@return an expiry time without the shift, if it has one}
+    public static long real(long timeMs) {
+        return timeMs >= SHIFT_MS && timeMs < SHIFT_MS + FAR_MS ? timeMs - SHIFT_MS : timeMs;
     }
 
     boolean holdsAny() {
