@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// The part in Dunlin: the rate limit, the idempotency key and the fraud counters, checked by one script.
 ///
@@ -36,6 +37,9 @@ public final class Admission implements AutoCloseable {
     private final StatefulRedisClusterConnection<String, String> connection;
     private final String script;
     private final String scriptDigest;
+
+    /// Null on Dunlin, which needs none.
+    private final @Nullable AofWaits aofWaits;
 
     public Admission() throws IOException {
         try (InputStream in =
@@ -64,6 +68,8 @@ public final class Admission implements AutoCloseable {
                         .build());
         connection = client.connect();
         scriptDigest = connection.sync().digest(script);
+        boolean dunlin = connection.sync().info("server").contains("dunlin_version:");
+        aofWaits = dunlin ? null : new AofWaits(client.connect());
     }
 
     /// {@return the reply, or nothing if the request has claimed its key and must go to the ledger}
@@ -72,6 +78,8 @@ public final class Admission implements AutoCloseable {
         String[] arguments = {
             payment.payee() + " " + payment.cents(), Long.toString(payment.cents())
         };
+        Runnable untilSynced =
+                aofWaits == null ? () -> {} : aofWaits.prepare(key(payment, "synced"));
         List<String> verdict;
         try {
             verdict =
@@ -81,6 +89,7 @@ public final class Admission implements AutoCloseable {
         } catch (RedisNoScriptException _) {
             verdict = connection.sync().eval(script, ScriptOutputType.MULTI, keys, arguments);
         }
+        untilSynced.run();
         return switch (verdict.getFirst()) {
             case "ADMITTED" -> Optional.empty();
             case "ANSWERED" -> Optional.of(Reply.decode(verdict.get(1)));
@@ -113,6 +122,9 @@ public final class Admission implements AutoCloseable {
 
     @Override
     public void close() {
+        if (aofWaits != null) {
+            aofWaits.close();
+        }
         connection.close();
         client.shutdown();
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.examples.payments.trial;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -14,10 +13,10 @@ import picocli.CommandLine.Option;
         name = "bin/dev payments run",
         sortOptions = false,
         description =
-                "Sends payments while a Dunlin primary, Kafka and the service are each killed once. Then prints an audit.")
+                "Sends payments while a primary, Kafka and the service are each killed once. Then prints an audit.")
 public final class TrialCommand implements Callable<Integer> {
     /// The audit keeps all payments in memory.
-    private static final long PAYMENTS_MAX = 3_000_000;
+    static final long PAYMENTS_MAX = 3_000_000;
 
     @Option(names = "--rate", paramLabel = "N", description = "Payments a second. Default: 2000.")
     private int rate = 2000;
@@ -54,8 +53,12 @@ public final class TrialCommand implements Callable<Integer> {
     boolean help;
 
     public static void main(String[] args) {
+        execute(new TrialCommand(), args);
+    }
+
+    static void execute(Callable<Integer> options, String[] args) {
         System.exit(
-                new CommandLine(new TrialCommand())
+                new CommandLine(options)
                         .setExecutionExceptionHandler((failure, command, _) -> {
                             command.getErr()
                                     .println(
@@ -77,10 +80,7 @@ public final class TrialCommand implements Callable<Integer> {
         if (checkOptions) {
             return 0;
         }
-        var parts =
-                new Parts(
-                        Path.of(System.getProperty("payments.script")),
-                        Path.of(System.getProperty("payments.dir")));
+        var parts = Parts.ofScript();
         var trial = new Trial(parts, rate, Duration.ofSeconds(seconds));
         Report report;
         if (replay) {
@@ -92,7 +92,7 @@ public final class TrialCommand implements Callable<Integer> {
                     trial.ofService(
                             noFaults
                                     ? List.of()
-                                    : List.of(Parts.DUNLIN, Parts.KAFKA, Parts.SERVICE));
+                                    : List.of(parts.store(), Parts.KAFKA, Parts.SERVICE));
         }
         System.out.println(json ? report.json() : report.text());
         return report.passed() ? 0 : 1;

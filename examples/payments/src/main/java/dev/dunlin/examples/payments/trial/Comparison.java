@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.examples.payments.trial;
+
+import static java.util.Objects.requireNonNull;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+
+/// What the rounds on Redis and Dunlin have found.
+///
+/// @param ratio the median of the rounds' ratios of payments a second; above 1, Dunlin is faster
+record Comparison(boolean passed, double ratio, List<Round> rounds) {
+    /// A store that reaches this share of the offered rate could have done more.
+    private static final double SATURATED = 0.95;
+
+    record Round(Report redis, Report dunlin) {
+        double ratio() {
+            return (double) speed(dunlin).reached() / speed(redis).reached();
+        }
+    }
+
+    static Comparison of(List<Round> rounds) {
+        return new Comparison(
+                rounds.stream().allMatch(round -> round.redis.passed() && round.dunlin.passed()),
+                median(rounds, Round::ratio),
+                rounds);
+    }
+
+    String json() {
+        return new ObjectMapper().valueToTree(this).toPrettyString();
+    }
+
+    String text() {
+        var ratios = rounds.stream().mapToDouble(Round::ratio).summaryStatistics();
+        return "%-18s %18s %25s %18s\n"
+                        .formatted(
+                                "medians",
+                                "payments a second",
+                                "CPU ms a payment: store",
+                                "other parts")
+                + row(Parts.REDIS, Round::redis)
+                + row(Parts.DUNLIN, Round::dunlin)
+                + "dunlin / redis: %.2f (%.2f to %.2f in %d rounds)\n"
+                        .formatted(ratio, ratios.getMin(), ratios.getMax(), rounds.size())
+                + (passed
+                        ? "PASS: every audit has passed"
+                        : "FAIL: an audit has failed; see above");
+    }
+
+    private String row(String store, Function<Round, Report> side) {
+        List<Report.Speed> speeds = rounds.stream().map(side).map(Comparison::speed).toList();
+        boolean limited =
+                speeds.stream().anyMatch(speed -> speed.reached() >= SATURATED * speed.offered());
+        return "%-18s %,18.0f %25.2f %18.2f%s\n"
+                .formatted(
+                        store,
+                        median(speeds, Report.Speed::reached),
+                        median(speeds, speed -> cpuMs(speed, store, true)),
+                        median(speeds, speed -> cpuMs(speed, store, false)),
+                        limited ? "   the offered rate was the limit; raise --rate" : "");
+    }
+
+    /// {@return CPU time for a payment, of the store or of all other parts}
+    private static double cpuMs(Report.Speed speed, String store, boolean ofStore) {
+        double seconds =
+                speed.cpuSeconds().entrySet().stream()
+                        .filter(part -> part.getKey().equals(store) == ofStore)
+                        .mapToDouble(part -> part.getValue())
+                        .sum();
+        return 1000 * seconds / speed.statuses().values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    static Report.Speed speed(Report report) {
+        return requireNonNull(report.speed());
+    }
+
+    private static <T> double median(List<T> samples, ToDoubleFunction<T> figure) {
+        double[] sorted = samples.stream().mapToDouble(figure).sorted().toArray();
+        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+    }
+}
