@@ -72,10 +72,11 @@ final class AofWaits implements AutoCloseable {
             CompletableFuture<?> before = last;
             last = turn.thenCompose(_ -> send(commands, marker));
             unsent = last;
-            before.whenComplete((_, _) -> {
-                closeBatch();
-                turn.complete(null);
-            });
+            var _ =
+                    before.whenComplete((_, _) -> {
+                        closeBatch();
+                        turn.complete(null);
+                    });
             return last;
         }
 
@@ -91,7 +92,7 @@ final class AofWaits implements AutoCloseable {
                 commands.psetex(marker, WAIT_MS, "").toCompletableFuture();
         // A replica reports before it syncs, and unasked only once a second. After WAIT it has
         // synced, so WAITAOF need not wait for that.
-        commands.waitForReplication(1, WAIT_MS);
+        var _ = commands.waitForReplication(1, WAIT_MS);
         return commands.dispatch(
                         WAITAOF,
                         new IntegerListOutput<>(StringCodec.UTF8),
