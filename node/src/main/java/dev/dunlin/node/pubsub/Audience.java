@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.formats.codec.Glob;
-import io.netty.buffer.ByteBuf;
+import dev.dunlin.node.pubsub.Bodies.Body;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +68,7 @@ final class Audience {
     /// {@return a message as the members get it}
     ///
     /// @param body channel and content, encoded
-    Message message(ByteBuf body) {
+    Message message(Body body) {
         return new Message(word, pattern, body);
     }
 }

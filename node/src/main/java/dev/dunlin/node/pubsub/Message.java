@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.pubsub;
 
+import dev.dunlin.node.pubsub.Bodies.Body;
 import dev.dunlin.node.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
@@ -15,12 +16,12 @@ final class Message {
 
     private final byte @Nullable [] word;
     private final byte @Nullable [] pattern;
-    private final ByteBuf body;
+    private final Body body;
 
     /// @param word the first element, encoded; null if `body` is all that is sent
     /// @param pattern the second element if the audience has subscribed to a pattern, else null
-    /// @param body the channel and the content, encoded; owned by [PubSub]
-    Message(byte @Nullable [] word, byte @Nullable [] pattern, ByteBuf body) {
+    /// @param body the channel and the content, encoded
+    Message(byte @Nullable [] word, byte @Nullable [] pattern, Body body) {
         this.word = word;
         this.pattern = pattern;
         this.body = body;
@@ -28,7 +29,7 @@ final class Message {
 
     /// {@return about how many bytes a subscriber is sent}
     long bytes() {
-        return HEADER_BYTES + (pattern == null ? 0L : pattern.length) + body.readableBytes();
+        return HEADER_BYTES + (pattern == null ? 0L : pattern.length) + body.bytes();
     }
 
     /// @param copiedBytesMax a longer body is shared
@@ -40,10 +41,11 @@ final class Message {
         if (pattern != null) {
             reply.bulk(pattern);
         }
-        if (body.readableBytes() <= copiedBytesMax) {
-            reply.raw(body.memoryAddress(), body.readableBytes());
+        ByteBuf buffer = body.buffer();
+        if (buffer == null || body.bytes() <= copiedBytesMax) {
+            reply.raw(body.address(), body.bytes());
         } else {
-            reply.shared(body);
+            reply.shared(buffer);
         }
     }
 }

@@ -3,7 +3,7 @@ package dev.dunlin.node.pubsub;
 
 import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.formats.memory.Memory;
-import dev.dunlin.formats.number.Decimal;
+import dev.dunlin.node.pubsub.Bodies.Body;
 import dev.dunlin.node.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -48,11 +48,6 @@ public final class PubSub {
     /// If a copy for each subscriber would take more than this, subscribers share their [Delivery].
     private static final int REPEATED_BYTES_MAX = 1 << 20;
 
-    /// Room for `$`, a length and a line end.
-    private static final int HEADER_BYTES_MAX = 16;
-
-    private static final int CRLF = '\r' | '\n' << 8;
-
     private final Executor afterBatch;
     private final ByteBufAllocator allocator;
     private final long waitingBytesMax;
@@ -61,10 +56,8 @@ public final class PubSub {
     private final Map<Bytes, Audience> patterns = new LinkedHashMap<>();
     private final Map<Bytes, Audience> shardChannels = new LinkedHashMap<>();
 
-    /// What the messages in `bodies` take of the Java heap, and of native memory.
+    /// What the messages in `bodies` take of the Java heap.
     private long heapBytes;
-
-    private long bodyBytes;
 
     /// The length of the waiting messages, once for each subscriber but the first.
     private long repeatedBytes;
@@ -74,7 +67,7 @@ public final class PubSub {
     /// The subscribers with waiting messages, and the memory of these messages.
     private List<Subscriber> waiting = new ArrayList<>();
 
-    private final List<ByteBuf> bodies = new ArrayList<>();
+    private final Bodies bodies;
 
     /// @param afterBatch runs a task on the loop when the running batch of commands has ended
     /// @param waitingBytesMax how much native memory the messages of one batch may take
@@ -83,6 +76,7 @@ public final class PubSub {
         this.allocator = allocator;
         this.waitingBytesMax = waitingBytesMax;
         this.encoder = new ReplyWriter(allocator);
+        this.bodies = new Bodies(allocator);
     }
 
     private Map<Bytes, Audience> audiences(Kind kind) {
@@ -175,8 +169,9 @@ public final class PubSub {
         if (receiving.isEmpty()) {
             return 0;
         }
-        ByteBuf body = encode(channel, channelBytes, content, contentBytes);
-        keep(body);
+        makeRoom();
+        Body body = bodies.encode(channel, channelBytes, content, contentBytes);
+        count(body);
         int receivers = 0;
         for (Audience audience : receiving) {
             add(audience.members(), audience.message(body));
@@ -187,22 +182,26 @@ public final class PubSub {
 
     /// Sends bytes that are encoded already, such as a line of MONITOR, after the running batch. Takes over `line`.
     public void send(Collection<Subscriber> receivers, ByteBuf line) {
-        keep(line);
-        add(receivers, new Message(null, null, line));
+        makeRoom();
+        Body body = bodies.keep(line);
+        count(body);
+        add(receivers, new Message(null, null, body));
     }
 
-    private void keep(ByteBuf body) {
-        if (heapBytes > WAITING_HEAP_BYTES_MAX || bodyBytes > waitingBytesMax / 4) {
+    /// May release all bodies, so it comes before a new one is made.
+    private void makeRoom() {
+        if (heapBytes > WAITING_HEAP_BYTES_MAX || bodies.bytes() > waitingBytesMax / 4) {
             encodeWaiting(waitingBytesMax);
         }
+    }
+
+    private void count(Body body) {
         if (!scheduled) {
             scheduled = true;
             afterBatch.execute(this::sendWaiting);
         }
-        bodies.add(body);
         heapBytes += BODY_BYTES;
-        bodyBytes += body.capacity();
-        repeatedBytes -= body.readableBytes();
+        repeatedBytes -= body.bytes();
     }
 
     private void add(Collection<Subscriber> receivers, Message message) {
@@ -231,10 +230,8 @@ public final class PubSub {
     }
 
     private void releaseBodies() {
-        bodies.forEach(ByteBuf::release);
-        bodies.clear();
+        bodies.release();
         heapBytes = 0;
-        bodyBytes = 0;
         repeatedBytes = 0;
     }
 
@@ -275,26 +272,6 @@ public final class PubSub {
         byte[] name = new byte[bytes];
         Memory.copyOut(channel, name, 0, bytes);
         return named.get(Bytes.wrap(name));
-    }
-
-    /// {@return the channel and the message as two bulk strings}
-    private ByteBuf encode(long channel, int channelBytes, long content, int contentBytes) {
-        ByteBuf body =
-                allocator.directBuffer(
-                        Math.addExact(2 * (HEADER_BYTES_MAX + 2) + channelBytes, contentBytes));
-        long start = body.memoryAddress();
-        long at = bulk(bulk(start, channel, channelBytes), content, contentBytes);
-        return body.writerIndex((int) (at - start));
-    }
-
-    private static long bulk(long to, long from, int bytes) {
-        Memory.putByte(to, (byte) '$');
-        long at = Decimal.write(to + 1, bytes);
-        Memory.putShort(at, (short) CRLF);
-        Memory.copy(from, at + 2, bytes);
-        at += 2L + bytes;
-        Memory.putShort(at, (short) CRLF);
-        return at + 2;
     }
 
     /// Runs as a task of its own, when no batch is running, so that everything is written before the messages are released.
