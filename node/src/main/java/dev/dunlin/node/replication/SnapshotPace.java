@@ -8,13 +8,22 @@ package dev.dunlin.node.replication;
 /// a slice takes about as long as that work did, and after each slice the other work gets as much time as the slice took. After a
 /// turn without other work the snapshot continues at once.
 ///
+/// Code that is not compiled yet is many times slower. So a slice is also limited in time, by the speed of the last one, and the
+/// first slice is short.
+///
 /// Pure: the caller passes in times of a monotonic clock. Thread: the owner's.
 public final class SnapshotPace {
     /// Size of a slice when nothing else is waiting.
     public static final int SLICE_BYTES = 64 << 10;
 
-    /// The smallest slice between two batches of commands, about a tenth of a millisecond of work.
+    /// The usual slice between two short batches of commands, about a tenth of a millisecond of work.
     static final int BUSY_SLICE_BYTES = 16 << 10;
+
+    /// The first slice, and the smallest however slow the last one was.
+    static final int SLOW_SLICE_BYTES = 2 << 10;
+
+    /// How long a slice should take at most.
+    static final long SLICE_NS_MAX = 1_000_000;
 
     /// Polling sockets that have no data takes less than this.
     static final long IDLE_NS = 25_000;
@@ -52,10 +61,11 @@ public final class SnapshotPace {
         if (owedNs > 0) {
             return 0;
         }
-        sliceBytes =
+        int wantedBytes =
                 nowNs - busyUntilNs < 0
                         ? Math.clamp((long) (awayNs * bytesPerNs), BUSY_SLICE_BYTES, SLICE_BYTES)
                         : SLICE_BYTES;
+        sliceBytes = Math.clamp((long) (SLICE_NS_MAX * bytesPerNs), SLOW_SLICE_BYTES, wantedBytes);
         return sliceBytes;
     }
 

@@ -3,6 +3,7 @@ package dev.dunlin.node.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class SnapshotPaceTest {
@@ -10,6 +11,38 @@ class SnapshotPaceTest {
 
     private final SnapshotPace pace = new SnapshotPace(0);
     private long nowNs;
+
+    @BeforeEach
+    void takeAFastFirstSlice() {
+        take(back(0) * 6L);
+    }
+
+    @Test
+    void givenNoSpeedIsKnown_whenASnapshotBegins_thenItsFirstSliceIsShort() {
+        assertThat(new SnapshotPace(0).begin(0)).isEqualTo(SnapshotPace.SLOW_SLICE_BYTES);
+    }
+
+    @Test
+    void givenSlowCodeAndLongTurns_whenTheLoopComesBack_thenNoFurtherSliceTakesLong() {
+        long nsPerByte = 300;
+        take(back(5 * US) * nsPerByte);
+        for (int turn = 0; turn < 100; turn++) {
+            long tookNs = back(30_000 * US) * nsPerByte;
+            assertThat(tookNs).isBetween(900 * US, SnapshotPace.SLICE_NS_MAX);
+            take(tookNs);
+        }
+    }
+
+    @Test
+    void givenASliceThatWasInterrupted_whenTheNextIsFast_thenSlicesAreWholeAgain() {
+        back(5 * US);
+        take(100_000 * US);
+        int bytes = back(5 * US);
+        assertThat(bytes).isEqualTo(SnapshotPace.SLOW_SLICE_BYTES);
+        take(bytes * 6L);
+
+        assertThat(back(5 * US)).isEqualTo(SnapshotPace.SLICE_BYTES);
+    }
 
     @Test
     void givenNobodyElse_whenTheLoopComesBack_thenItTakesAWholeSliceEachTime() {
