@@ -19,6 +19,7 @@ import dev.dunlin.clusterbus.transport.BusLinkListener;
 import dev.dunlin.clusterbus.transport.BusNetwork;
 import dev.dunlin.clusterbus.transport.NameLookups;
 import dev.dunlin.clusterbus.wire.BusMessage;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +54,8 @@ final class BusLoop {
     private final HostWatch hostWatch = new HostWatch();
     private final MessageFilter filter = new MessageFilter();
     private final FrameCache frames = new FrameCache();
+    private final Function<BusMessage, ByteBuf> fullFrame = frames::frame;
+    private final Runnable nextTick = this::tick;
     private final ArrayDeque<Event> pending = new ArrayDeque<>();
     private final LinkTable links = new LinkTable();
     private final Map<Long, CompletableFuture<CommandResult>> calls = new HashMap<>();
@@ -118,9 +122,11 @@ final class BusLoop {
         }
         reportHost();
         feed(new Event.Tick(clock.nowMs()));
-        links.silent(clock.nowMs(), 2 * config.nodeTimeoutMs()).forEach(this::drop);
+        for (LinkId silent : links.silent(clock.nowMs(), 2 * config.nodeTimeoutMs())) {
+            drop(silent);
+        }
         if (!stopped) {
-            loop.schedule(this::tick, config.tickIntervalMs(), TimeUnit.MILLISECONDS);
+            loop.schedule(nextTick, config.tickIntervalMs(), TimeUnit.MILLISECONDS);
         }
     }
 
@@ -263,7 +269,7 @@ final class BusLoop {
             case Effect.Send(LinkId id, BusMessage message) -> {
                 BusLink link = links.find(id);
                 if (link != null) {
-                    link.send(message, frames::frame);
+                    link.send(message, fullFrame);
                 }
             }
             case Effect.PublishView(ClusterView newView, boolean onlyTimes) -> {

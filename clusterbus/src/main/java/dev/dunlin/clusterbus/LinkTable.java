@@ -57,11 +57,14 @@ final class LinkTable {
     /// of inbound links}
     List<LinkId> silent(long nowMs, long silenceMs) {
         var silent = new ArrayList<LinkId>();
-        entries.forEach((id, entry) -> {
-            if (id.inbound() && entry.node == null && nowMs - entry.createdMs > silenceMs) {
-                silent.add(id);
+        for (Map.Entry<LinkId, Entry> known : entries.entrySet()) {
+            Entry entry = known.getValue();
+            if (entry.node == null
+                    && known.getKey().inbound()
+                    && nowMs - entry.createdMs > silenceMs) {
+                silent.add(known.getKey());
             }
-        });
+        }
         return silent;
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.model;
 
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -50,5 +51,23 @@ public record ClientEndpoints(
                 + offer
                 + " external="
                 + external;
+    }
+
+    /// Written by hand, because periodic work calls it (ADR 84).
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ClientEndpoints that
+                && relayKey.equals(that.relayKey)
+                && primary.plain == that.primary.plain
+                && primary.tls == that.primary.tls
+                && sentinel.plain == that.sentinel.plain
+                && sentinel.tls == that.sentinel.tls
+                && Objects.equals(offer, that.offer)
+                && Objects.equals(external, that.external);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(primary, sentinel, offer, external, relayKey);
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.model;
 
+import org.jspecify.annotations.Nullable;
+
 /// Until when a primary may serve, in the engine's time.
 ///
 /// @param validUntilMs first instant at which nothing may be served any more; [#ALWAYS] when the
@@ -21,5 +23,18 @@ public record WriteLeaseView(long validUntilMs, long confirmedSinceMs) {
     /// {@return whether the lease holds at `nowMs`}
     public boolean validAt(long nowMs) {
         return nowMs < validUntilMs;
+    }
+
+    /// Written by hand, because periodic work calls it (ADR 84).
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof WriteLeaseView that
+                && validUntilMs == that.validUntilMs
+                && confirmedSinceMs == that.confirmedSinceMs;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(validUntilMs) + Long.hashCode(confirmedSinceMs);
     }
 }

@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus.wire;
 import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotSet;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// What every message but a light one says about its sender. A replica sends the `slots` and the
@@ -57,6 +58,20 @@ public record BusHeader(
                 flags,
                 newClusterOk,
                 messageFlags);
+    }
+
+    /// {@return whether it differs from `before` at most in what [#with] replaces}
+    boolean repeats(BusHeader before) {
+        return sender.equals(before.sender)
+                && configEpoch == before.configEpoch
+                && slots.equals(before.slots)
+                && Objects.equals(primary, before.primary)
+                && ip.equals(before.ip)
+                && port == before.port
+                && secondaryPort == before.secondaryPort
+                && busPort == before.busPort
+                && flags.bits() == before.flags.bits()
+                && messageFlags.bits() == before.messageFlags.bits();
     }
 
     /// {@return this header with further bits of [MessageFlags]}

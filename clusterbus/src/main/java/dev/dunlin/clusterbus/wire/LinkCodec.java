@@ -54,12 +54,7 @@ public final class LinkCodec {
         if (before == null
                 || message instanceof Meet
                 || !peerUnderstands()
-                || !header.equals(
-                        before.header()
-                                .with(
-                                        header.currentEpoch(),
-                                        header.offset(),
-                                        header.clusterOk()))) {
+                || !header.repeats(before.header())) {
             return null;
         }
         boolean same = gossip.extensions().equals(before.extensions());
@@ -73,8 +68,12 @@ public final class LinkCodec {
                         | (header.clusterOk() ? CLUSTER_OK : 0)
                         | (same ? SAME_EXTENSIONS : 0));
         out.writeShort(gossip.entries().size()).writeShort(extensions.size());
-        gossip.entries().forEach(entry -> GossipCodec.write(out, entry));
-        extensions.forEach(extension -> ExtensionCodec.write(out, extension));
+        for (GossipEntry entry : gossip.entries()) {
+            GossipCodec.write(out, entry);
+        }
+        for (PingExtension extension : extensions) {
+            ExtensionCodec.write(out, extension);
+        }
         return out.setInt(FrameLayout.TOTAL_LENGTH_AT, out.writerIndex());
     }
 

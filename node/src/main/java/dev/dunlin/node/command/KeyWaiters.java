@@ -284,6 +284,9 @@ public final class KeyWaiters {
 
     /// Tries the clients again that have lacked room for their reply.
     void servePostponed(CommandContext ctx, CommandRunner runner, long unixMs) {
+        if (postponed.isEmpty()) {
+            return;
+        }
         List<KeyName> keys = List.copyOf(postponed);
         postponed.clear();
         try {

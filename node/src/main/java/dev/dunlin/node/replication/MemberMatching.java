@@ -67,6 +67,17 @@ final class MemberMatching {
         return !node.flags().isMyself() && !node.flags().isHandshake();
     }
 
+    /// {@return whether [#match] would change nothing, because each connection counts for a member}
+    boolean isSettled(ClusterView view) {
+        for (Connection connection : connections) {
+            NodeId node = connection.progress.node();
+            if (node == null || !isMember(view, node)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /// Sets [ReplicaProgress#node] of all connections.
     ///
     /// @return the connections of nodes that have left the cluster

@@ -65,9 +65,12 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
     }
 
     void clusterChanged(ClusterView view) {
+        boolean first = cluster == null;
         cluster = view;
         refused.clusterChanged(view);
-        matchMembers();
+        if (first || !members.isSettled(view)) {
+            matchMembers();
+        }
     }
 
     /// Decides which connections count, and closes those of nodes that have left the cluster.

@@ -54,7 +54,9 @@ public final class SyncRules {
         noteForeign(view, own);
         ahead.clear();
         unasked.clear();
-        asked.keySet().retainAll(view.nodes().keySet());
+        if (!asked.isEmpty()) {
+            asked.keySet().retainAll(view.nodes().keySet());
+        }
         int others = 0;
         int heard = 0;
         int awaited = 0;

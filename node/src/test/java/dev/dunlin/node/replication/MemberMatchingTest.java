@@ -62,6 +62,22 @@ class MemberMatchingTest {
     }
 
     @Test
+    void givenMatchedConnections_whenAMatchCouldChangeOne_thenTheyAreNotSettled() {
+        ClusterView withReplica = view(node(REPLICA, ITS_IP, NodeFlags.REPLICA, 0));
+        attach(ITS_IP, REPLICA, 0);
+        assertThat(matching.isSettled(withReplica)).isFalse();
+
+        matchWithReplicaAt(0);
+        assertThat(matching.isSettled(withReplica)).isTrue();
+        assertThat(matching.isSettled(view())).as("the node is forgotten").isFalse();
+
+        ReplicaProgress newer = attach(ITS_IP, REPLICA, 0);
+        matchWithReplicaAt(0);
+        matching.detached(newer, 0);
+        assertThat(matching.isSettled(withReplica)).as("the older one counts again").isFalse();
+    }
+
+    @Test
     void givenAServerAtTheAddressOfAFailedNode_whenMatched_thenItDoesNotCount() {
         ReplicaProgress other = attach(ITS_IP, null, 100);
 

@@ -30,7 +30,11 @@ public final class ReplicaMigration {
     }
 
     public void tick() {
-        orphanedSinceMs.keySet().removeIf(node -> !core.table.contains(node) || !isOrphan(node));
+        if (!orphanedSinceMs.isEmpty()) {
+            orphanedSinceMs
+                    .keySet()
+                    .removeIf(node -> !core.table.contains(node) || !isOrphan(node));
+        }
         for (Node node : core.table.nodes()) {
             if (isOrphan(node)) {
                 orphanedSinceMs.putIfAbsent(node, core.nowMs);

@@ -45,4 +45,15 @@ public record ShardId(String value) implements Comparable<ShardId> {
     public String toString() {
         return value;
     }
+
+    /// Written by hand, because periodic work calls it (ADR 84).
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ShardId that && value.equals(that.value);
+    }
+
+    @Override
+    public int hashCode() {
+        return value.hashCode();
+    }
 }
