@@ -213,7 +213,9 @@ final class ImportCommand implements Callable<Integer> {
     private Servers sourceServers(DataRun run) throws IOException {
         NodeLogin login = source.login.login(session.environment());
         login.warning().ifPresent(text -> run.progress().note("warning: " + text));
-        return cluster.servers(sources(), login, run).asSecondCluster();
+        return cluster.servers(sources(), login, run)
+                .asSecondCluster()
+                .requiring(source.name.names(source.login));
     }
 
     private LoadCounts fromServer(Servers from, Load load, Preview preview, DataRun run)

@@ -278,7 +278,7 @@ class ImportTest {
 
     @Test
     void givenASourceWithTlsAndAUser_whenImported_thenItsOwnOptionsOpenIt() throws Exception {
-        var tls = new Authority(temp.resolve("ca")).issue("redis");
+        var tls = new Authority(temp.resolve("ca")).issue("redis", "DNS:redis.example");
         int port = Ports.free();
         TestServers source =
                 redis(
@@ -308,9 +308,13 @@ class ImportTest {
             tls.key()
         };
 
-        target.clusterctl(7, command);
+        target.clusterctl(7, command, "--from-tls-name", "redis.example");
         Files.writeString(password, "wrong\r\nsecret\r\n");
-        target.clusterctl(0, command);
+        assertThat(target.clusterctl(4, command)).contains("another name", "--from-tls-name");
+        target.clusterctl(4, command, "--from-tls-name", "other.example");
+        target.clusterctl(2, command, "--from-tls-name", "");
+        target.clusterctl(0, command, "--from-tls-name", "none", "--dry-run");
+        target.clusterctl(0, command, "--from-tls-name", "redis.example");
         assertThat(target.contents()).isEqualTo(source.contents());
     }
 

@@ -32,6 +32,7 @@ public final class SourceOptions {
     public boolean scan;
 
     @Mixin public SourceLoginOptions login = new SourceLoginOptions();
+    @Mixin public SourceNameOptions name = new SourceNameOptions();
 
     public boolean follows() {
         return follow || quietSeconds != null;

@@ -38,9 +38,11 @@ public final class Link implements Closeable {
     private final Wire wire;
     private final RespClient client;
 
-    Link(HostPort address, @Nullable SSLContext tls, Duration silenceMax) throws IOException {
+    /// @param name one that the server's certificate must have; empty for any
+    Link(HostPort address, @Nullable SSLContext tls, String name, Duration silenceMax)
+            throws IOException {
         this.address = address;
-        this.wire = new Wire(address, tls, silenceMax);
+        this.wire = new Wire(address, tls, name, silenceMax);
         this.client =
                 new RespClient(
                         wire.input(), wire.output(), wire, RdbLimits.DEFAULT.stringBytesMax());

@@ -17,6 +17,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -50,6 +51,7 @@ public final class Servers implements Closeable {
     private final List<HostPort> seeds = new ArrayList<>();
     private volatile List<HostPort> knownNodes = List.of();
     private volatile boolean second;
+    private volatile CertificateNames names = CertificateNames.ANY;
     private final Duration silenceMax;
     private final String user;
     private final Credentials credentials;
@@ -82,6 +84,7 @@ public final class Servers implements Closeable {
     private Servers(Servers other, Duration silenceMax) {
         this.seeds.addAll(other.seeds);
         this.second = other.second;
+        this.names = other.names;
         this.user = other.user;
         this.credentials = other.credentials;
         this.reached = other.reached;
@@ -98,6 +101,12 @@ public final class Servers implements Closeable {
     /// Marks them as the command's second cluster, that of `--from`. {@return this}
     public Servers asSecondCluster() {
         second = true;
+        return this;
+    }
+
+    /// Sets which names their certificates must have. Call it before the first connection. {@return this}
+    public Servers requiring(CertificateNames required) {
+        names = required;
         return this;
     }
 
@@ -194,9 +203,10 @@ public final class Servers implements Closeable {
 
     /// A node ends a TLS handshake after 10 s, and the first one of a JVM with little CPU can take longer.
     private Link open(HostPort address) throws IOException {
-        for (int tries = 1; ; tries++) {
+        var untried = new ArrayDeque<>(names.of(address, seeds));
+        for (int tries = 1; ; ) {
             SSLContext tls = credentials.tls();
-            var link = new Link(address, tls, silenceMax);
+            var link = new Link(address, tls, untried.getFirst(), silenceMax);
             try {
                 if (tls != null) {
                     // With TLS 1.3, only a reply shows that the server has completed the handshake.
@@ -205,7 +215,12 @@ public final class Servers implements Closeable {
                 return link;
             } catch (IOException e) {
                 link.close();
-                if (tries == HANDSHAKES_MAX
+                if (link.wire().hasWrongName()) {
+                    untried.removeFirst();
+                    if (untried.isEmpty()) {
+                        throw e;
+                    }
+                } else if (tries++ == HANDSHAKES_MAX
                         || link.wire().hasTimedOut()
                         || Thread.currentThread().isInterrupted()) {
                     throw e;

@@ -13,10 +13,13 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /// A socket on which no read and no write waits for ever, and whose errors name the peer.
@@ -35,10 +38,11 @@ final class Wire implements Closeable {
     private final ByteBuffer received = ByteBuffer.allocate(BUFFER_BYTES).limit(0);
     private final ByteBuffer unsent = ByteBuffer.allocate(BUFFER_BYTES);
     private volatile boolean timedOut;
+    private volatile boolean wrongName;
 
-    /// Nodes are reached by address. As between nodes, the CA of a certificate is verified, but not
-    /// its names.
-    Wire(HostPort address, @Nullable SSLContext tls, Duration silenceMax) throws IOException {
+    /// @param name one that the peer's certificate must have; empty to verify only its CA, as between nodes
+    Wire(HostPort address, @Nullable SSLContext tls, String name, Duration silenceMax)
+            throws IOException {
         silenceMs = (int) silenceMax.toMillis();
         this.address = address;
         try {
@@ -54,13 +58,21 @@ final class Wire implements Closeable {
                     "no server answers at " + address + ": " + e.getMessage(),
                     "check the address, and that the server runs");
         }
-        Socket top =
-                tls == null
-                        ? socket
-                        : tls.getSocketFactory()
-                                .createSocket(socket, address.host(), address.port(), true);
+        Socket top = tls == null ? socket : secured(tls, name);
         in = top.getInputStream();
         out = top.getOutputStream();
+    }
+
+    private Socket secured(SSLContext tls, String name) throws IOException {
+        String peer = name.isEmpty() ? address.host() : name;
+        var secured =
+                (SSLSocket) tls.getSocketFactory().createSocket(socket, peer, address.port(), true);
+        if (!name.isEmpty()) {
+            SSLParameters parameters = secured.getSSLParameters();
+            parameters.setEndpointIdentificationAlgorithm("HTTPS");
+            secured.setSSLParameters(parameters);
+        }
+        return secured;
     }
 
     /// Sets how long a read may wait; zero for a peer whose health the caller watches in another way.
@@ -159,7 +171,22 @@ final class Wire implements Closeable {
         return timedOut;
     }
 
+    /// {@return whether the handshake has failed because the certificate lacks the name}
+    boolean hasWrongName() {
+        return wrongName;
+    }
+
     private BackupException lost(IOException cause) {
+        // The JDK reports all other faults of a certificate with subclasses.
+        if (cause.getCause() instanceof CertificateException fault
+                && fault.getClass() == CertificateException.class) {
+            wrongName = true;
+            return new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "the certificate of " + address + " is for another name: " + fault.getMessage(),
+                    "put a name of that certificate into --from, or add --from-tls-name NAME."
+                            + " If its CA signs only your own servers, --from-tls-name none accepts any name");
+        }
         if (cause instanceof SocketTimeoutException) {
             timedOut = true;
         }
