@@ -29,6 +29,10 @@ public final class CompilerThreads {
 
     private static final int C2_NICENESS = 8;
 
+    /// Longer than the kernel's default of up to 3 ms. A thread that wakes up takes the core at once only from one with a
+    /// longer slice. Otherwise it waits for a tick of the kernel.
+    private static final long C2_SLICE_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
     /// By then the compilers have done nearly all of their work.
     private static final long BUSY_NS = TimeUnit.SECONDS.toNanos(10);
 
@@ -40,7 +44,7 @@ public final class CompilerThreads {
 
     private CompilerThreads() {}
 
-    /// Lets the optimising compiler give way, on Linux only. Threads that it starts later inherit the priority.
+    /// Lets the optimising compiler give way, on Linux only. Threads that it starts later inherit its priority and time slice.
     ///
     /// To be called after the data set is loaded: until then no client waits for the loop, and compiled methods load data faster.
     public static void giveWay() {
@@ -52,7 +56,8 @@ public final class CompilerThreads {
             CLibrary.Function setPriority = CLibrary.function("setpriority");
             for (Path thread : named(OPTIMISING)) {
                 int id = Integer.parseInt(thread.getFileName().toString());
-                if ((int) setPriority.call(PRIO_PROCESS, id, C2_NICENESS) == 0) {
+                if ((int) setPriority.call(PRIO_PROCESS, id, C2_NICENESS) == 0
+                        && TimeSlice.set(id, C2_NICENESS, C2_SLICE_NS)) {
                     changed++;
                 }
             }
