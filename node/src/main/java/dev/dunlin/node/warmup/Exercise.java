@@ -19,6 +19,9 @@ final class Exercise implements AutoCloseable {
     private static final int ROUNDS_PER_CONNECTION = 8;
     private static final int ROUNDS_PER_PIPELINE = 4;
 
+    /// The node saves after this round, and then whenever the number of rounds has doubled.
+    private static final int FIRST_ROUND_WITH_SAVE = 8;
+
     /// The clients from this one on send the commands for strings, which are the most common.
     private static final int FIRST_WITH_STRINGS = 8;
 
@@ -31,6 +34,15 @@ final class Exercise implements AutoCloseable {
     private final Pipeline deep =
             together(Collections.nCopies(9, String.join(";", UsualRequests.STRINGS)));
     private final Pipeline mixed = together(UsualRequests.OTHERS);
+
+    /// Writes in the same batch are sure to meet the snapshot.
+    private final Pipeline saving =
+            together(
+                    List.of(
+                            "BGSAVE",
+                            String.join(";", UsualRequests.STRINGS),
+                            String.join(";", UsualRequests.OTHERS)));
+
     private final ScratchNode node;
     private final List<ScratchClient> clients = new ArrayList<>();
     private int rounds;
@@ -94,6 +106,10 @@ final class Exercise implements AutoCloseable {
         }
         if (oneByOne) {
             block(rounds / 2 % blockingReads.size());
+        }
+        if (rounds >= FIRST_ROUND_WITH_SAVE && Integer.bitCount(rounds) == 1) {
+            // It is refused while another snapshot is open.
+            boolean _ = clients.getLast().succeeds(saving);
         }
         if (rounds % ROUNDS_PER_CONNECTION == 0) {
             clients.removeFirst().close();

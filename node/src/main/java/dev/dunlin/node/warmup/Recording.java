@@ -17,6 +17,7 @@ public final class Recording {
     private static final int SLOTS_PER_MOVE = 20;
 
     private static final int ROUNDS_PER_LONG_READ = 40;
+    private static final int ROUNDS_PER_SAVE = 25;
 
     /// The JVM treats a method as hot when it is called often, however long each call takes. So there are many short reads and few long ones.
     private static final List<String> OFTEN =
@@ -62,6 +63,8 @@ public final class Recording {
                     var client = owner.connect()) {
                 client.await("WAIT 1 100", 1);
                 rounds(exercise, ROUNDS / 2);
+                client.await("BGREWRITEAOF");
+                rounds(exercise, ROUNDS / 50);
                 client.ask("INFO", "CLUSTER NODES", "CLUSTER SLOTS", "CLUSTER SHARDS", "FLUSHALL");
                 for (int i = 1; i <= MOVES; i++) {
                     moves.keyByKey();
@@ -118,7 +121,11 @@ public final class Recording {
                 exercise.round();
                 client.send(exercise.rounds() % ROUNDS_PER_LONG_READ == 0 ? seldom : often);
                 client.awaitReplies();
+                if (exercise.rounds() % ROUNDS_PER_SAVE == 0) {
+                    boolean _ = client.succeeds("BGSAVE");
+                }
             }
+            client.await("SAVE");
 
             // Save and load the data set as well, so that later starts with large files are fast.
             client.ask("DEBUG RELOAD", "FLUSHALL");

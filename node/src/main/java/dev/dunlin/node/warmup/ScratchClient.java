@@ -65,7 +65,12 @@ final class ScratchClient implements AutoCloseable {
 
     /// Runs a command that may fail.
     boolean succeeds(String command) throws IOException {
-        send(new Pipeline(List.of(command)));
+        return succeeds(new Pipeline(List.of(command)));
+    }
+
+    /// Runs commands that may fail.
+    boolean succeeds(Pipeline commands) throws IOException {
+        send(commands);
         return readReplies() == null;
     }
 
