@@ -56,9 +56,6 @@ public final class ProgressBar {
                                     + "] "
                                     + Words.printable(lastStep));
             printedNs = clockNs.getAsLong();
-        } else if (clockNs.getAsLong() - printedNs >= INTERVAL_NS) {
-            terminal.err().println("      " + share(progress));
-            printedNs = clockNs.getAsLong();
         }
         // Short waits are normal; only a failure that is being retried, or a warm-up, is worth a
         // line in a log.
@@ -66,6 +63,10 @@ public final class ProgressBar {
         if ((stall.contains("(try ") && !stall.equals(lastStall))
                 || (isWarmUp(stall) && !isWarmUp(lastStall))) {
             terminal.err().println("      waiting: " + stall);
+            printedNs = clockNs.getAsLong();
+        } else if (clockNs.getAsLong() - printedNs >= INTERVAL_NS) {
+            terminal.err().println("      " + share(progress));
+            printedNs = clockNs.getAsLong();
         }
         lastStall = stall;
     }

@@ -289,6 +289,25 @@ class ViewTest {
     }
 
     @Test
+    void givenALogAndAWarmUpLateInAStep_whenProgressIsShown_thenItsStartHasOneLine() {
+        var err = new ByteArrayOutputStream();
+        long[] seconds = {0};
+        var bar = new ProgressBar(terminal(false, err), () -> seconds[0] * 1_000_000_000L);
+        var waiting = workflow().toBuilder();
+        waiting.getProgressBuilder().setStallReason("b:2 is warming up (0 s)");
+
+        bar.show(workflow());
+        for (seconds[0] = 10; seconds[0] < 15; seconds[0]++) {
+            bar.show(waiting.build());
+        }
+
+        assertThat(err.toString(StandardCharsets.UTF_8).lines())
+                .containsExactly(
+                        "[2/4] move 100 slots from a:1 to b:2",
+                        "      waiting: b:2 is warming up (0 s)");
+    }
+
+    @Test
     void givenFindingsWithOneRemedy_whenShown_thenTheRemedyStandsOnce() {
         Finding down = status().getFindings(0);
         List<Finding> findings =
