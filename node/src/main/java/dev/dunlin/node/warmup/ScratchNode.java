@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: one owner.
 final class ScratchNode implements AutoCloseable {
-    private final Path directory = Files.createTempDirectory("dunlin-warm-up");
+    private final Path directory;
 
     /// Keep its ports until it starts, or another member could be given the same.
     private final List<Socket> reservations = new ArrayList<>();
@@ -43,8 +43,9 @@ final class ScratchNode implements AutoCloseable {
     private @Nullable SslContext tls;
     private int tlsPort;
 
-    /// Chooses ports and a directory.
-    ScratchNode(String password) throws IOException {
+    /// Chooses ports, and makes a directory in `parent`.
+    ScratchNode(Path parent, String password) throws IOException {
+        this.directory = Files.createTempDirectory(parent, "dunlin-warm-up");
         this.password = password;
     }
 

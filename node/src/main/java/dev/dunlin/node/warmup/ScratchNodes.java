@@ -2,9 +2,12 @@
 package dev.dunlin.node.warmup;
 
 import dev.dunlin.node.process.ProcessLog;
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -20,6 +23,7 @@ final class ScratchNodes implements AutoCloseable {
     private final Runnable unmute = ProcessLog.mute();
     private final String password = UUID.randomUUID().toString();
     private final List<ScratchNode> nodes = new ArrayList<>();
+    private final Path parent;
     private final List<String> options;
     private boolean clustered;
     private boolean replicated;
@@ -27,11 +31,24 @@ final class ScratchNodes implements AutoCloseable {
 
     /// @param options of each node, as on the command line
     ScratchNodes(List<String> options) {
+        this(temporaryDirectory(System.getenv()), options);
+    }
+
+    /// @param parent gets a directory for each node
+    ScratchNodes(Path parent, List<String> options) {
+        this.parent = parent;
         this.options = options;
     }
 
+    /// {@return the JVM's temporary directory} On Linux the JVM ignores `TMPDIR`, so that replaces its default here.
+    static Path temporaryDirectory(Map<String, String> environment) {
+        String named = environment.getOrDefault("TMPDIR", "");
+        String ofJvm = System.getProperty("java.io.tmpdir");
+        return Path.of(ofJvm.equals("/tmp") && new File(named).isDirectory() ? named : ofJvm);
+    }
+
     ScratchNode startAlone() throws IOException {
-        nodes.add(new ScratchNode(password));
+        nodes.add(new ScratchNode(parent, password));
         get(OWNER).start(options);
         return get(OWNER);
     }
@@ -40,7 +57,7 @@ final class ScratchNodes implements AutoCloseable {
     ScratchNode startCluster(int last) throws IOException {
         clustered = true;
         while (nodes.size() <= last) {
-            nodes.add(new ScratchNode(password));
+            nodes.add(new ScratchNode(parent, password));
         }
         for (int i = 0; i <= last; i++) {
             start(i, get(i).join(nodesConf(i)));
@@ -56,7 +73,7 @@ final class ScratchNodes implements AutoCloseable {
     /// The owner must not know them earlier: after its start, it would wait for its replica.
     private void grow(int last) throws IOException {
         for (int i = nodes.size(); i <= last; i++) {
-            nodes.add(new ScratchNode(password));
+            nodes.add(new ScratchNode(parent, password));
             if (clustered) {
                 start(i, get(i).join(nodesConf(i)));
                 try (var owner = get(OWNER).connect()) {

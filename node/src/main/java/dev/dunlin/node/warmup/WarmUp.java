@@ -7,6 +7,7 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -29,8 +30,10 @@ public final class WarmUp {
     /// primary, whose clients return after 2 s.
     private static final long REPLICA_AFTER_MS = 2500;
 
-    /// The rules are asked again after so many rounds.
+    /// The rules are asked again after so many rounds, or on a busy machine after so much time.
     private static final int STEP_ROUNDS = 10;
+
+    private static final long STEP_MS_MAX = 250;
 
     /// Between two rounds, this leaves CPU time to replication.
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(3);
@@ -47,6 +50,7 @@ public final class WarmUp {
     /// Empty if [WarmUpRules] decide.
     private final OptionalLong lengthMs;
 
+    private final Path temporary;
     private final List<String> options;
     private final boolean clustered;
     private final boolean awaited;
@@ -64,6 +68,7 @@ public final class WarmUp {
                     VARIABLE + " must be a number of milliseconds from 0 to " + MS_MAX);
         }
 
+        temporary = ScratchNodes.temporaryDirectory(environment);
         // Code that was compiled for other settings would be discarded at the first request.
         options =
                 List.of(
@@ -102,7 +107,7 @@ public final class WarmUp {
         long calledNs = System.nanoTime();
         try {
             String result;
-            try (var nodes = new ScratchNodes(options);
+            try (var nodes = new ScratchNodes(temporary, options);
                     var exercise =
                             new Exercise(
                                     clustered
@@ -207,8 +212,10 @@ public final class WarmUp {
         }
 
         private void step(long pauseNs) throws IOException {
+            long endMs = elapsedMs() + STEP_MS_MAX;
             for (int i = 0;
                     i < STEP_ROUNDS
+                            && elapsedMs() < endMs
                             && !stopped.getAsBoolean()
                             && real.activity() != Activity.SERVING;
                     i++) {

@@ -9,8 +9,11 @@ import dev.dunlin.testkit.Repetition;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// One refused request would end each warm-up, and leave the launcher without a class cache.
 class ExerciseTest {
@@ -58,6 +61,19 @@ class ExerciseTest {
                         .startsWith("+OK");
             }
         }
+    }
+
+    @Test
+    void givenTmpdir_whenANodeStarts_thenItsFilesAreThereUntilItCloses(@TempDir Path dir)
+            throws IOException {
+        Path parent = ScratchNodes.temporaryDirectory(Map.of("TMPDIR", dir.toString()));
+        try (var nodes = new ScratchNodes(parent, List.of())) {
+            nodes.startAlone();
+            assertThat(dir).isDirectoryContaining("glob:**/dunlin-warm-up*");
+        }
+        assertThat(dir).isEmptyDirectory();
+        assertThat(ScratchNodes.temporaryDirectory(Map.of("TMPDIR", dir + "/missing")))
+                .isDirectory();
     }
 
     private static void sendAll(Exercise exercise) throws IOException {
