@@ -101,6 +101,13 @@ final class BusLoop {
     /// Runs one tick and schedules the next.
     @SuppressWarnings("FutureReturnValueIgnored") // A tick that fails stops the bus.
     void tick() {
+        tickOnce();
+        if (!stopped) {
+            loop.schedule(nextTick, config.tickIntervalMs(), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    void tickOnce() {
         Invariant.check(loop.inEventLoop(), "ticks are the bus loop's");
         if (stopped) {
             return;
@@ -124,9 +131,6 @@ final class BusLoop {
         feed(new Event.Tick(clock.nowMs()));
         for (LinkId silent : links.silent(clock.nowMs(), 2 * config.nodeTimeoutMs())) {
             drop(silent);
-        }
-        if (!stopped) {
-            loop.schedule(nextTick, config.tickIntervalMs(), TimeUnit.MILLISECONDS);
         }
     }
 

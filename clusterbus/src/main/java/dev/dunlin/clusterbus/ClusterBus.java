@@ -312,6 +312,11 @@ public final class ClusterBus implements AutoCloseable {
         }
     }
 
+    /// Runs an additional tick, for a warm-up.
+    public void tickNow() {
+        submit(bus::tickOnce);
+    }
+
     /// Answers [ClusterHost#pauseWrites]: the replication offset stays at `offset`.
     public void writesPaused(long offset) {
         submit(() -> bus.feed(new Event.WritesPaused(offset, clock.nowMs())));

@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.clusterbus.store.NodesConfException;
+import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.NodeServices;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Setting;
@@ -109,12 +110,7 @@ public final class Node implements AutoCloseable {
         // The bus considers a loop that does not run to be stalled, so the ticks must begin before
         // it starts.
 
-        parts.loop.everyTick(() -> {
-            parts.loop.turn();
-            if (!partsClosed) {
-                duties.run();
-            }
-        });
+        parts.loop.everyTick(this::tick);
         if (parts.hasData) {
             parts.loop.submit(() -> {
                 parts.loop.turn();
@@ -124,6 +120,24 @@ public final class Node implements AutoCloseable {
             parts.loop.submit(() -> compareWithLastRun(0));
             join(Optional.empty());
         }
+    }
+
+    private void tick() {
+        parts.loop.turn();
+        if (!partsClosed) {
+            duties.run();
+        }
+    }
+
+    /// Runs an additional tick of the node and of its bus, for a warm-up. Any thread.
+    public void tickNow() {
+        parts.loop.offer(() -> {
+            tick();
+            ClusterMember member = parts.membership.member();
+            if (member != null) {
+                member.bus().tickNow();
+            }
+        });
     }
 
     /// Called when the data set has been loaded, or cannot be.

@@ -62,9 +62,9 @@ public final class Recording {
                     var moves = new MigrationExercise(owner, nodes.get(ScratchNodes.EMPTY));
                     var client = owner.connect()) {
                 client.await("WAIT 1 100", 1);
-                rounds(exercise, ROUNDS / 2);
+                rounds(nodes, exercise, ROUNDS / 2);
                 client.await("BGREWRITEAOF");
-                rounds(exercise, ROUNDS / 50);
+                rounds(nodes, exercise, ROUNDS / 50);
                 client.ask("INFO", "CLUSTER NODES", "CLUSTER SLOTS", "CLUSTER SHARDS", "FLUSHALL");
                 for (int i = 1; i <= MOVES; i++) {
                     moves.keyByKey();
@@ -86,18 +86,20 @@ public final class Recording {
                     var replica = nodes.get(ScratchNodes.REPLICA).connect()) {
                 client.await("WAIT 1 100", 1);
                 client.await("CLUSTER DURABILITY LOSSLESS");
-                rounds(exercise, ROUNDS / 6);
+                rounds(nodes, exercise, ROUNDS / 6);
                 // Only a few, because each waits for the disk.
                 client.ask("CONFIG SET appendfsync always");
                 replica.ask("CONFIG SET appendfsync always");
-                rounds(exercise, ROUNDS / 50);
+                rounds(nodes, exercise, ROUNDS / 50);
             }
         }
     }
 
-    private static void rounds(Exercise exercise, int count) throws IOException {
+    private static void rounds(ScratchNodes nodes, Exercise exercise, int count)
+            throws IOException {
         for (int i = 0; i < count; i++) {
             exercise.round();
+            nodes.tick();
         }
     }
 

@@ -58,6 +58,8 @@ final class ScratchNode implements AutoCloseable {
                 "yes",
                 "--cluster-port",
                 Integer.toString(busPort),
+                "--cluster-ping-interval",
+                "1",
                 "--cluster-bus-secret-file",
                 secret.toString());
     }
@@ -96,6 +98,11 @@ final class ScratchNode implements AutoCloseable {
         } catch (ConfigException | NodesConfException | RuntimeException e) {
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    /// Runs its periodic work now. A member also pings the others.
+    void tick() {
+        requireNonNull(node).tickNow();
     }
 
     /// {@return its name in a cluster}

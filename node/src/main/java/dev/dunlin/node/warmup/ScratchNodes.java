@@ -44,7 +44,9 @@ final class ScratchNodes implements AutoCloseable {
     static Path temporaryDirectory(Map<String, String> environment) {
         String named = environment.getOrDefault("TMPDIR", "");
         String ofJvm = System.getProperty("java.io.tmpdir");
-        return Path.of(ofJvm.equals("/tmp") && new File(named).isDirectory() ? named : ofJvm);
+        boolean replaces =
+                ofJvm.equals("/tmp") && !named.isEmpty() && new File(named).isDirectory();
+        return Path.of(replaces ? named : ofJvm).toAbsolutePath();
     }
 
     ScratchNode startAlone() throws IOException {
@@ -111,6 +113,11 @@ final class ScratchNodes implements AutoCloseable {
             }
         }
         return replicated && (lossless || !wantsLossless);
+    }
+
+    /// Ticks by the clock are too few for the compilers to notice their code.
+    void tick() {
+        nodes.forEach(ScratchNode::tick);
     }
 
     ScratchNode get(int member) {

@@ -35,6 +35,9 @@ public final class WarmUp {
 
     private static final long STEP_MS_MAX = 250;
 
+    /// The quick compiler takes a recorded method after 128 calls.
+    private static final int ROUNDS_PER_TICK = 4;
+
     /// Between two rounds, this leaves CPU time to replication.
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(3);
 
@@ -229,6 +232,9 @@ public final class WarmUp {
                 nodes.get(ScratchNodes.OWNER).offerTls();
             }
             exercise.round();
+            if (awaited && exercise.rounds() % ROUNDS_PER_TICK == 0) {
+                nodes.tick();
+            }
         }
 
         /// {@return whether the scratch nodes have a replica, and the real ones' durability}
