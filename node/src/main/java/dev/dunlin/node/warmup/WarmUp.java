@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class WarmUp {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
     private static final String VARIABLE = "DUNLIN_WARM_UP_MS";
-    private static final long BEFORE_START_MS = 1500;
+    private static final long BEFORE_START_MS = 1400;
     private static final long MS_MAX = 60_000;
 
     /// The scratch replica starts only then. So a short warm-up stays cheap, and so does that of a restarted
