@@ -151,7 +151,9 @@ public final class StatusView {
                     (primary ? "" : "  ") + name(node),
                     Words.role(node.getRole()),
                     Words.shortId(node.getId()),
-                    Words.health(node.getHealth()) + (node.getDrained() ? ", drained" : ""),
+                    Words.health(node.getHealth())
+                            + (node.getDrained() ? ", drained" : "")
+                            + (node.getWarmingUp() ? ", warming up" : ""),
                     primary ? node.getSlotCount() : "-",
                     primary ? Words.rangesShort(node.getSlotsList(), rangesMax) : "",
                     node.hasKeys() ? node.getKeys() : "-",

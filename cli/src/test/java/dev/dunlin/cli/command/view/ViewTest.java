@@ -308,6 +308,15 @@ class ViewTest {
     }
 
     @Test
+    void givenANodeThatWarmsUp_whenTheStatusIsShown_thenItsRowSaysSo() {
+        var status = status().toBuilder();
+        status.getNodesBuilder(0).setWarmingUp(true);
+
+        assertThat(StatusView.render(terminal(false, new ByteArrayOutputStream()), status.build()))
+                .containsOnlyOnce("online, warming up");
+    }
+
+    @Test
     void givenFindingsWithOneRemedy_whenShown_thenTheRemedyStandsOnce() {
         Finding down = status().getFindings(0);
         List<Finding> findings =
