@@ -111,7 +111,7 @@ class JsonPeersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"JSON.CLEAR k", "JSON.SET k $ []"})
+    @ValueSource(strings = {"JSON.CLEAR k", "JSON.SET k $ []", "JSON.ARRTRIM k $ 1 -1"})
     @ExpectedErrors({"== CRITICAL ==", "replica diverged"})
     void givenValkeyAsPrimary_whenAWriteWouldDiffer_thenTheReplicaSyncsAgain(String write)
             throws Exception {
