@@ -69,6 +69,16 @@ public interface NodeServices {
         return replication().asReplica().followsValkeyJson();
     }
 
+    /// {@return whether a Valkey replica is attached}
+    default boolean feedsValkey() {
+        return replication().asPrimary().feedsValkey();
+    }
+
+    /// Gives Valkey replicas the running write only as part of a snapshot.
+    default void keepWriteFromValkey() {
+        replication().asPrimary().keepWriteFromValkey();
+    }
+
     /// {@return this node's part in lossless mode}
     InSyncMember inSync();
 

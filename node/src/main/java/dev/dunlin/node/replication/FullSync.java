@@ -79,6 +79,11 @@ final class FullSync {
                 && !feeds.contains(feed);
     }
 
+    /// {@return the offset of the log that the snapshot corresponds to}
+    long offset() {
+        return cut.offset();
+    }
+
     /// {@return whether a replica could take more, but has to wait for the others}
     boolean hasReadyFeed() {
         return feeds.stream().anyMatch(PrimaryFeed::writable);

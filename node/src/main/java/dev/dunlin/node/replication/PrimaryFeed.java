@@ -298,6 +298,11 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
         ctx.fireChannelInactive();
     }
 
+    /// {@return whether the replica gets the writes from now on through the log}
+    boolean hasReader() {
+        return reader != null;
+    }
+
     /// {@return bytes of the log that are kept for this replica}
     long lagBytes() {
         return reader == null ? 0 : reader.available();

@@ -95,6 +95,16 @@ public final class PrimaryRole {
         return feeds.announcedFormat();
     }
 
+    /// {@return whether a Valkey replica is attached}
+    public boolean feedsValkey() {
+        return feeds.feedsValkey();
+    }
+
+    /// Gives Valkey replicas the running write only as part of a snapshot: those that are attached, and later ones.
+    public void keepWriteFromValkey() {
+        feeds.keepWriteFromValkey();
+    }
+
     /// Refuses replicas until the cluster has decided this node's role: the loaded data may be older than theirs.
     public void awaitRole() {
         awaitsRole = true;

@@ -22,7 +22,9 @@ public sealed interface PsyncDecision {
         /// The backlog has dropped some of the bytes that the replica needs.
         BEFORE_BACKLOG,
         /// The replica is ahead of us: it asks for bytes that do not exist yet.
-        AFTER_BACKLOG
+        AFTER_BACKLOG,
+        /// The replica is Valkey, and lacks a JSON write that may leave other data there.
+        JSON_FOR_VALKEY
     }
 
     /// Decides from plain values. The ids are compared first, because an offset of another history may be in the

@@ -46,6 +46,7 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
     private final MemberMatching members = new MemberMatching(ReplicaFeeds::isHostOf);
     private final DroppedReplicas dropped = new DroppedReplicas();
     private final RefusedReplicas refused = new RefusedReplicas();
+    private final ValkeyBacklogRules valkeyBacklog = new ValkeyBacklogRules();
 
     /// Null outside a cluster.
     private @Nullable ClusterView cluster;
@@ -105,8 +106,34 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
         return dropped.recent(host.steadyMs());
     }
 
-    /// Sends what has waited for a commit. Called at the end of each turn.
-    void sendCommitted() {
+    boolean feedsValkey() {
+        for (int i = 0; i < feeds.size(); i++) {
+            if (feeds.get(i).options().isValkey()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// See [PrimaryRole#keepWriteFromValkey].
+    void keepWriteFromValkey() {
+        valkeyBacklog.onUnsafeWrite(state.log().offset());
+        // A feed that is closed leaves the list.
+        for (int i = feeds.size() - 1; i >= 0; i--) {
+            PrimaryFeed feed = feeds.get(i);
+            if (feed.options().isValkey() && feed.hasReader()) {
+                drop(feed.progress(), "json_write_differs_in_valkey");
+            }
+        }
+    }
+
+    private boolean mayGetLogAfter(long offset, ReplicaOptions replica) {
+        return !replica.isValkey() || valkeyBacklog.isSafeAfter(offset);
+    }
+
+    /// Sends what has waited for a commit.
+    void endOfTurn() {
+        valkeyBacklog.onEndOfTurn(state.log().offset());
         // A feed that is closed leaves the list.
         for (int i = 0; i < feeds.size(); i++) {
             feeds.get(i).sendCommitted();
@@ -129,7 +156,12 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
             // Tools that only copy the data announce no port.
             host.replicaAttached();
         }
-        switch (PsyncDecision.decide(request, state.history(), state.log())) {
+        PsyncDecision decision = PsyncDecision.decide(request, state.history(), state.log());
+        if (decision instanceof PsyncDecision.Partial
+                && !mayGetLogAfter(request.nextByte() - 1, options)) {
+            decision = new PsyncDecision.Full(PsyncDecision.Reason.JSON_FOR_VALKEY);
+        }
+        switch (decision) {
             case PsyncDecision.Partial(long nextByte) -> {
                 state.stats().partialSyncs++;
                 LOG.info(
@@ -220,7 +252,9 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
     private void queue(PrimaryFeed feed, ReplicationConfig config) {
         state.ensureBacklog();
         state.stats().fullSyncs++;
-        if (running != null && running.accepts(feed, wantsMark(feed, config))) {
+        if (running != null
+                && running.accepts(feed, wantsMark(feed, config))
+                && mayGetLogAfter(running.offset(), feed.options())) {
             running.add(feed, state.log());
             return;
         }

@@ -216,6 +216,11 @@ public final class ReplicaOptions {
         return dunlin;
     }
 
+    /// {@return whether it is a server of Valkey 8 or later}
+    boolean isValkey() {
+        return valkeyVersion > 0 && !dunlin && isServer();
+    }
+
     /// The replica has named the node that it expects, as only a node of the cluster does.
     void joinsCluster() {
         inCluster = true;

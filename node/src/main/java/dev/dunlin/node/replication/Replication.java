@@ -353,7 +353,7 @@ public final class Replication implements AutoCloseable {
             log().requestAcks();
         }
         log().publish();
-        feeds.sendCommitted();
+        feeds.endOfTurn();
     }
 
     /// Does what is due. Called about every 100 ms.

@@ -198,6 +198,14 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     }
 
     @Override
+    public boolean feedsValkey() {
+        return false;
+    }
+
+    @Override
+    public void keepWriteFromValkey() {}
+
+    @Override
     public Optional<DataFormat> formatOfReplicas() {
         return Optional.empty();
     }

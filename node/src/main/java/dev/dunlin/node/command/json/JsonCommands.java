@@ -101,7 +101,11 @@ public final class JsonCommands {
         }
         call.begin(args, writes);
         try {
+            long dirty = ctx.dirty();
             handler.run(call, args, reply);
+            if (ctx.dirty() != dirty) {
+                ValkeyLog.afterWrite(call, args);
+            }
         } catch (JsonException refused) {
             throw new CommandException(RespError.of(refused.reply()));
         } finally {

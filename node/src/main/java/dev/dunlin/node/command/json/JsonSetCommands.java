@@ -23,7 +23,7 @@ final class JsonSetCommands {
             RespError.of("ERR new objects must be created at the root");
 
     private static final byte[] JSON_SET = "JSON.SET".getBytes(US_ASCII);
-    private static final byte[] PEXPIREAT = "PEXPIREAT".getBytes(US_ASCII);
+    static final byte[] PEXPIREAT = "PEXPIREAT".getBytes(US_ASCII);
 
     private JsonSetCommands() {}
 

@@ -26,9 +26,9 @@ import java.util.stream.Stream;
 ///
 /// Thread: one object for each command.
 final class PortableLog {
-    private static final byte[] JSON_SET = "JSON.SET".getBytes(US_ASCII);
-    private static final byte[] JSON_DEL = "JSON.DEL".getBytes(US_ASCII);
-    private static final byte[] ROOT = {'$'};
+    static final byte[] JSON_SET = "JSON.SET".getBytes(US_ASCII);
+    static final byte[] JSON_DEL = "JSON.DEL".getBytes(US_ASCII);
+    static final byte[] ROOT = {'$'};
 
     private static final RespError TOO_LONG =
             RespError.of(
@@ -194,8 +194,8 @@ final class PortableLog {
         return copy(args.address(argument), args.bytes(argument));
     }
 
-    /// It must not refuse the command any more. [#choose] has checked the heap.
-    private static byte[] copy(long address, int bytes) {
+    /// It must not refuse the command any more. The caller has checked the heap.
+    static byte[] copy(long address, int bytes) {
         byte[] copy = new byte[bytes];
         Memory.copyOut(address, copy, 0, bytes);
         return copy;

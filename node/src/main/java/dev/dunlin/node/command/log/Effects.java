@@ -102,6 +102,20 @@ public final class Effects {
         replaced = true;
     }
 
+    /// Takes back what [#instead] and [#first] have added.
+    ///
+    /// @return false if that was too much; then nothing has changed
+    public boolean discardOwn() {
+        if (earlier.size() > 0) {
+            return false;
+        }
+        effects.removeIf(effect -> effect.database == OF_CLIENT);
+        own = false;
+        // [#clear] skips an empty list.
+        heapBytes = effects.isEmpty() ? 0 : heapBytes;
+        return true;
+    }
+
     /// Keeps the next command out of the log, in any form. What it deletes because of a TTL is still logged, because replicas never
     /// delete that themselves.
     public void withhold() {
