@@ -30,8 +30,6 @@ public final class NodesConf {
     static final String NODENAME = "nodename";
     static final String TLS_PORT = "tls-port";
     static final String TCP_PORT = "tcp-port";
-    static final String CLIENT_IPV4 = "client-ipv4";
-    static final String CLIENT_IPV6 = "client-ipv6";
 
     static final String RECORD = "record";
     static final String VARS = "vars";

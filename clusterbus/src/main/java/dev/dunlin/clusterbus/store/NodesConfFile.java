@@ -10,6 +10,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
@@ -129,6 +130,25 @@ public final class NodesConfFile implements AutoCloseable {
         return state;
     }
 
+    /// Parses a file that a running server may own. It takes no lock and writes nothing.
+    ///
+    /// @throws NodesConfException if its text would keep a node from starting
+    public static void checkText(Path file, boolean tls) throws IOException, NodesConfException {
+        try {
+            byte[] content = read(file);
+            if (content.length > 0) {
+                parse(file, content, tls);
+            }
+        } catch (NoSuchFileException _) {
+            // A new node.
+        } catch (NodesConfException broken) {
+            Path copy = sibling(file, ".synced");
+            if (!Files.exists(copy) || NodesConfChecksum.verify(read(copy)) != Verdict.INTACT) {
+                throw broken;
+            }
+        }
+    }
+
     private @Nullable PersistedState loadFile() throws IOException, NodesConfException {
         byte[] content = read(file);
         Verdict verdict = NodesConfChecksum.verify(content);
@@ -151,7 +171,7 @@ public final class NodesConfFile implements AutoCloseable {
                                 + synced
                                 + " to start a new node");
             }
-            return content.length == 0 ? null : parse(file, content);
+            return content.length == 0 ? null : parse(file, content, tls);
         } catch (NodesConfException broken) {
             if (ofCopy != Verdict.INTACT) {
                 throw broken;
@@ -166,7 +186,7 @@ public final class NodesConfFile implements AutoCloseable {
     private @Nullable PersistedState loadWithoutFile() throws IOException, NodesConfException {
         byte[] copy = Files.exists(synced) ? read(synced) : new byte[0];
         if (NodesConfChecksum.verify(copy) == Verdict.INTACT
-                && parse(synced, copy).records().stream()
+                && parse(synced, copy, tls).records().stream()
                         .anyMatch(kept -> kept.activeRecord() != null)) {
             return instead(copy, "it is missing; to start a new node, delete the copy too");
         }
@@ -176,7 +196,7 @@ public final class NodesConfFile implements AutoCloseable {
 
     private PersistedState instead(byte[] copy, String why) throws NodesConfException {
         LOG.warn("cannot use nodes.conf, using its synced copy file={} reason=\"{}\"", synced, why);
-        return parse(synced, copy);
+        return parse(synced, copy, tls);
     }
 
     private static byte[] read(Path from) throws IOException, NodesConfException {
@@ -186,7 +206,8 @@ public final class NodesConfFile implements AutoCloseable {
         return Files.readAllBytes(from);
     }
 
-    private PersistedState parse(Path from, byte[] content) throws NodesConfException {
+    private static PersistedState parse(Path from, byte[] content, boolean tls)
+            throws NodesConfException {
         try {
             return NodesConf.read(new String(content, UTF_8), tls);
         } catch (NodesConfException broken) {

@@ -313,11 +313,10 @@ final class NodesConfReader {
                     secondaryPort = port(value);
                     swapped = secondaryPort != 0 && tls == part.startsWith(NodesConf.TLS_PORT);
                 }
-                case NodesConf.CLIENT_IPV4, NodesConf.CLIENT_IPV6 -> {
-                    // Valkey's addresses for clients. We need not keep them:
-                    // the next ping announces them again.
+                default -> {
+                    // What a Valkey node announces about itself, such as its zone and its addresses
+                    // for clients. Each release adds some.
                 }
-                default -> throw error("unknown aux field: " + part);
             }
         }
 

@@ -119,6 +119,23 @@ class NodesConfTest {
         assertThat(myself.humanNodename()).isEqualTo("rack-1/a");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "availability-zone=zone-a",
+        "client-tcp-port=7001",
+        "client-tls-port=7002",
+        "replica-priority=5",
+        "of-a-later-version="
+    })
+    void givenAFieldThatOnlyAnotherServerUses_whenRead_thenItIsSkipped(String field)
+            throws Exception {
+        String line =
+                A + " 10.0.0.1:7000@17000,%s,shard-id=" + C + " myself,master - 0 0 3 connected";
+
+        assertThat(NodesConf.read(line.formatted("," + field), false))
+                .isEqualTo(NodesConf.read(line.formatted(""), false));
+    }
+
     @Test
     void givenClaimAboveTheStoredEpoch_whenRead_thenCurrentEpochIsRaised() throws Exception {
         String text =
@@ -219,7 +236,6 @@ class NodesConfTest {
                     A h:1@65536 myself,master - 0 0 0 connected             | line 1: not a port: 65536
                     A h:60000 myself,master - 0 0 0 connected               | line 1: no bus port given, and port + 10000 is too high: h:60000
                     A h:1@2,a_b myself,master - 0 0 0 connected             | line 1: not a hostname: a_b
-                    A h:1@2,,color=red myself,master - 0 0 0 connected      | line 1: unknown aux field: color=red
                     A h:1@2,,color myself,master - 0 0 0 connected          | line 1: not a name=value pair: color
                     A h:1@2,,shard-id=1 myself,master - 0 0 0 connected     | line 1: not a shard id: 1
                     A h:1@2 myself,slave y 0 0 0 connected                  | line 1: not a node id: y

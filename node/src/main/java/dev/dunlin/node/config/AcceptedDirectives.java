@@ -6,6 +6,7 @@ import static dev.dunlin.node.config.SettingTypes.integer;
 import static dev.dunlin.node.config.SettingTypes.longInteger;
 import static dev.dunlin.node.config.SettingTypes.oneOf;
 import static dev.dunlin.node.config.SettingTypes.text;
+import static dev.dunlin.node.config.SettingTypes.words;
 import static dev.dunlin.node.config.SettingTypes.yesNo;
 
 import java.util.List;
@@ -37,6 +38,8 @@ final class AcceptedDirectives {
         forks.mutable("activerehashing", yesNo(), true);
         forks.mutable("jemalloc-bg-thread", yesNo(), true);
         forks.fixed("disable-thp", yesNo(), true);
+        forks.fixed("forkless-infrastructure-enabled", yesNo(), false);
+        forks.mutable("forkless-policy", text(), "");
         forks.fixed("aof_rewrite_cpulist", text(), "", forks.title(), "aof-rewrite-cpulist");
         forks.fixed("bgsave_cpulist", text(), "", forks.title(), "bgsave-cpulist");
 
@@ -145,6 +148,24 @@ final class AcceptedDirectives {
         // Valkey takes the name of a codec, and Redis a level.
         var compression = new Topic("the replication stream is not compressed");
         compression.mutable("repl-compression", text(), "no");
+        compression.mutable("repl-compression-max-latency", integer(0, MAX), 100);
+
+        var hotKeys = new Topic("a node does not sample keys as Valkey does");
+        hotKeys.mutable("hotkeys-top-k", integer(0, MAX), 16);
+        hotKeys.mutable("hotkeys-sampling-percentage", integer(0, 100), 1);
+        hotKeys.mutable("hotkeys-window-seconds", integer(0, MAX), 1);
+
+        var preferred = new Topic("no client is preferred because of its address");
+        preferred.mutable("priority-subnets", words(), List.of());
+        preferred.mutable("priority-preemptive-poll-interval-us", integer(0, MAX), 2000);
+        preferred.mutable("maxclients-reserved", integer(0, MAX), 0);
+
+        var throttling = new Topic("writers are not slowed down for a replica that lags");
+        throttling.mutable("repl-throttling-enabled", yesNo(), false);
+
+        var peers = new Topic("a node checks only the CA of another node's certificate, so only the default is accepted");
+        peers.mutable("tls-expected-peer-name", SpecialTypes.only(text(), "",
+                "a node does not check the names of other nodes; before you remove this line, use a CA that signs only for your nodes, or protect the cluster bus with cluster-bus-secret-file"), "");
 
         var priority = new Topic("the replica with the newest data takes over; see also `replica-priority`");
         priority.mutable("cluster-replica-priority", longInteger(0, LONG_MAX), 0L);
@@ -155,7 +176,7 @@ final class AcceptedDirectives {
         backups.fixed("preload-file", SpecialTypes.only(text(), "", "load the file with clusterctl import"), "");
 
         List<Topic> others = List.of(forks, pinning, ticks, cores, freeing, slices, secrets, order, versions, checks, disk, lists, replication, cluster, arrays, missing, slowlog, damage, tests, expiry, lua, crashes, announced,
-                templates, compression, priority, backups);
+                templates, compression, hotKeys, preferred, throttling, peers, priority, backups);
         return Stream.of(others, AccessDirectives.reasons(), NetworkDirectives.reasons(), ProcessDirectives.reasons()).flatMap(List::stream).toList();
     }
     // spotless:on

@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The lines of a redis.conf about the four modules that come with Redis 8.
-/// Dunlin has the commands of RedisBloom and RedisJSON built in, and lacks the others.
+/// The lines of a redis.conf about the four modules that come with Redis 8, and about Valkey's JSON module.
+/// Dunlin has the commands of RedisBloom and of JSON built in, and lacks the others.
 final class BundledModules {
     /// @param file the name of its library, without the ending
     /// @param prefix what its directives begin with
@@ -41,7 +41,7 @@ final class BundledModules {
             configureBloom(words.subList(1, words.size()), settings);
             return;
         }
-        if (file.matches("(lib)?rejson\\b.*")) {
+        if (file.matches("(lib)?(re|valkey[-_]?)?json\\b.*")) {
             return;
         }
         for (Missing module : MISSING) {
@@ -68,7 +68,7 @@ final class BundledModules {
     /// {@return why a directive has no effect, if it belongs to one of these modules; else null} Each release of a module adds
     /// some, so only the prefix is checked.
     static @Nullable String reasonToIgnore(String directive) {
-        if (directive.startsWith("json-")) {
+        if (directive.startsWith("json-") || directive.startsWith("json.")) {
             return "Dunlin's JSON type has no directives";
         }
         return MISSING.stream()

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.tools;
 
+import dev.dunlin.clusterbus.store.NodesConfException;
+import dev.dunlin.clusterbus.store.NodesConfFile;
 import dev.dunlin.node.acl.Catalog;
 import dev.dunlin.node.acl.UserSources;
 import dev.dunlin.node.acl.Users;
 import dev.dunlin.node.config.ConfigFile;
+import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.IgnoredDirectives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
@@ -12,6 +15,7 @@ import dev.dunlin.node.heap.HeapAccount;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,9 +28,9 @@ public final class CheckConfig {
             """
             Usage: dunlin-node check-config <redis.conf|->
 
-            Checks a configuration file, the files that it includes, and its ACL file. Nothing is changed.
+            Checks a configuration file, the files that it includes, its ACL file and its nodes.conf. Nothing is changed.
             Prints "error: ..." for each line that would keep a node from starting, and "warning: ..."
-            for each directive or ACL rule that has no effect. "-" reads the standard input.
+            for each directive or ACL rule that has no effect. "-" reads the standard input, and no nodes.conf.
 
             Exit status: 0 without errors, 1 with errors.
 
@@ -59,12 +63,28 @@ public final class CheckConfig {
         } catch (IOException e) {
             errors.add("cannot read the ACL file " + e.getMessage());
         }
+        // The standard input may have the configuration of another machine.
+        if (settings.get(Directives.CLUSTER_ENABLED) && !words.getFirst().equals("-")) {
+            checkNodesConf(settings, errors, warnings);
+        }
         errors.forEach(text -> out.println("error: " + printable(text)));
         warnings.forEach(text -> out.println("warning: " + printable(text)));
         if (errors.isEmpty()) {
             out.println("A node accepts this configuration.");
         }
         return errors.isEmpty() ? 0 : 1;
+    }
+
+    private static void checkNodesConf(
+            Settings settings, List<String> errors, List<String> warnings) {
+        Path file = settings.path(Directives.CLUSTER_CONFIG_FILE);
+        try {
+            NodesConfFile.checkText(file, settings.get(NetworkDirectives.TLS_CLUSTER));
+        } catch (NodesConfException e) {
+            errors.add(String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            warnings.add(file + " was not checked, because it cannot be read: " + e);
+        }
     }
 
     private static String printable(String text) {

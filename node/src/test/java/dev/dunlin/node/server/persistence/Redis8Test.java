@@ -261,4 +261,48 @@ class Redis8Test {
             TestNodes.awaitInfo(node, "pubsub_clients", "0");
         }
     }
+
+    @Test
+    void givenLinesOfNewerServersAndOfValkeysJson_whenChecked_thenOnlyALostProtectionIsAnError()
+            throws Exception {
+        String lines =
+                """
+                loadmodule /usr/lib/valkey/libjson.so
+                json.max-path-limit 128
+                json.max-document-size 0
+                tls-expected-peer-name ""
+                repl-compression-max-latency 100
+                forkless-infrastructure-enabled yes
+                forkless-policy prefer-forkless
+                hotkeys-top-k 16
+                hotkeys-sampling-percentage 1
+                hotkeys-window-seconds 1
+                repl-throttling-enabled no
+                maxclients-reserved 10
+                priority-subnets 10.0.0.0/8 192.168.0.0/16
+                priority-preemptive-poll-interval-us 2000
+                """;
+
+        assertThat(checkConfig(0, lines))
+                .contains("json.max-path-limit has no effect", "maxclients-reserved has no effect")
+                .doesNotContain("loadmodule");
+        assertThat(checkConfig(1, "tls-expected-peer-name nodes.example"))
+                .contains("cluster-bus-secret-file");
+    }
+
+    @Test
+    void givenANodesConfThatWouldStopTheStart_whenChecked_thenItsLineIsNamedAndNothingIsWritten()
+            throws Exception {
+        String lines = "cluster-enabled yes\ncluster-config-file n.conf\ndir " + dir;
+        String node = "a".repeat(40) + " :0@0,,availability-zone=a myself,%s - 0 0 0 connected\n";
+        checkConfig(0, lines);
+
+        Files.writeString(dir.resolve("n.conf"), node.formatted("master"));
+        checkConfig(0, lines);
+
+        Files.writeString(dir.resolve("n.conf"), node.formatted("emperor"));
+        assertThat(checkConfig(1, lines)).contains("n.conf: line 1: unknown flag");
+        checkConfig(0, lines + "\ncluster-enabled no");
+        assertThat(dir.toFile().list()).containsExactlyInAnyOrder("n.conf", "redis.conf");
+    }
 }
