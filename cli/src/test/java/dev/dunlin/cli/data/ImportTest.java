@@ -21,6 +21,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,6 +80,34 @@ class ImportTest {
         target.clusterctl(3, "import", first, "missing.rdb");
         target.clusterctl(0, "import", first, second);
         assertThat(target.contents()).isEqualTo(cluster.contents());
+    }
+
+    @Test
+    void givenAnExportWithGzip_whenImported_thenItIsUnpackedAndItsDamageIsFound() throws Exception {
+        TestServers source = redis("--rdbchecksum", "no");
+        source.fill();
+        source.run("SAVE");
+        Path export = gzip(source.directory(0).resolve("dump.rdb"));
+        byte[] bytes = Files.readAllBytes(export);
+        Path cut = Files.write(temp.resolve("cut.gz"), Arrays.copyOf(bytes, bytes.length / 2));
+        // The checksum of gzip.
+        bytes[bytes.length - 8]++;
+        Path changed = Files.write(temp.resolve("changed.gz"), bytes);
+
+        assertThat(target.clusterctl(5, "import", cut)).contains(cut.toString());
+        assertThat(target.clusterctl(5, "import", changed)).contains(changed.toString(), "gzip");
+        assertThat(target.clusterctl(4, "import", gzip(log("SET a 1")))).contains("gunzip");
+        assertThat(target.contents()).isEmpty();
+        target.clusterctl(0, "import", export);
+        assertThat(target.contents()).isEqualTo(source.contents());
+    }
+
+    private Path gzip(Path file) throws IOException {
+        Path packed = temp.resolve(file.getFileName() + ".gz");
+        try (var out = new GZIPOutputStream(Files.newOutputStream(packed))) {
+            Files.copy(file, out);
+        }
+        return packed;
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.dunlin.backup.load;
 
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
+import dev.dunlin.backup.run.GzipInput;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.base.cluster.SlotSet;
@@ -15,11 +16,14 @@ import dev.dunlin.formats.aof.CommandBlock;
 import dev.dunlin.formats.aof.FileSum;
 import dev.dunlin.formats.aof.ManifestException;
 import dev.dunlin.formats.aof.ManifestText;
+import dev.dunlin.formats.rdb.FileCompression;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.rdb.RdbReader;
 import dev.dunlin.formats.replication.RedisJsonMark;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PushbackInputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -30,7 +34,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// An RDB file, or an append-only file in one or several parts. The files are never changed.
+/// An RDB file, also with gzip, or an append-only file in one or several parts. The files are never changed.
 ///
 /// They are opened once and read up to the length that they had then, so a server that is still
 /// running cannot change what was checked.
@@ -66,7 +70,9 @@ public final class FileInput implements Input {
             }
             FileChannel file = open.add(FileChannel.open(part));
             var found = new Part(part, file, file.size(), listed.redisBytes());
-            boolean mayHaveSums = listed.sum() != null || !part.toString().endsWith(".rdb");
+            boolean mayHaveSums =
+                    listed.sum() != null
+                            || !(part.toString().endsWith(".rdb") || compression(found) != null);
             parts.add(mayHaveSums ? verified(found, listed.sum()) : found);
         }
         if (bytes() == 0) {
@@ -144,6 +150,10 @@ public final class FileInput implements Input {
     public void read(Replay replay, Progress.Phase phase) throws IOException {
         for (Part part : parts) {
             try {
+                if (compression(part) == FileCompression.GZIP) {
+                    unpack(part, replay, phase);
+                    continue;
+                }
                 long offset = 0;
                 if (RdbReader.isRdb(from(part, 0).readNBytes(RdbReader.MAGIC_BYTES))) {
                     offset =
@@ -168,6 +178,35 @@ public final class FileInput implements Input {
                                 nextStep);
             } catch (AofFormatException e) {
                 throw damaged(part.path(), String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    private static @Nullable FileCompression compression(Part part) throws IOException {
+        return FileCompression.of(from(part, 0).readNBytes(RdbReader.MAGIC_BYTES));
+    }
+
+    private static void unpack(Part part, Replay replay, Progress.Phase phase) throws IOException {
+        InputStream packed =
+                BlockInput.tapped(from(part, 0), (_, _, count) -> phase.addBytes(count));
+        try (var gzip = new GzipInput(packed, why -> damaged(part.path(), why))) {
+            var dump = new PushbackInputStream(gzip, RdbReader.MAGIC_BYTES);
+            byte[] first = dump.readNBytes(RdbReader.MAGIC_BYTES);
+            dump.unread(first);
+            long dumpBytes = 0;
+            if (RdbReader.isRdb(first)) {
+                dumpBytes = replay.snapshot(dump, part.bytes() * GzipInput.RATIO_MAX, true);
+                // The checksum of gzip comes last.
+                dump.transferTo(OutputStream.nullOutputStream());
+            }
+            if (dumpBytes == 0
+                    || (gzip.bytes() > dumpBytes && !part.path().toString().endsWith(".rdb.gz"))) {
+                throw new BackupException(
+                        BackupException.Kind.PRECONDITION,
+                        "cannot import "
+                                + part.path()
+                                + ": it is compressed with gzip, and is not a single RDB file",
+                        "unpack it with gunzip or tar, and import the result");
             }
         }
     }

@@ -3,6 +3,12 @@ package dev.dunlin.formats.rdb;
 
 /// The first byte of a record in an RDB file, unless that is the type of a value ([RdbType]).
 final class RdbOpcode {
+    /// Redis Enterprise only: one number, about the last access to the key that follows.
+    static final int ENTERPRISE_RAM_LRU = 107;
+
+    /// Redis Enterprise only: one number, a slot.
+    static final int ENTERPRISE_SLOT = 121;
+
     /// Field names that hashes share, since Redis 8.10: [HashTemplates].
     static final int HASH_TEMPLATE = 0xf2;
 

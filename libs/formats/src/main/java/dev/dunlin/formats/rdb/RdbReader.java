@@ -103,14 +103,16 @@ public final class RdbReader implements AutoCloseable {
         return decoder.hasRepaired();
     }
 
-    /// {@return whether a file that begins like this is an RDB file, of whatever version}
+    /// {@return whether a file that begins like this is an RDB file, of whatever version} A compressed file counts as
+    /// one, so that the reader names its format.
     ///
     /// @param first its first [#MAGIC_BYTES] bytes, or all if it has fewer
     public static boolean isRdb(byte[] first) {
         String magic = new String(first, ISO_8859_1);
         return magic.startsWith("REDIS")
                 || magic.startsWith("VALKEY")
-                || magic.startsWith(MAGIC_COMPRESSED);
+                || magic.startsWith(MAGIC_COMPRESSED)
+                || FileCompression.of(first) != null;
     }
 
     /// {@return whether a file that begins like this has a version that is newer than all known ones}
@@ -256,6 +258,13 @@ public final class RdbReader implements AutoCloseable {
                     "Valkey has compressed the whole file, which Dunlin does not support",
                     "set rdbcompression yes on the source, and write the file again");
         }
+        FileCompression compression = FileCompression.of(first);
+        if (compression != null) {
+            throw new RdbFormatException(
+                    input.offset(),
+                    "the file is compressed with " + compression,
+                    "unpack it first");
+        }
         if (magic.equals(MAGIC_VALKEY)
                 || magic.equals("VALKEY0" + VERSION_VALKEY_MAX)
                 || (limits.newerVersions() && magic.startsWith("VALKEY") && isNewer(first))) {
@@ -326,6 +335,10 @@ public final class RdbReader implements AutoCloseable {
                 decoder.readNumber();
                 yield null;
             }
+            case RdbOpcode.ENTERPRISE_RAM_LRU, RdbOpcode.ENTERPRISE_SLOT -> {
+                decoder.readNumber();
+                yield null;
+            }
             case RdbOpcode.FUNCTION -> new RdbRecord.Function(decoder.readString());
             case RdbOpcode.FUNCTION_PRE_GA -> readFunctionPreGa();
             case RdbOpcode.MODULE_AUX -> ModuleData.skipAux(decoder);
@@ -366,6 +379,8 @@ public final class RdbReader implements AutoCloseable {
                 case RdbOpcode.EXPIRE_AT_SECONDS -> expireAtMs = expiry(input.readInt() * 1000L);
                 case RdbOpcode.IDLE -> idleSeconds = Math.max(0, decoder.readNumber());
                 case RdbOpcode.FREQUENCY -> frequency = input.readByte();
+                case RdbOpcode.ENTERPRISE_RAM_LRU, RdbOpcode.ENTERPRISE_SLOT ->
+                        decoder.readNumber();
                 default -> {
                     RdbType type = type(opcode);
                     currentType = type;

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Records of Redis 8.10 and later, and of Valkey 9.2. They are built from descriptions: no server has written them.
+/// Records of Redis 8.10 and later, of Redis Enterprise and of Valkey 9.2. Most are built from descriptions.
 class NewerFormatsTest {
     /// Template 7, with the fields `a` and `b`.
     private static final String TEMPLATE = "f2 07 02 0161 0162";
@@ -122,5 +122,25 @@ class NewerFormatsTest {
         try (var reader = new RdbReader(source, new RdbLimits(100, 1, true, true))) {
             assertThatThrownBy(reader::next).hasMessageContaining(reason);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"6b05", "6b4143", "797fff"})
+    void givenAHintOfRedisEnterprise_whenRead_thenItIsSkippedAndTheKeyKeepsItsTtl(String hint)
+            throws IOException {
+        String records =
+                hint + "fe01" + hint + "fc 0900000000000000" + hint + "00 016b 0176" + hint;
+
+        assertThat(RdbText.entries(file("REDIS0012", records))).containsExactly("1 6b 9 string 76");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1f8b08, gzip", "504b0304, zip", "28b52ffd, zstd", "fd377a585a00, xz"})
+    void givenACompressedFile_whenRead_thenTheErrorNamesTheFormat(String start, String name) {
+        byte[] file = RdbText.unhex(start + "00".repeat(20));
+
+        assertThat(RdbReader.isRdb(file)).isTrue();
+        assertThatThrownBy(() -> RdbText.entries(file))
+                .hasMessageContainingAll("compressed with " + name, "unpack");
     }
 }
