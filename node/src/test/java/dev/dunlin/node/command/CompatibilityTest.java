@@ -36,7 +36,7 @@ class CompatibilityTest {
 
             ## Commands of Redis 8.10
 
-            These follow the descriptions of Redis 8.10. They were [not compared](from-redis.md#newer-servers) with it.
+            The tests compare these with recorded replies of Redis 8.10.2.
 
             | command | note |
             |---|---|
@@ -44,7 +44,11 @@ class CompatibilityTest {
             | `SUNIONCARD`, `SDIFFCARD` | The count is exact, also with `APPROX`. |
             | `MAXCOUNT`, `MAXSIZE` of `XREAD` and `XREADGROUP` | They limit the reply for all streams together. |
 
-            A reply exceeds `MAXSIZE` only if its first entry does. With either option, `XREADGROUP` skips a stream that
+            As in Redis, a reply ends with the entry that reaches `MAXSIZE`, so it can be longer than that. If a stream's key
+            reaches the limit, Redis lists that stream without entries, and Dunlin leaves it out. Each of the two numbers that
+            `CLAIM` adds to an entry counts as one digit.
+
+            With either option, `XREADGROUP` skips a stream that
             it names again, once it has delivered new entries of that stream, or any entries with `CLAIM`.
 
             `SET` accepts `IFEQ` together with `XX`, as Redis 8.8 does. Redis 8.10 refuses that.

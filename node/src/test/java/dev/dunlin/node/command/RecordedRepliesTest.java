@@ -32,6 +32,7 @@ class RecordedRepliesTest {
                 "redis-8.2-vectors.txt",
                 "redis-8.8-stream-lag.txt",
                 "redis-8.8-json.txt",
+                "redis-8.10.txt",
                 "redisjson-2.8.txt",
                 "valkey-9.1.txt",
                 "redisbloom-bf.txt",

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The commands and options of Redis 8.10. No judge has them, so they are compared with the older commands that
-/// they stand for.
+/// The commands and options of Redis 8.10, compared with the older commands that they stand for. [RecordedRepliesTest]
+/// has the replies of that server.
 @CheckedNodes
 class Redis810CommandsTest {
     @AutoClose private final CommandHarness node = new CommandHarness(false);
@@ -126,7 +126,17 @@ class Redis810CommandsTest {
 
             any.call("PSUBSCRIBE", "*");
             three.call("LMOVEM", "b", "a", "RIGHT", "LEFT", "COUNT", "9", "OBO");
-            for (String event : List.of(":a lpush", ":b rpop", ":b del")) {
+            three.call("LMOVEM", "a", "a", "LEFT", "RIGHT");
+            three.call("LMOVEM", "a", "a", "RIGHT", "LEFT", "COUNT", "9", "OBO");
+            for (String event :
+                    List.of(
+                            ":a lpush",
+                            ":b rpop",
+                            ":b del",
+                            ":a lpop",
+                            ":a rpush",
+                            ":a rpop",
+                            ":a lpush")) {
                 assertThat(String.join(" ", any.read().strings())).endsWith(event);
             }
         }
@@ -148,7 +158,7 @@ class Redis810CommandsTest {
         "SDIFFCARD 1 b APPROX, syntax",
         "SDIFFCARD 2 b text, WRONGTYPE",
         "XREAD MAXCOUNT 0 STREAMS b 0, MAXCOUNT must be a positive",
-        "XREAD MAXSIZE x STREAMS b 0, MAXSIZE must be a positive",
+        "XREAD MAXSIZE x STREAMS b 0, not an integer",
         "XREAD MAXCOUNT 1 COUNT 2 STREAMS b 0, equal to COUNT",
     })
     void givenWrongArguments_whenSent_thenNothingChanges(String command, String error) {
@@ -223,7 +233,7 @@ class Redis810CommandsTest {
                 "XREADGROUP GROUP g d ? STREAMS s t 0 >",
                 "XREADGROUP GROUP g d CLAIM 0 ? STREAMS s t > >"
             })
-    void givenALimitForTheWholeReply_whenRead_thenItHasTheFirstEntriesThatFit(String command) {
+    void givenALimitForTheWholeReply_whenRead_thenItHasTheFirstEntriesUpToTheLimit(String command) {
         List<String> all = read(command, "COUNT 0");
         for (int count = 1; count <= all.size(); count++) {
             assertThat(read(command, "MAXCOUNT " + count)).isEqualTo(all.subList(0, count));
@@ -236,11 +246,8 @@ class Redis810CommandsTest {
                                             command.replace("?", "MAXCOUNT " + count)
                                                     .split(" ", -1)))
                             .length;
-            // The two numbers of a claim are counted at their longest.
-            int enough = bytes + (command.contains("CLAIM") ? 38 * count : 0);
-            assertThat(read(command, "MAXSIZE " + enough)).isEqualTo(all.subList(0, count));
-            assertThat(read(command, "MAXSIZE " + (enough - 1)))
-                    .isEqualTo(all.subList(0, Math.max(1, count - 1)));
+            // The limit is within the last entry, whose fields alone take 18 bytes or more.
+            assertThat(read(command, "MAXSIZE " + (bytes - 18))).isEqualTo(all.subList(0, count));
         }
     }
 

@@ -44,14 +44,17 @@ record ListMove(
     private static final int PUSH_BYTES = 64 << 10;
 
     static void lmovem(CommandContext ctx, Args args, ReplyWriter reply) {
-        if (!parse(args, 5).run(ctx, args, reply)) {
+        if (!parse(args, ListPops.isLeft(args, 3), ListPops.isLeft(args, 4), 5)
+                .run(ctx, args, reply)) {
             reply.nilArray();
         }
     }
 
     static void blmovem(CommandContext ctx, Args args, ReplyWriter reply) {
-        ListMove move = parse(args, 6);
+        boolean fromLeft = ListPops.isLeft(args, 3);
+        boolean toLeft = ListPops.isLeft(args, 4);
         long timeoutMs = KeyWait.timeoutOfSeconds(ctx, args, 5);
+        ListMove move = parse(args, fromLeft, toLeft, 6);
         if (move.run(ctx, args, reply)) {
             return;
         }
@@ -73,9 +76,7 @@ record ListMove(
     }
 
     /// @param options where `COUNT|EXACTLY n OBO|BULK` may stand
-    private static ListMove parse(Args args, int options) {
-        boolean fromLeft = ListPops.isLeft(args, 3);
-        boolean toLeft = ListPops.isLeft(args, 4);
+    private static ListMove parse(Args args, boolean fromLeft, boolean toLeft, int options) {
         if (args.count() == options) {
             return new ListMove(fromLeft, toLeft, 1, 1, true);
         }
@@ -126,13 +127,16 @@ record ListMove(
             list.removeFromEnd(popsLeft, count);
         }
         list.pushAll(toLeft, pushed);
-        ctx.event(toLeft ? "lpush" : "rpush");
+        // As in Redis, one list notifies its pop first.
+        String pushEvent = toLeft ? "lpush" : "rpush";
+        String popEvent = fromLeft ? "lpop" : "rpop";
+        ctx.event(sameKey ? popEvent : pushEvent);
         ctx.changed(args, TARGET, 0);
         list = Lists.open(ctx, args, SOURCE, sameKey ? list.ref() : ref);
         if (!popsFirst) {
             list.removeFromEnd(popsLeft, count);
         }
-        ctx.event(fromLeft ? "lpop" : "rpop");
+        ctx.event(sameKey ? pushEvent : popEvent);
         Lists.removed(ctx, args, SOURCE, list, count);
         return true;
     }

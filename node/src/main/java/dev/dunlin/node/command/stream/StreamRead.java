@@ -98,10 +98,10 @@ final class StreamRead {
             } else if (args.is(i, "count") && more > 0) {
                 count = Math.max(0, args.longAt(++i));
             } else if (args.is(i, "maxcount") && more > 0) {
-                entriesMax = args.longAt(++i, BAD_MAX_COUNT);
+                entriesMax = args.longAt(++i);
                 CommandException.check(entriesMax > 0, BAD_MAX_COUNT);
             } else if (args.is(i, "maxsize") && more > 0) {
-                replyBytesMax = args.longAt(++i, BAD_MAX_SIZE);
+                replyBytesMax = args.longAt(++i);
                 CommandException.check(replyBytesMax > 0, BAD_MAX_SIZE);
             } else if (args.is(i, "streams") && more > 0) {
                 firstKey = i + 1;

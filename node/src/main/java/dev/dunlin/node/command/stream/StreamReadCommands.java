@@ -80,7 +80,7 @@ public final class StreamReadCommands {
                 Math.min(entries, request.entriesMax()),
                 keyBytes + args.bytes(request.group()) + args.bytes(request.group() + 1));
         if (measures && !ctx.client().fromPrimary()) {
-            var budget = new ReadBudget(ctx, args, request);
+            var budget = new ReadBudget(ctx, args, request, reply.resp3());
             long[] _ = budget.divide();
             reply.requireRoom(budget.bytes());
         }
@@ -234,13 +234,13 @@ public final class StreamReadCommands {
     static boolean serve(CommandContext ctx, Args args, StreamRead request, ReplyWriter reply) {
         var behind = new StreamId();
         long[] counts =
-                request.limitsWholeReply() ? new ReadBudget(ctx, args, request).divide() : null;
+                request.limitsWholeReply()
+                        ? new ReadBudget(ctx, args, request, reply.resp3()).divide()
+                        : null;
         long ready =
                 counts == null
                         ? countReady(ctx, args, request, behind)
-                        : Arrays.stream(counts)
-                                .filter(count -> count != ReadBudget.LEFT_OUT)
-                                .count();
+                        : Arrays.stream(counts).filter(count -> count >= 0).count();
         if (ready > 0) {
             if (reply.resp3()) {
                 reply.map(ready);
@@ -251,6 +251,9 @@ public final class StreamReadCommands {
         for (int i = 0; i < request.streams(); i++) {
             StreamValue stream = Streams.read(ctx, args, request.key(i));
             long count = counts == null ? request.count() : counts[i];
+            if (count == ReadBudget.NOT_REACHED) {
+                break;
+            }
             boolean serves =
                     count != ReadBudget.LEFT_OUT && isReady(ctx, stream, args, request, i, behind);
             if (serves) {
