@@ -140,6 +140,33 @@ class WarmUpWaitTest {
     }
 
     @Test
+    void givenANewReplica_whenItDiesInItsWarmUp_thenTheWorkflowFailsAndNamesIt() throws Exception {
+        startNodes(false);
+        FakeCluster.Node cold = cluster.at(7007);
+        cold.moreInfo.put("warming_up", "1");
+        cold.moreInfo.put("uptime_in_seconds", "1");
+        try (var harness = new Harness(temp, cluster)) {
+            cluster.beforeGossip =
+                    () ->
+                            cold.up &=
+                                    harness.runner.running().stream()
+                                            .noneMatch(running ->
+                                                    running.progress()
+                                                            .stallReason()
+                                                            .contains("warming up (3 s)"));
+
+            var ended =
+                    harness.await(
+                            harness.changes.start(
+                                    Planned.ADD_REPLICA.plan(harness.changes),
+                                    Order.own("", "", 0)));
+
+            assertThat(ended.state()).isEqualTo(Workflow.State.FAILED);
+            assertThat(ended.toString()).contains("reach 127.0.0.1:7007 after its warm-up");
+        }
+    }
+
+    @Test
     void givenAColdReplica_whenItsPrimaryIsDrained_thenNothingWaits() throws Exception {
         startNodes(false);
 

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Waits until nodes have finished their warm-up. It never fails, because a cold node is only slow.
+/// Waits until nodes have finished their warm-up. A node that stays cold is no failure, because it is only slow.
 ///
 /// Thread: that of the workflow.
 final class WarmUpWait {
@@ -25,12 +25,29 @@ final class WarmUpWait {
 
     private WarmUpWait() {}
 
-    static void run(StepContext context, List<Step.Member> nodes)
+    /// {@return the nodes that stopped answering while they warmed up}
+    private static List<HostPort> run(StepContext context, List<Step.Member> nodes)
             throws Failure.StepCancelled, InterruptedException {
+        if (nodes.isEmpty()) {
+            return List.of();
+        }
         long startNs = context.pacer().nowNs();
         var cold = new ArrayList<>(nodes.stream().map(Step.Member::address).toList());
-        while (true) {
-            cold.removeIf(address -> !isWarmingUp(context, address));
+        List<HostPort> lost = new ArrayList<>();
+        for (boolean first = true; ; first = false) {
+            for (HostPort address : List.copyOf(cold)) {
+                try {
+                    if (!Info.isWarmingUp(context.client().info(address))) {
+                        cold.remove(address);
+                    }
+                } catch (NodeException e) {
+                    LOG.debug("warm-up not known node={} reason={}", address, e.text());
+                    cold.remove(address);
+                    if (!first) {
+                        lost.add(address);
+                    }
+                }
+            }
             long seconds = TimeUnit.NANOSECONDS.toSeconds(context.pacer().nowNs() - startNs);
             if (cold.isEmpty() || seconds >= Info.WARM_UP_SECONDS_MAX) {
                 break;
@@ -50,15 +67,25 @@ final class WarmUpWait {
             LOG.warn("the workflow goes on although nodes still warm up nodes={}", cold);
         }
         context.meter().stalled("");
+        return lost;
     }
 
-    private static boolean isWarmingUp(StepContext context, HostPort node) {
-        try {
-            return Info.isWarmingUp(context.client().info(node));
-        } catch (NodeException e) {
-            // The steps that need the node report this.
-            LOG.debug("warm-up not known node={} reason={}", node, e.text());
-            return false;
+    /// Waits for the nodes that a step has added or restarted. No later step may need them, so this fails if one is lost meanwhile.
+    static void afterStep(StepContext context, List<Step.Member> nodes)
+            throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
+        for (HostPort lost : run(context, nodes)) {
+            context.await(
+                    "reach " + lost + " after its warm-up",
+                    () -> {
+                        var _ = context.client().info(lost);
+                        return null;
+                    });
         }
+    }
+
+    /// Waits for the nodes that a step needs. The step reports those that do not answer.
+    static void beforeStep(StepContext context, List<Step.Member> nodes)
+            throws Failure.StepCancelled, InterruptedException {
+        var _ = run(context, nodes);
     }
 }

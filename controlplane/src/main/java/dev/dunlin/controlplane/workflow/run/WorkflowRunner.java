@@ -431,6 +431,7 @@ public final class WorkflowRunner implements AutoCloseable {
                         () -> workflow.status().paused(),
                         null,
                         Set.of());
+        boolean waits = !status.order().noWaitWarmUp();
         try {
             for (int i = status.stepsDone(); i < plan.steps().size(); i++) {
                 context.awaitResumed();
@@ -439,9 +440,9 @@ public final class WorkflowRunner implements AutoCloseable {
                 }
                 Step step = plan.steps().get(i);
                 meter.stepStarted(step.text());
-                awaitWarm(context, status.order(), WarmNodes.before(plan, i));
+                WarmUpWait.beforeStep(context, waits ? WarmNodes.before(plan, i) : List.of());
                 StepRunner.run(context, step, plan.lostBefore(i));
-                awaitWarm(context, status.order(), WarmNodes.after(plan, i));
+                WarmUpWait.afterStep(context, waits ? WarmNodes.after(plan, i) : List.of());
                 store.append(status.id(), new WorkflowStore.Entry.StepDone(i, pacer.nowMs()));
                 meter.stepDone();
                 workflow.stepDone(i + 1);
@@ -465,13 +466,6 @@ public final class WorkflowRunner implements AutoCloseable {
                             e.toString(),
                             "unknown; the steps done so far are in the journal",
                             "clusterctl check"));
-        }
-    }
-
-    private static void awaitWarm(StepContext context, Order order, List<Step.Member> nodes)
-            throws Failure.StepCancelled, InterruptedException {
-        if (!order.noWaitWarmUp() && !nodes.isEmpty()) {
-            WarmUpWait.run(context, nodes);
         }
     }
 
