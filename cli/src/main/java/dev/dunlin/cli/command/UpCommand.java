@@ -34,6 +34,7 @@ import dev.dunlin.controlplane.v1.Node;
 import dev.dunlin.controlplane.v1.RetryWorkflowRequest;
 import dev.dunlin.controlplane.v1.SetDurabilityRequest;
 import dev.dunlin.controlplane.v1.Workflow;
+import dev.dunlin.controlplane.v1.WorkflowState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -307,6 +308,10 @@ final class UpCommand implements Callable<Integer> {
                         .filter(workflow -> workflow.getKind().equals("CREATE_CLUSTER"))
                         .findFirst()
                         .orElse(Workflow.getDefaultInstance());
+        if (warmUp.skip && unfinished.getState() == WorkflowState.WORKFLOW_STATE_RUNNING) {
+            session.note(
+                    "an earlier run is still creating the cluster; --no-wait-warm-up does not apply to that");
+        }
         var retry = RetryWorkflowRequest.newBuilder().setId(unfinished.getId()).build();
         Workflow workflow =
                 switch (unfinished.getState()) {

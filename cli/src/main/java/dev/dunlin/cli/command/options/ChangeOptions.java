@@ -23,7 +23,8 @@ public class ChangeOptions {
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
-            description = "Stop waiting after this time (exit 6); the workflow continues.")
+            description =
+                    "Stop waiting after this time (exit 6). Only with a control plane does the workflow continue.")
     public int timeoutSeconds;
 
     @Option(

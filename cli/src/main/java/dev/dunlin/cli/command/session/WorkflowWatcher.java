@@ -148,7 +148,9 @@ public final class WorkflowWatcher {
                 connection.isInProcess()
                         ? "it has stopped with this command"
                         : "it is " + Words.state(workflow.getState()) + " and continues",
-                "clusterctl workflow watch " + workflow.getId());
+                connection.isInProcess() && !workflow.getKind().equals("RESTART")
+                        ? "clusterctl workflow resume " + workflow.getId()
+                        : "clusterctl workflow watch " + workflow.getId());
     }
 
     /// Throws [CliException] unless the workflow succeeded.
