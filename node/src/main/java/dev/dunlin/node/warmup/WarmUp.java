@@ -6,6 +6,7 @@ import dev.dunlin.node.config.ConfigException;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.observe.ProcessStats;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,6 +26,9 @@ public final class WarmUp {
     private static final String VARIABLE = "DUNLIN_WARM_UP_MS";
     private static final long BEFORE_START_MS = 1400;
     private static final long MS_MAX = 60_000;
+
+    /// With fewer file descriptors, the scratch nodes would take a large part of those for clients.
+    private static final long FILES_MIN = 512;
 
     /// The scratch replica starts only then. So a short warm-up stays cheap, and so does that of a restarted
     /// primary, whose clients return after 2 s.
@@ -105,6 +109,12 @@ public final class WarmUp {
     /// Runs to its end, or until `stopped`. A failure is logged, because the node works without this too.
     public void run(BooleanSupplier stopped, RealNodes real) {
         if (isOff()) {
+            return;
+        }
+        if (!comesFirst() && ProcessStats.fileDescriptorsMax() < FILES_MIN) {
+            LOG.warn(
+                    "not warmed up, so the first seconds are slow reason=\"ulimit -n is below {}\"",
+                    FILES_MIN);
             return;
         }
         long calledNs = System.nanoTime();

@@ -29,9 +29,16 @@ final class Started implements AutoCloseable {
 
     /// @param options separated by spaces
     Started(Path dir, Map<String, String> environment, String options) throws IOException {
+        this(dir, List.of(), environment, options);
+    }
+
+    /// @param prefix a program that runs the node in its own process, and its arguments
+    Started(Path dir, List<String> prefix, Map<String, String> environment, String options)
+            throws IOException {
         port = Ports.freeRun(2);
         output = dir.resolve("output-" + port);
-        List<String> command = new ArrayList<>(NodeProgram.command(List.of("-Xmx128m")));
+        List<String> command = new ArrayList<>(prefix);
+        command.addAll(NodeProgram.command(List.of("-Xmx128m")));
         command.addAll(
                 List.of("--port", "" + port, "--bind", "127.0.0.1", "--dir", dir.toString()));
         command.addAll(List.of(options.split(" ")));

@@ -8,6 +8,7 @@ import dev.dunlin.testkit.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -95,6 +96,21 @@ class WarmUpTest {
         try (Started node = start("", Files.createFile(dir.resolve("file")), "no")) {
             assertThat(node.ask("PING")).isEqualTo("+PONG");
             assertThat(node.output()).contains("not warmed up");
+        }
+    }
+
+    @Test
+    void givenFewFileDescriptors_whenAMemberStarts_thenTheyStayForItsClients() throws Exception {
+        try (var node =
+                new Started(
+                        dir,
+                        List.of("prlimit", "--nofile=256"),
+                        Map.of("DUNLIN_WARM_UP_MS", ""),
+                        "--cluster-enabled yes")) {
+            node.awaitOutput("ulimit -n is below 512");
+
+            assertThat(node.ask("PING")).isEqualTo("+PONG");
+            assertThat(node.output()).doesNotContain("warmed up rounds");
         }
     }
 
