@@ -51,7 +51,8 @@ class CompatibilityTest {
             With either option, `XREADGROUP` skips a stream that
             it names again, once it has delivered new entries of that stream, or any entries with `CLAIM`.
 
-            `SET` accepts `IFEQ` together with `XX`, as Redis 8.8 does. Redis 8.10 refuses that.
+            `SET` accepts `NX` or `XX` after `IFEQ`, `IFNE`, `IFDEQ` or `IFDNE`, as Redis 8.8 does. Redis 8.10 refuses that.
+            One run of the random comparison beside Redis 8.10.2, without modules, found no other new difference.
 
             ## The Sentinel port
 
