@@ -4,6 +4,7 @@ package dev.dunlin.node.loop;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
@@ -15,7 +16,7 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /// Decrypts whole TLS records of application data for [DirectReceive], with the engine of the connection's
-/// `SslHandler`. The handler gets all else: handshakes, incomplete records, and close_notify.
+/// `SslHandler`. The handler gets all else: handshakes, incomplete records, and the alerts of TLS 1.2.
 ///
 /// Thread: owned by the node's loop.
 public final class RecordReader implements DirectReceive.Receiver {
@@ -28,6 +29,9 @@ public final class RecordReader implements DirectReceive.Receiver {
     public interface Handler {
         /// {@return whether the handshake is complete, and the handler holds no received bytes}
         boolean isBetweenRecords();
+
+        /// {@return whether the engine has read close_notify} An engine that goes on encrypting does not report it.
+        boolean hasCloseNotify();
     }
 
     /// Two views of the same memory.
@@ -86,8 +90,9 @@ public final class RecordReader implements DirectReceive.Receiver {
         ByteBuffer encrypted = bytes.internalNioBuffer(bytes.readerIndex(), bytes.readableBytes());
         ByteBuffer plain = output.forEngine.clear();
         SSLException failure = null;
+        boolean ended = false;
         try {
-            decrypt(encrypted, plain);
+            ended = decrypt(encrypted, plain);
         } catch (SSLException e) {
             failure = e;
         }
@@ -98,6 +103,8 @@ public final class RecordReader implements DirectReceive.Receiver {
         if (failure != null) {
             context.fireExceptionCaught(new DecoderException(failure));
             context.close();
+        } else if (ended) {
+            context.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
         } else if (encrypted.hasRemaining() && context.channel().isActive()) {
             passedOn = true;
             context.pipeline()
@@ -107,19 +114,25 @@ public final class RecordReader implements DirectReceive.Receiver {
     }
 
     /// Leaves in `encrypted` what the handler must see.
-    private void decrypt(ByteBuffer encrypted, ByteBuffer plain) throws SSLException {
+    ///
+    /// @return whether the input has ended with close_notify
+    private boolean decrypt(ByteBuffer encrypted, ByteBuffer plain) throws SSLException {
         while (beginsWithWholeRecord(encrypted)) {
             int start = encrypted.position();
             SSLEngineResult result = engine.unwrap(encrypted, plain);
             if (result.getStatus() != SSLEngineResult.Status.OK || result.bytesConsumed() == 0) {
-                // After close_notify, the engine gives the handler the same status.
+                // An engine that has closed gives the handler the same status.
                 encrypted.position(start);
-                return;
+                return false;
             }
             if (result.getHandshakeStatus() == SSLEngineResult.HandshakeStatus.NEED_WRAP) {
                 new RecordWriter(context).sendOwnRecords();
             }
+            if (result.bytesProduced() == 0 && handler.hasCloseNotify()) {
+                return true;
+            }
         }
+        return false;
     }
 
     private static boolean beginsWithWholeRecord(ByteBuffer encrypted) {

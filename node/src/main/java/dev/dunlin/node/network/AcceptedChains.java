@@ -26,6 +26,10 @@ final class AcceptedChains extends X509ExtendedTrustManager {
     private static final int CHAINS_MAX = 512;
     private static final int CHAIN_BYTES_MAX = 8 * 1024;
 
+    /// BoringSSL sends two tickets, each with the client's chain, together with the first record of replies. It fails if
+    /// they and that record of up to 16 KiB exceed 64 KiB.
+    private static final int TICKET_CHAIN_BYTES_MAX = 20 * 1024;
+
     /// In Unix time, as in certificates.
     private record Period(long fromMs, long toMs) {}
 
@@ -50,6 +54,9 @@ final class AcceptedChains extends X509ExtendedTrustManager {
         for (X509Certificate certificate : chain) {
             encoded.add(new String(certificate.getEncoded(), ISO_8859_1));
             bytes += encoded.getLast().length();
+        }
+        if (bytes > TICKET_CHAIN_BYTES_MAX) {
+            BoringSsl.sendNoTickets(engine);
         }
         long nowMs = unixMs.getAsLong();
         Period known = accepted.get(encoded);

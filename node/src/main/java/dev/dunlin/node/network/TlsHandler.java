@@ -46,6 +46,12 @@ public final class TlsHandler extends SslHandler implements RecordReader.Handler
     /// Whether received bytes are only collected, until the queue runs the next step.
     private boolean collecting;
 
+    /// Whether the last record had plaintext.
+    private boolean decrypted;
+
+    /// Whether the next handlers know that the peer sends nothing more. They are told once, although FIN follows close_notify.
+    private boolean inputEnded;
+
     private TlsHandler(SSLEngine engine, RareWarning failures, long handshakeMsMax) {
         super(engine);
         this.failures = failures;
@@ -58,9 +64,11 @@ public final class TlsHandler extends SslHandler implements RecordReader.Handler
         channel.pipeline().addLast(handler, handler.new Decrypted());
     }
 
-    /// Adds TLS whose handshake gets its turns and its time limit from `queue`.
+    /// Adds TLS whose handshake gets its turns and its time limit from `queue`. A client that sends close_notify
+    /// still gets its replies.
     static TlsHandler addTo(
             Channel channel, SSLEngine engine, RareWarning failures, HandshakeQueue queue) {
+        BoringSsl.allowHalfClose(engine);
         var handler = new TlsHandler(engine, failures, 0);
         channel.pipeline().addLast(handler, handler.new Decrypted());
         handler.join(queue, channel.pipeline().context(handler));
@@ -104,7 +112,12 @@ public final class TlsHandler extends SslHandler implements RecordReader.Handler
 
     @Override
     public boolean isBetweenRecords() {
-        return isEstablished() && !internalBuffer().isReadable();
+        return isEstablished() && !inputEnded && !internalBuffer().isReadable();
+    }
+
+    @Override
+    public boolean hasCloseNotify() {
+        return isEstablished() && BoringSsl.hasCloseNotify(engine());
     }
 
     public boolean isEstablished() {
@@ -145,8 +158,14 @@ public final class TlsHandler extends SslHandler implements RecordReader.Handler
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
             throws SSLException {
-        if (!collecting) {
+        if (inputEnded) {
+            in.skipBytes(in.readableBytes());
+        } else if (!collecting) {
+            decrypted = false;
             super.decode(context, in, out);
+            if (!decrypted && hasCloseNotify()) {
+                context.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+            }
         }
     }
 
@@ -204,6 +223,7 @@ public final class TlsHandler extends SslHandler implements RecordReader.Handler
     private final class Decrypted extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
+            decrypted = true;
             ByteBuf bytes = (ByteBuf) message;
             if (bytes.hasMemoryAddress()) {
                 context.fireChannelRead(bytes);
@@ -226,8 +246,12 @@ public final class TlsHandler extends SslHandler implements RecordReader.Handler
             }
             boolean peerHasEnded =
                     event instanceof SslCloseCompletionEvent closed && closed.isSuccess();
-            context.fireUserEventTriggered(
-                    peerHasEnded ? ChannelInputShutdownEvent.INSTANCE : event);
+            if (!peerHasEnded && !(event instanceof ChannelInputShutdownEvent)) {
+                context.fireUserEventTriggered(event);
+            } else if (!inputEnded) {
+                inputEnded = true;
+                context.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+            }
         }
 
         @Override

@@ -35,6 +35,7 @@ class TlsRecordsTest {
     private static final String EPOLL = "--io-transport epoll";
     private static final String TLS_12 = "--tls-protocols TLSv1.2";
     private static final String TLS_13 = "--tls-protocols TLSv1.3";
+    private static final String JDK_ENGINE = "--tls-ciphersuites TLS_AES_128_GCM_SHA256";
 
     private final List<Peer> peers = new ArrayList<>();
     @TempDir private Path dir;
@@ -97,6 +98,51 @@ class TlsRecordsTest {
         }
         assertThat(peer.socket.getInputStream().read()).isEqualTo(-1);
         assertThat(node.askPlain("GET", "k")).isEqualTo("$v");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {EPOLL, "--io-transport nio", "--io-transport io_uring", JDK_ENGINE})
+    void givenCloseNotifyAfterAPipeline_whenTheyArriveTogether_thenEveryRequestIsAnswered(
+            String options) throws Exception {
+        var node = servers.node(options, TLS_13, "--appendonly yes", "--appendfsync always");
+        int counter = 0;
+        for (int requests : List.of(1, 300)) {
+            for (boolean withFin : List.of(false, true)) {
+                Peer peer = connected(node).add("INCR n\r\n".repeat(requests));
+                peer.engine.closeOutbound();
+
+                peer.add("").flush();
+                if (withFin) {
+                    peer.socket.shutdownOutput();
+                }
+
+                for (int i = 0; i < requests; i++) {
+                    peer.expect(":" + ++counter);
+                }
+                peer.readRecord();
+                assertThat(peer.engine.isInboundDone()).as("the node's close_notify").isTrue();
+            }
+        }
+    }
+
+    /// TLS 1.3 sends the session tickets with the first reply, and each has the client's certificate.
+    @ParameterizedTest
+    @ValueSource(strings = {EPOLL, "--io-transport nio"})
+    void givenLargeClientCertificates_whenTheFirstReplyIsLong_thenItArrives(String transport)
+            throws Exception {
+        var node = servers.node(transport, TLS_13);
+        for (int kilobytes : List.of(7, 19, 24, 30, 45)) {
+            String comment = "-addext nsComment=" + "c".repeat(kilobytes * 1000);
+            var sockets = TlsServers.sockets(servers.authority.issueWith("large", comment));
+            for (int bytes : List.of(9_000, 16_000, 100_000)) {
+                try (var client = new RawConnection(node.tlsPort(), sockets)) {
+                    String text = "x".repeat(bytes);
+                    assertThat(client.call("ECHO", text))
+                            .as("%d kB", kilobytes)
+                            .isEqualTo("$" + text);
+                }
+            }
+        }
     }
 
     @ParameterizedTest
