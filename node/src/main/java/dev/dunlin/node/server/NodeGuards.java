@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// 4. memory, the disk and the node's role;
 /// 5. whether the data is complete.
 ///
-/// A command of a script passes step 3 again. It has its own errors for steps 4 and 5.
+/// A command of a script passes step 3 again, but as in Redis only after the checks of the data, the disk and the role.
 ///
 /// Thread: owned by the node's loop.
 final class NodeGuards implements Guards, PrimaryLease {
@@ -493,6 +493,13 @@ final class NodeGuards implements Guards, PrimaryLease {
         if (client.fromPrimary()) {
             return null;
         }
+        if (!settings.servesStaleData() && !state.isDataCurrent() && !command.has(Flag.STALE)) {
+            return RespError.STALE_IN_SCRIPT;
+        }
+        RespError ofWrite = !hasWritten && command.has(Flag.WRITE) ? writeRefusal() : null;
+        if (ofWrite != null) {
+            return ofWrite;
+        }
         RespError ofKeys = refusalOfKeys(ctx, client, command, args, true);
         if (ofKeys != null) {
             return ofKeys;
@@ -502,20 +509,8 @@ final class NodeGuards implements Guards, PrimaryLease {
         if (state.touchesLeavingKeys(client, command, args)) {
             return RespError.FOREIGN_KEY_IN_SCRIPT;
         }
-        if (!settings.servesStaleData() && !state.isDataCurrent() && !command.has(Flag.STALE)) {
-            return RespError.STALE_IN_SCRIPT;
-        }
-        if (hasWritten) {
-            return null;
-        }
-        if (command.has(Flag.WRITE)) {
-            RespError refusal = writeRefusal();
-            if (refusal != null) {
-                return refusal;
-            }
-        }
         // This comes last, because a script with `allow-oom` ignores it.
-        return command.has(Flag.DENYOOM) && !state.makeRoom() ? RespError.OOM : null;
+        return !hasWritten && command.has(Flag.DENYOOM) && !state.makeRoom() ? RespError.OOM : null;
     }
 
     /// A script cannot be redirected, so it gets the reason as an error.
