@@ -78,6 +78,7 @@ public final class CommandRunner {
 
     private final HeapWatch heap = new HeapWatch();
     private final UnitClock unitClock = new UnitClock();
+    private final IndexCommands indexCommands = new IndexCommands();
 
     /// How many commands the running transaction or script has called.
     private int commandsInside;
@@ -187,6 +188,10 @@ public final class CommandRunner {
             client.closeAfterReplies();
         }
         if (command == null) {
+            if (client.fromPrimary() && indexCommands.skips(args)) {
+                failure = null;
+                return true;
+            }
             refusal = unknownCommand(args);
         } else if (command.isContainer() && args.count() > 1) {
             if (client.fromPrimary() && command.name().equals(LOGGED_BY_MISTAKE)) {

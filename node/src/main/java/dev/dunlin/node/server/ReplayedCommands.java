@@ -7,6 +7,7 @@ import dev.dunlin.formats.replication.RedisJsonMark;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.command.CommandTable;
+import dev.dunlin.node.command.IndexCommands;
 import dev.dunlin.node.command.PropagationErrors;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.link.ClientLink;
@@ -122,7 +123,7 @@ final class ReplayedCommands implements CommandReplay {
         try {
             while (block.nextCommand()) {
                 bind(block);
-                if (commands.findLogged(args) == null) {
+                if (commands.findLogged(args) == null && !IndexCommands.includes(args)) {
                     return "Unknown command '"
                             + name()
                             + "' reading the append only file "
