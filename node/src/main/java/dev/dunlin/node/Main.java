@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node;
 
+import dev.dunlin.base.UserData;
 import dev.dunlin.base.build.Build;
 import dev.dunlin.clusterbus.store.NodesConfException;
 import dev.dunlin.node.acl.Catalog;
@@ -154,6 +155,7 @@ public final class Main {
     }
 
     private static void openLog(Settings settings) throws IOException {
+        UserData.hide(settings.get(ProcessDirectives.HIDE_USER_DATA));
         Optional<ProcessLog> log = ProcessLog.installed();
         if (log.isPresent()) {
             log.get().open(settings);

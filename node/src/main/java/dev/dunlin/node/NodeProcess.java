@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node;
 
+import dev.dunlin.base.UserData;
 import dev.dunlin.clusterbus.store.NodesConfException;
 import dev.dunlin.node.command.NodeServices;
 import dev.dunlin.node.command.stats.KeyspaceStats;
@@ -174,6 +175,7 @@ final class NodeProcess {
     /// On the loop of the node that got CONFIG SET.
     private void obey(Settings changed) {
         oomScore.change(changed);
+        UserData.hide(changed.get(ProcessDirectives.HIDE_USER_DATA));
         ProcessLog.installed().ifPresent(log -> log.change(changed));
     }
 

@@ -64,7 +64,7 @@ public final class PropagationErrors {
                             + " the command '{}' not_logged_before={}",
                     source.reader,
                     source.writer,
-                    error,
+                    error.forLog(),
                     name,
                     unlogged);
             loggedMs = timeMs;

@@ -70,9 +70,6 @@ final class AcceptedDirectives {
         slices.mutable("active-defrag-max-scan-fields", longInteger(1, LONG_MAX), 1000L);
         slices.mutable("active-defrag-cycle-us", integer(0, 100_000), 500);
 
-        var secrets = new Topic("the log has keys and values only where a script or DEBUG writes them");
-        secrets.mutable("hide-user-data-from-log", yesNo(), true);
-
         var order = new Topic("each node has a seed of its own for the order of SCAN");
         order.fixed("hash-seed", text(), "");
 
@@ -175,7 +172,7 @@ final class AcceptedDirectives {
         backups.mutable("backup-sealed-ttl", longInteger(0, LONG_MAX), 0L);
         backups.fixed("preload-file", SpecialTypes.only(text(), "", "load the file with clusterctl import"), "");
 
-        List<Topic> others = List.of(forks, pinning, ticks, cores, freeing, slices, secrets, order, versions, checks, disk, lists, replication, cluster, arrays, missing, slowlog, damage, tests, expiry, lua, crashes, announced,
+        List<Topic> others = List.of(forks, pinning, ticks, cores, freeing, slices, order, versions, checks, disk, lists, replication, cluster, arrays, missing, slowlog, damage, tests, expiry, lua, crashes, announced,
                 templates, compression, hotKeys, preferred, throttling, peers, priority, backups);
         return Stream.of(others, AccessDirectives.reasons(), NetworkDirectives.reasons(), ProcessDirectives.reasons()).flatMap(List::stream).toList();
     }

@@ -43,6 +43,8 @@ public final class ProcessDirectives {
             "format of a log line; `text` is the same as `legacy`. As in Valkey");
     public static final Setting<String> LOG_TIMESTAMP_FORMAT = LOG.mutable("log-timestamp-format", oneOf("legacy", "iso8601", "milliseconds"), "legacy",
             "format of the log's timestamps. As in Valkey");
+    public static final Setting<Boolean> HIDE_USER_DATA = LOG.mutable("hide-user-data-from-log", yesNo(), true,
+            "log `*redacted*` in place of keys, values and arguments. It does not apply to `redis.log`, DEBUG LOG, stack traces and the audit log");
     public static final Setting<Boolean> SYSLOG_ENABLED = LOG.fixed("syslog-enabled", yesNo(), false,
             "send the log to syslog as well");
     public static final Setting<String> SYSLOG_IDENT = LOG.fixed("syslog-ident", text(), "redis",

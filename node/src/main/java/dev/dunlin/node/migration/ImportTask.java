@@ -3,6 +3,7 @@ package dev.dunlin.node.migration;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.dunlin.base.UserData;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
@@ -222,7 +223,7 @@ final class ImportTask implements TargetLink.Listener {
                 record.slots(),
                 offer.source(),
                 last.word(),
-                reason);
+                UserData.withoutQuotations(reason));
     }
 
     void close() {

@@ -3,6 +3,7 @@ package dev.dunlin.node.migration;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.dunlin.base.UserData;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.base.cluster.SlotSet;
@@ -246,7 +247,7 @@ final class MigrationSource implements TargetLink.Listener {
                         target(),
                         state.word(),
                         rules.heldMs(cluster.steadyMs()),
-                        rules.message());
+                        UserData.withoutQuotations(rules.message()));
                 record.heldMs(rules.heldMs(cluster.steadyMs()));
                 if (offered) {
                     cluster.execute(new ClusterCommand.WithdrawSlots(slots));

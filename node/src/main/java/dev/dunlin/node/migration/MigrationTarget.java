@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
+import dev.dunlin.base.UserData;
 import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.node.command.Client;
@@ -85,7 +86,7 @@ final class MigrationTarget {
                     record.slots(),
                     record.source(),
                     rules.state().word(),
-                    rules.message());
+                    UserData.withoutQuotations(rules.message()));
         }
     }
 }

@@ -2,6 +2,7 @@
 package dev.dunlin.node.persistence;
 
 import dev.dunlin.base.Invariant;
+import dev.dunlin.base.UserData;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
@@ -220,7 +221,7 @@ public final class DumpSaver implements Persistence {
         }
         String problem = reload.load(dumpFile(settings), flush, merge);
         if (problem != null) {
-            LOG.warn("DB not loaded reason=\"{}\"", problem);
+            LOG.warn("DB not loaded reason=\"{}\"", UserData.withoutKey(problem));
             return Reload.NOT_LOADED;
         }
         LOG.warn("DB reloaded by DEBUG RELOAD");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
+import dev.dunlin.base.UserData;
 import dev.dunlin.formats.aof.AofVerifier;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
@@ -176,7 +177,7 @@ public final class FileChecks {
         LOG.error(
                 "the background check has found a damaged file; the data in memory is intact, check the disk file={} reason=\"{}\"",
                 file,
-                damage);
+                UserData.withoutKey(damage));
     }
 
     /// Closes the file that is being read.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
+import dev.dunlin.base.UserData;
 import dev.dunlin.node.persistence.aof.FileKeeper;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +31,9 @@ final class UnloadedDump {
         try {
             return DataSetCheck.hasKeys(dump, 1);
         } catch (IOException e) {
-            LOG.warn("cannot read the dump file that was not loaded reason=\"{}\"", e.toString());
+            LOG.warn(
+                    "cannot read the dump file that was not loaded reason=\"{}\"",
+                    UserData.withoutKey(e.toString()));
             return Files.isReadable(dump);
         }
     }

@@ -17,6 +17,7 @@ public final class SharedSettings {
                     ProcessDirectives.LOG_LEVEL,
                     ProcessDirectives.LOG_FORMAT,
                     ProcessDirectives.LOG_TIMESTAMP_FORMAT,
+                    ProcessDirectives.HIDE_USER_DATA,
                     ProcessDirectives.OOM_SCORE_ADJ,
                     ProcessDirectives.OOM_SCORE_ADJ_VALUES);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.base.UserData;
 import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.formats.replication.SnapshotSink;
 import io.netty.channel.Channel;
@@ -418,6 +419,7 @@ public final class ReplicaRole {
                 olderPrimary.written(from.lastWriteOffset());
             }
             if (from == link) {
+                String logged = UserData.withoutQuotations(UserData.withoutKey(reason));
                 if (from.isFullSyncUnfinished()) {
                     syncError = reason;
                     backoff.failed(host.steadyMs());
@@ -425,11 +427,11 @@ public final class ReplicaRole {
                             "full sync failed failures={} retry_in_ms={} reason={}",
                             backoff.failures(),
                             backoff.remainingMs(host.steadyMs()),
-                            reason);
+                            logged);
                 } else if (!reason.equals(lastLinkFailure)) {
                     // Attempts are repeated every second; the same failure is logged only once.
                     lastLinkFailure = reason;
-                    LOG.warn("link to the primary lost reason={}", reason);
+                    LOG.warn("link to the primary lost reason={}", logged);
                 }
                 link = null;
                 host.linkChanged(LinkState.CONNECT);

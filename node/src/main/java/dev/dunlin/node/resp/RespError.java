@@ -4,6 +4,7 @@ package dev.dunlin.node.resp;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.base.UserData;
 import java.nio.charset.Charset;
 
 /// An error reply: its prefix and text, byte for byte as in Redis.
@@ -265,8 +266,10 @@ public final class RespError {
                             + " readonly");
 
     private final byte[] line;
+    private final boolean quotesClient;
 
     private RespError(String text, Charset charset) {
+        quotesClient = charset.equals(ISO_8859_1);
         // A reply line cannot contain line breaks. Redis replaces them with spaces too.
         line = text.replace('\r', ' ').replace('\n', ' ').getBytes(charset);
     }
@@ -408,6 +411,14 @@ public final class RespError {
         String text = toString();
         int space = text.indexOf(' ');
         return space < 0 ? text : text.substring(0, space);
+    }
+
+    /// {@return the text for the node's log} Of an error that quotes a client, only a code in capitals may remain.
+    public String forLog() {
+        if (!quotesClient || !UserData.isHidden()) {
+            return toString();
+        }
+        return (prefix().matches("[A-Z]+") ? prefix() + " " : "") + UserData.REDACTED;
     }
 
     @Override

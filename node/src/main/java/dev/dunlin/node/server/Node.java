@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.dunlin.base.UserData;
 import dev.dunlin.clusterbus.store.NodesConfException;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.NodeServices;
@@ -153,7 +154,7 @@ public final class Node implements AutoCloseable {
             case StartUp.Result.Damaged(String reason) when parts.clustered -> {
                 LOG.error(
                         "the files are damaged, so this node starts without data and needs a full sync from its shard reason=\"{}\"",
-                        reason);
+                        UserData.withoutKey(reason));
                 parts.dataTime.notLoaded();
                 joinInBackground(Optional.empty());
             }
@@ -178,7 +179,7 @@ public final class Node implements AutoCloseable {
     }
 
     private void refuse(String reason) {
-        LOG.error("not started reason=\"{}\"", reason);
+        LOG.error("not started reason=\"{}\"", UserData.withoutKey(reason));
         ready.completeExceptionally(new IOException(reason));
         stop.run();
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.base.UserData;
 import dev.dunlin.formats.aof.CommandBlock;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.replication.RedisJsonMark;
@@ -147,9 +148,9 @@ final class ReplayedCommands implements CommandReplay {
                         LOG.warn(
                                 "logged write failed: {}{} file={} reason=\"{}\"",
                                 name(),
-                                firstArgument(),
+                                UserData.withoutKey(firstArgument()),
                                 file,
-                                failure);
+                                failure.forLog());
                     }
                     if (NOT_UNDERSTOOD.stream().anyMatch(failure.toString()::startsWith)) {
                         return "Unsupported form of command " + advice(file, failure);
@@ -184,7 +185,7 @@ final class ReplayedCommands implements CommandReplay {
                 + file
                 + firstArgument()
                 + ": "
-                + failure
+                + failure.forLog()
                 + REWRITE_FIRST;
     }
 

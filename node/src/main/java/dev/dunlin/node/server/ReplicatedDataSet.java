@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import dev.dunlin.base.UserData;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.replication.ReplicatedCommand;
 import dev.dunlin.node.command.Client;
@@ -61,6 +62,7 @@ final class ReplicatedDataSet implements ReplicationHost {
     private static final byte[] FLUSHALL = "FLUSHALL".getBytes(UTF_8);
 
     private static final int FREED_ENTRIES_PER_TURN = 1024;
+    private static final int NAME_BYTES_MAX = 64;
 
     /// Is told of changes that affect clients.
     interface Listener {
@@ -251,7 +253,10 @@ final class ReplicatedDataSet implements ReplicationHost {
         }
         Command failed = primary.lastCommand();
         errors.report(failure, failed, loop.steadyMs());
-        return failed == null ? failure.toString() : failed.name() + ": " + failure;
+        return failed == null
+                ? "ERR unknown command "
+                        + args.bytesAsText(0, NAME_BYTES_MAX).replaceAll("[^!-~]", "?")
+                : failed.name() + ": " + failure.forLog();
     }
 
     @Override
@@ -389,7 +394,9 @@ final class ReplicatedDataSet implements ReplicationHost {
                                 }
                                 case LoadResult.Failed(String reason) -> {
                                     keyspace.clear();
-                                    LOG.error("data set not loaded reason=\"{}\"", reason);
+                                    LOG.error(
+                                            "data set not loaded reason=\"{}\"",
+                                            UserData.withoutKey(reason));
                                 }
                             }
                             onDone.accept(result);

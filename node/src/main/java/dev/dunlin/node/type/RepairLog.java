@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.type;
 
+import dev.dunlin.base.UserData;
 import dev.dunlin.formats.rdb.Repair;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,6 +15,6 @@ public final class RepairLog {
     private RepairLog() {}
 
     public static void report(Repair repair) {
-        LOG.warn("repaired a value: {}", repair.message());
+        LOG.warn("repaired a value: {}", UserData.withoutKey(repair.message()));
     }
 }

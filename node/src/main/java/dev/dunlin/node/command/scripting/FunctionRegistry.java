@@ -2,6 +2,7 @@
 package dev.dunlin.node.command.scripting;
 
 import dev.dunlin.base.HeapBudget;
+import dev.dunlin.base.UserData;
 import dev.dunlin.lua.LuaFunction;
 import dev.dunlin.lua.LuaState;
 import dev.dunlin.lua.LuaString;
@@ -168,7 +169,9 @@ final class FunctionRegistry {
         } catch (CommandException e) {
             // The library came from a file or from the primary, so the error can only be logged.
             LOG.error(
-                    "function library cannot be used name={} reason=\"{}\"", name, e.getMessage());
+                    "function library cannot be used name={} reason=\"{}\"",
+                    name,
+                    UserData.withoutQuotations(String.valueOf(e.getMessage())));
             failed.put(name, text);
         }
     }

@@ -6,6 +6,7 @@ import static dev.dunlin.node.command.args.Flag.ADMIN;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.args.Flag.NO_ASYNC_LOADING;
 
+import dev.dunlin.base.UserData;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
@@ -54,7 +55,9 @@ public final class AppendOnlyCommands {
                     if (problem == null) {
                         LOG.warn("Append Only File loaded by DEBUG LOADAOF");
                     } else {
-                        LOG.error("append-only file not loaded reason=\"{}\"", problem);
+                        LOG.error(
+                                "append-only file not loaded reason=\"{}\"",
+                                UserData.withoutKey(problem));
                     }
                     client.link()
                             .endWait(reply -> {

@@ -90,7 +90,7 @@ public final class GeoCommands {
         if (Math.abs(longitude) > Geohash.LONGITUDE_MAX
                 || Math.abs(latitude) > Geohash.LATITUDE_MAX) {
             throw new CommandException(
-                    RespError.of(
+                    RespError.ofBytes(
                             "ERR invalid longitude,latitude pair "
                                     + sixDigits(longitude)
                                     + ","

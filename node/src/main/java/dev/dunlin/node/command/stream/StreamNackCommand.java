@@ -58,7 +58,7 @@ final class StreamNackCommand {
                     force = true;
                 } else {
                     throw new CommandException(
-                            RespError.of(
+                            RespError.ofBytes(
                                     "ERR Unrecognized XNACK option '"
                                             + RespError.quoted(args.copy(i), Integer.MAX_VALUE)
                                             + "'"));
