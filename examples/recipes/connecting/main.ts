@@ -6,7 +6,7 @@ import { setTimeout } from 'node:timers/promises';
 import { Cluster } from 'ioredis';
 
 const { SEEDS = '', PASSWORD, CA_FILE = '' } = process.env;
-const TEMPORARY = /^(CLUSTERDOWN|TRYAGAIN|LOADING|MOVED|ASK) /;
+const TEMPORARY = /^(CLUSTERDOWN|TRYAGAIN|LOADING|NOREPLICAS|MOVED|ASK) /;
 
 const cluster = new Cluster(SEEDS.split(','), {
   slotsRefreshInterval: 2000,

@@ -18,8 +18,18 @@ TEMPORARY = (
     exceptions.ConnectionError,
     exceptions.TimeoutError,
     exceptions.ClusterError,
-    exceptions.RedisClusterException,
+    exceptions.TryAgainError,
+    exceptions.SlotNotCoveredError,
+    exceptions.RedisClusterUnreachableError,
 )
+# These have no class of their own.
+TEMPORARY_TEXTS = (
+    "NOREPLICAS",
+    "All slots are not covered",
+    "startup_nodes could not agree",
+)
+# These are subclasses of ConnectionError.
+REFUSED_LOGIN = (exceptions.AuthenticationError, exceptions.AuthorizationError)
 
 
 def connect() -> RedisCluster:
@@ -37,13 +47,19 @@ def connect() -> RedisCluster:
     )
 
 
+def is_temporary(error: Exception) -> bool:
+    if isinstance(error, REFUSED_LOGIN):
+        return False
+    return isinstance(error, TEMPORARY) or str(error).startswith(TEMPORARY_TEXTS)
+
+
 def retry(command: Callable[[], T]) -> T:
     deadline = time.monotonic() + 30
     while True:
         try:
             return command()
-        except TEMPORARY:
-            if time.monotonic() > deadline:
+        except (exceptions.RedisError, exceptions.RedisClusterException) as error:
+            if not is_temporary(error) or time.monotonic() > deadline:
                 raise
             time.sleep(0.2)
 

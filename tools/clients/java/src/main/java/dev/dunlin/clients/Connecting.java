@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 
 public final class Connecting {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final String TEMPORARY = "(CLUSTERDOWN|TRYAGAIN|LOADING|MOVED|ASK) .*";
+    private static final String TEMPORARY =
+            "(CLUSTERDOWN|TRYAGAIN|LOADING|NOREPLICAS|MOVED|ASK) .*";
 
     public static void main(String[] arguments) throws InterruptedException {
         var seeds = Stream.of(System.getenv("SEEDS").split(",")).map(Connecting::seed).toList();
