@@ -92,7 +92,7 @@ final class UpCommand implements Callable<Integer> {
             names = "--shards",
             paramLabel = "N",
             description =
-                    "Primaries: 1, or at least 3. One shard also serves clients without cluster support, 1000 above each node's port, Sentinel clients, 2000 above it, and readers, 3000 above it. Default: 3.")
+                    "Primaries: 1, or at least 3. One shard also serves clients without cluster support, 1000 above each node's port, Sentinel clients, 2000 and 4000 above it, and readers, 3000 above it. Default: 3.")
     @Nullable Integer shards;
 
     @Option(

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -277,10 +276,8 @@ public final class LocalCluster {
                 new ArrayList<>(
                         launcher.command(
                                 process.port(), process.ports(), data, state.nodeTimeoutMs()));
-        var directives = new TreeMap<>(state.directives());
-        OneShardDirectives.ports(state, process.port())
-                .forEach((name, port) -> directives.put(name, port.toString()));
-        directives.forEach((name, value) -> command.addAll(List.of("--" + name, value)));
+        OneShardDirectives.ofNode(state, process.port())
+                .forEach((name, value) -> command.addAll(List.of("--" + name, value)));
         if (state.appendfsync() != null) {
             command.addAll(List.of("--appendonly", "yes", "--appendfsync", state.appendfsync()));
         }

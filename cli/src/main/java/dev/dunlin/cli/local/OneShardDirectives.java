@@ -10,11 +10,13 @@ import java.util.TreeMap;
 ///
 /// They are stored with those of `up --set`. A stored port is that of the first node, and the other nodes have the ports that follow.
 final class OneShardDirectives {
+    private static final String STANDALONE_PORT = "standalone-port";
     private static final List<String> PORTS =
-            List.of("primary-port", "replica-port", "sentinel-port");
+            List.of("primary-port", "replica-port", "sentinel-port", STANDALONE_PORT);
     private static final int PRIMARY_PORT_OFFSET = 1_000;
     private static final int SENTINEL_PORT_OFFSET = 2_000;
     private static final int REPLICA_PORT_OFFSET = 3_000;
+    private static final int STANDALONE_PORT_OFFSET = 4_000;
     private static final int VOTERS_MIN = 3;
 
     private OneShardDirectives() {}
@@ -24,13 +26,23 @@ final class OneShardDirectives {
         directives.put("primary-port", Integer.toString(portBase + PRIMARY_PORT_OFFSET));
         directives.put("sentinel-port", Integer.toString(portBase + SENTINEL_PORT_OFFSET));
         directives.put("replica-port", Integer.toString(portBase + REPLICA_PORT_OFFSET));
+        directives.put(STANDALONE_PORT, Integer.toString(portBase + STANDALONE_PORT_OFFSET));
         if (nodes >= VOTERS_MIN) {
             directives.put("cluster-voters", "all");
         }
         return directives;
     }
 
-    /// {@return the primary port, the replica port and the Sentinel port of the node at `port`, by directive}
+    /// {@return all stored directives, with the ports of the node at `port`}
+    static Map<String, String> ofNode(ClusterState state, int port) {
+        var directives = new TreeMap<>(state.directives());
+        // Nodes of an earlier release refuse the directive, also with the value 0.
+        directives.remove(STANDALONE_PORT);
+        ports(state, port).forEach((name, own) -> directives.put(name, own.toString()));
+        return directives;
+    }
+
+    /// {@return the further ports of the node at `port`, by directive}
     static Map<String, Integer> ports(ClusterState state, int port) {
         var ports = new TreeMap<String, Integer>();
         for (String name : PORTS) {
@@ -47,6 +59,10 @@ final class OneShardDirectives {
             if (Integer.parseInt(first) != 0) {
                 ports.put(name, own);
             }
+        }
+        // Unless the user has chosen it, the standalone port is only there for Sentinel clients.
+        if (!ports.containsKey("sentinel-port")) {
+            ports.remove(STANDALONE_PORT, port + STANDALONE_PORT_OFFSET);
         }
         return ports;
     }

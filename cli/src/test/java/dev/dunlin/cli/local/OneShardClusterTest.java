@@ -34,6 +34,8 @@ class OneShardClusterTest {
                                 "--set",
                                 "replica-port=" + TestCluster.freePortBase(),
                                 "--set",
+                                "standalone-port=" + TestCluster.freePortBase(),
+                                "--set",
                                 "sentinel-port=" + sentinelPort);
                 var client = RedisClient.create()) {
             cluster.up();

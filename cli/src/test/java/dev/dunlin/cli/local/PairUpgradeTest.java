@@ -109,7 +109,15 @@ class PairUpgradeTest {
         Path program =
                 Files.writeString(
                         DunlinNode.program(home), "#!/bin/sh\nexec '" + node + "' \"$@\"\n");
-        return new TestCluster(home, program, "--shards", "1", "--node-timeout", "15000");
+        return new TestCluster(
+                home,
+                program,
+                "--shards",
+                "1",
+                "--node-timeout",
+                "15000",
+                "--set",
+                "standalone-port=0");
     }
 
     /// Restarts the replicas, and then the primary after a failover. Writes must arrive after each step.

@@ -9,19 +9,24 @@ import org.jspecify.annotations.Nullable;
 /// A port of 0 means that the node has none.
 ///
 /// @param offer null without a primary port, and for a node of an earlier release
+/// @param standalone where it is a standalone server in its real role (ADR 108); open only with an `offer`
 /// @param external where clients outside the cluster's network reach the node; null if it announces no such address
 /// @param relayKey random for each start of the node; a relay proves with it that it is a member. It must not reach a log or a reply
 public record ClientEndpoints(
         PortPair primary,
         PortPair sentinel,
         @Nullable ReplicaOffer offer,
+        PortPair standalone,
         @Nullable ExternalAddress external,
         UUID relayKey) {
     public static final ClientEndpoints NONE =
-            new ClientEndpoints(new PortPair(0, 0), new PortPair(0, 0), null, null, new UUID(0, 0));
+            new ClientEndpoints(
+                    PortPair.NONE, PortPair.NONE, null, PortPair.NONE, null, new UUID(0, 0));
 
     /// The plain port and the TLS port of one service.
     public record PortPair(int plain, int tls) {
+        public static final PortPair NONE = new PortPair(0, 0);
+
         public boolean isOpen() {
             return plain != 0 || tls != 0;
         }
@@ -49,6 +54,8 @@ public record ClientEndpoints(
                 + sentinel
                 + " offer="
                 + offer
+                + " standalone="
+                + standalone
                 + " external="
                 + external;
     }
@@ -62,12 +69,14 @@ public record ClientEndpoints(
                 && primary.tls == that.primary.tls
                 && sentinel.plain == that.sentinel.plain
                 && sentinel.tls == that.sentinel.tls
+                && standalone.plain == that.standalone.plain
+                && standalone.tls == that.standalone.tls
                 && Objects.equals(offer, that.offer)
                 && Objects.equals(external, that.external);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(primary, sentinel, offer, external, relayKey);
+        return Objects.hash(primary, sentinel, offer, standalone, external, relayKey);
     }
 }

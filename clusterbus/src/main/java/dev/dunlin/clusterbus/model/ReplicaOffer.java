@@ -10,5 +10,5 @@ import dev.dunlin.clusterbus.model.ClientEndpoints.PortPair;
 /// @param listed `replica-announced`: whether SENTINEL REPLICAS lists it
 public record ReplicaOffer(PortPair ports, int priority, boolean listed) {
     /// What holds for a node that announces no offer.
-    public static final ReplicaOffer USUAL = new ReplicaOffer(new PortPair(0, 0), 100, true);
+    public static final ReplicaOffer USUAL = new ReplicaOffer(PortPair.NONE, 100, true);
 }

@@ -67,6 +67,9 @@ final class ExtensionCodec {
     /// any padding.
     private static final int OFFER_BYTES = 2 * Short.BYTES + Integer.BYTES + 1;
 
+    /// The standalone ports follow the offer. Without them, the padding is shorter, or reads as two ports of 0.
+    private static final int STANDALONE_BYTES = 2 * Short.BYTES;
+
     private static final int LOCATION_BYTES = EXTENSION_HEADER_BYTES + 2 * Integer.BYTES;
     private static final int HISTORY_BYTES = EXTENSION_HEADER_BYTES + 2 * Long.BYTES;
 
@@ -285,6 +288,10 @@ final class ExtensionCodec {
         if (offer != null) {
             out.writeShort(offer.ports().plain()).writeShort(offer.ports().tls());
             out.writeInt(offer.priority()).writeBoolean(offer.listed());
+            PortPair standalone = endpoints.standalone();
+            if (standalone.isOpen()) {
+                out.writeShort(standalone.plain()).writeShort(standalone.tls());
+            }
         }
     }
 
@@ -302,9 +309,18 @@ final class ExtensionCodec {
                                 new PortPair(in.readUnsignedShort(), in.readUnsignedShort()),
                                 in.readInt() & Integer.MAX_VALUE,
                                 in.readBoolean());
+        PortPair standalone =
+                offer == null || in.readableBytes() < STANDALONE_BYTES
+                        ? PortPair.NONE
+                        : new PortPair(in.readUnsignedShort(), in.readUnsignedShort());
         return new EndpointsExt(
                 new ClientEndpoints(
-                        primary, sentinel, offer, ExternalAddress.of(host, port), relayKey));
+                        primary,
+                        sentinel,
+                        offer,
+                        standalone,
+                        ExternalAddress.of(host, port),
+                        relayKey));
     }
 
     private static long ttlSeconds(long unsigned) {

@@ -151,26 +151,32 @@ public final class RandomMessages {
                 NodeFlags.of(random.nextInt(1 << 16)));
     }
 
+    private static ClientEndpoints endpoints(RandomGenerator random) {
+        ReplicaOffer offer =
+                random.nextBoolean()
+                        ? null
+                        : new ReplicaOffer(
+                                ports(random), random.nextInt(1000), random.nextBoolean());
+        return new ClientEndpoints(
+                ports(random),
+                ports(random),
+                offer,
+                offer == null || random.nextBoolean() ? PortPair.NONE : ports(random),
+                ExternalAddress.of("a".repeat(random.nextInt(256)), port(random)),
+                new UUID(random.nextLong(), random.nextLong()));
+    }
+
+    private static PortPair ports(RandomGenerator random) {
+        return new PortPair(port(random), port(random));
+    }
+
     private static PingExtension extension(RandomGenerator random) {
         return switch (random.nextInt(10)) {
             case 0 -> new HostnameExt("a".repeat(1 + random.nextInt(255)));
             case 1 -> new HumanNodenameExt("rack/" + random.nextInt(1_000_000));
             case 2 -> new ForgottenNodeExt(NodeId.random(random), random.nextLong(1_000_000));
             case 3 -> new LocationExt(new Location(random.nextInt(), random.nextInt()));
-            case 4 ->
-                    new EndpointsExt(
-                            new ClientEndpoints(
-                                    new PortPair(port(random), port(random)),
-                                    new PortPair(port(random), port(random)),
-                                    random.nextBoolean()
-                                            ? null
-                                            : new ReplicaOffer(
-                                                    new PortPair(port(random), port(random)),
-                                                    random.nextInt(1000),
-                                                    random.nextBoolean()),
-                                    ExternalAddress.of(
-                                            "a".repeat(random.nextInt(256)), port(random)),
-                                    new UUID(random.nextLong(), random.nextLong())));
+            case 4 -> new EndpointsExt(endpoints(random));
             case 5 ->
                     new ConfigurationExt(
                             new ConfigurationStamp(random.nextLong(), random.nextInt()));

@@ -107,7 +107,12 @@ class WrittenEqualityTest {
     private static ClientEndpoints endpoints(int plain, int tls) {
         var ports = new PortPair(plain, tls);
         return new ClientEndpoints(
-                ports, ports, ReplicaOffer.USUAL, new ExternalAddress("host", 1), new UUID(1, 1));
+                ports,
+                ports,
+                ReplicaOffer.USUAL,
+                ports,
+                new ExternalAddress("host", 1),
+                new UUID(1, 1));
     }
 
     private static BusHeader header(int number) {

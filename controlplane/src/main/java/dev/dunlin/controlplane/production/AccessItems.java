@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class AccessItems {
     private static final int USERS_NAMED_MAX = 20;
     private static final List<String> DATA_PORTS =
-            List.of("port", "primary-port", "replica-port", "external-port");
+            List.of("port", "primary-port", "replica-port", "standalone-port", "external-port");
     private static final String RESTART_ALL =
             "then restart all nodes at once; the cluster is down meanwhile";
 

@@ -185,6 +185,7 @@ class ChecklistTest {
         "tls-port=0, tls:TLS_OFF",
         "port=6380, tls:PLAIN_PORT",
         "primary-port=6380, tls:PLAIN_PORT",
+        "standalone-port=6383, tls:PLAIN_PORT",
         "tls-replication=no, tls:PLAIN_LINKS",
         "cluster-bus-secret-file=, ''",
         "cluster-bus-secret-file= tls-cluster=no, tls:PLAIN_LINKS bus:BUS_OPEN",

@@ -27,6 +27,8 @@ final class PortTable {
                     new Use(NetworkDirectives.TLS_PRIMARY_PORT, PortKind.PRIMARY, true),
                     new Use(NetworkDirectives.REPLICA_PORT, PortKind.REPLICA, false),
                     new Use(NetworkDirectives.TLS_REPLICA_PORT, PortKind.REPLICA, true),
+                    new Use(NetworkDirectives.STANDALONE_PORT, PortKind.STANDALONE, false),
+                    new Use(NetworkDirectives.TLS_STANDALONE_PORT, PortKind.STANDALONE, true),
                     new Use(NetworkDirectives.SENTINEL_PORT, PortKind.SENTINEL, false),
                     new Use(NetworkDirectives.TLS_SENTINEL_PORT, PortKind.SENTINEL, true),
                     new Use(NetworkDirectives.EXTERNAL_PORT, PortKind.EXTERNAL, false),
@@ -59,7 +61,9 @@ final class PortTable {
             if (use.kind != PortKind.ORDINARY && !settings.get(Directives.CLUSTER_ENABLED)) {
                 throw new IOException(use.directive + " needs cluster-enabled yes");
             }
-            if ((use.kind == PortKind.SENTINEL || use.kind == PortKind.REPLICA)
+            if ((use.kind == PortKind.SENTINEL
+                            || use.kind == PortKind.REPLICA
+                            || use.kind == PortKind.STANDALONE)
                     && !NetworkDirectives.hasPrimaryPort(settings)) {
                 throw new IOException(
                         use.directive + " needs a primary-port or a tls-primary-port");

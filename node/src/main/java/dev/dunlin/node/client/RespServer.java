@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
+import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Directives;
@@ -66,6 +67,7 @@ public final class RespServer implements AutoCloseable {
     private @Nullable UnixListener unix;
     private volatile int port;
     private BooleanSupplier sentinelAnswers = () -> true;
+    private BooleanSupplier isReplica = () -> false;
     private BiConsumer<Channel, Boolean> onPrimaryPort = (channel, _) -> channel.close();
 
     public RespServer(
@@ -244,9 +246,20 @@ public final class RespServer implements AutoCloseable {
             onPrimaryPort.accept(channel, use.encrypted());
         } else if (use.kind() == PortKind.SENTINEL && !sentinelAnswers.getAsBoolean()) {
             channel.close();
+        } else if (use.kind() == PortKind.STANDALONE) {
+            PortKind byRole = isReplica.getAsBoolean() ? PortKind.REPLICA : PortKind.PRIMARY;
+            Client client = admission.accept(channel, use.encrypted(), byRole, peer);
+            if (client != null) {
+                client.cameByStandalonePort();
+            }
         } else {
             admission.accept(channel, use.encrypted(), use.kind(), peer);
         }
+    }
+
+    /// Sets what tells the node's replication role, for the standalone port. Call this before [#bind].
+    public void isReplica(BooleanSupplier role) {
+        isReplica = role;
     }
 
     /// Sets what tells whether the Sentinel port takes connections. Call this before [#bind].

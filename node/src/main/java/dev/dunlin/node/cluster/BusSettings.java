@@ -158,6 +158,15 @@ public final class BusSettings {
                                 NetworkDirectives.TLS_SENTINEL_PORT,
                                 NetworkDirectives.SENTINEL_ANNOUNCE_TLS_PORT)),
                 hasPrimaryPort ? offer(settings) : null,
+                new PortPair(
+                        mapped(
+                                settings,
+                                NetworkDirectives.STANDALONE_PORT,
+                                NetworkDirectives.STANDALONE_ANNOUNCE_PORT),
+                        mapped(
+                                settings,
+                                NetworkDirectives.TLS_STANDALONE_PORT,
+                                NetworkDirectives.STANDALONE_ANNOUNCE_TLS_PORT)),
                 ExternalAddress.parse(settings.get(Directives.CLUSTER_ANNOUNCE_EXTERNAL)),
                 hasPrimaryPort ? relayKey : ClientEndpoints.NONE.relayKey());
     }

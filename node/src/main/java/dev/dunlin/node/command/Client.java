@@ -58,6 +58,7 @@ public final class Client {
     private boolean writer;
     private boolean crossesSlots;
     private PortKind port = PortKind.ORDINARY;
+    private boolean standalonePort;
     private boolean fromPrimary;
     private boolean replaysValkey;
     private boolean replica;
@@ -149,6 +150,15 @@ public final class Client {
 
     public boolean usesReplicaPort() {
         return sender().port == PortKind.REPLICA;
+    }
+
+    /// See [PortKind#STANDALONE].
+    public void cameByStandalonePort() {
+        standalonePort = true;
+    }
+
+    public boolean usesStandalonePort() {
+        return sender().standalonePort;
     }
 
     /// {@return which addresses of nodes are reported to this client}

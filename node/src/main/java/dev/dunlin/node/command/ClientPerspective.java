@@ -34,7 +34,10 @@ public final class ClientPerspective {
     /// {@return the addresses for INFO and ROLE}
     public static PeerAddresses peers(CommandContext ctx) {
         SentinelView view = ctx.client().seesStandalone() ? shard(ctx) : null;
-        PeerAddresses peers = view == null ? PeerAddresses.OF_LINKS : new StandaloneAddresses(view);
+        PeerAddresses peers =
+                view == null
+                        ? PeerAddresses.OF_LINKS
+                        : new StandaloneAddresses(view, ctx.client().usesStandalonePort());
         return ctx.client().usesReplicaPort()
                 ? new ReplicaPortAddresses(peers, ownPrimaryPort(ctx, view))
                 : peers;

@@ -55,6 +55,10 @@ public final class NetworkDirectives {
             "port that answers as a Sentinel and gives no access to data; 0 for none. It needs a primary port. Not in Redis");
     public static final Setting<Integer> TLS_SENTINEL_PORT = FURTHER_PORTS.fixed("tls-sentinel-port", integer(0, 65535), 0,
             "`sentinel-port` with TLS. Not in Redis");
+    public static final Setting<Integer> STANDALONE_PORT = FURTHER_PORTS.fixed("standalone-port", integer(0, 65535), 0,
+            "port at which the node is a standalone server in its real role; [Sentinel clients are sent there](one-shard.md#the-standalone-port). 0 for none. It needs a primary port. Not in Redis");
+    public static final Setting<Integer> TLS_STANDALONE_PORT = FURTHER_PORTS.fixed("tls-standalone-port", integer(0, 65535), 0,
+            "`standalone-port` with TLS. Not in Redis");
     public static final Setting<String> SENTINEL_PRIMARY_NAME = FURTHER_PORTS.mutable("sentinel-primary-name", text("name without spaces", SpecialTypes::primaryName), "mymaster",
             "the name under which SENTINEL lists the primary. Not in Redis");
     public static final Setting<String> SENTINEL_USER = FURTHER_PORTS.mutable("sentinel-user", text(), "",
@@ -65,7 +69,7 @@ public final class NetworkDirectives {
             "connections of the Sentinel port; they do not count towards `maxclients`. Not in Redis");
     public static final Setting<Boolean> SENTINEL_ON_DATA_PORTS = FURTHER_PORTS.mutable(
             "sentinel-on-data-ports", yesNo(), false,
-            "whether the primary port and the replica port answer SENTINEL too. Not in Redis");
+            "whether the primary port, the replica port and the standalone port answer SENTINEL too. Not in Redis");
     public static final Setting<Integer> PRIMARY_ANNOUNCE_PORT = FURTHER_PORTS.mutable("primary-announce-port", integer(0, 65535), 0,
             "port at which clients and other nodes reach `primary-port`, if that is mapped; 0 for the same. Not in Redis");
     public static final Setting<Integer> PRIMARY_ANNOUNCE_TLS_PORT = FURTHER_PORTS.mutable("primary-announce-tls-port", integer(0, 65535), 0,
@@ -74,6 +78,10 @@ public final class NetworkDirectives {
             "the same for `sentinel-port`. Not in Redis");
     public static final Setting<Integer> SENTINEL_ANNOUNCE_TLS_PORT = FURTHER_PORTS.mutable("sentinel-announce-tls-port", integer(0, 65535), 0,
             "the same for `tls-sentinel-port`. Not in Redis");
+    public static final Setting<Integer> STANDALONE_ANNOUNCE_PORT = FURTHER_PORTS.mutable("standalone-announce-port", integer(0, 65535), 0,
+            "the same for `standalone-port`. Not in Redis");
+    public static final Setting<Integer> STANDALONE_ANNOUNCE_TLS_PORT = FURTHER_PORTS.mutable("standalone-announce-tls-port", integer(0, 65535), 0,
+            "the same for `tls-standalone-port`. Not in Redis");
     public static final Setting<Integer> REPLICA_ANNOUNCE_TLS_PORT = FURTHER_PORTS.mutable("replica-announce-tls-port", integer(0, 65535), 0,
             "the same for `tls-replica-port`. For `replica-port` it is `replica-announce-port`. Not in Redis");
     public static final Setting<Integer> EXTERNAL_PORT = FURTHER_PORTS.fixed("external-port", integer(0, 65535), 0,
@@ -222,6 +230,7 @@ public final class NetworkDirectives {
                 || settings.get(TLS_PRIMARY_PORT) != 0
                 || settings.get(TLS_REPLICA_PORT) != 0
                 || settings.get(TLS_SENTINEL_PORT) != 0
+                || settings.get(TLS_STANDALONE_PORT) != 0
                 || settings.get(TLS_EXTERNAL_PORT) != 0
                 || settings.get(TLS_REPLICATION)
                 || settings.get(TLS_CLUSTER);

@@ -34,7 +34,7 @@ final class SentinelEventRules {
             return List.of();
         }
         List<Event> events = new ArrayList<>();
-        String address = view.host(node) + " " + view.primaryPort(node);
+        String address = view.host(node) + " " + view.namedAsPrimary(node);
         if (!address.equals(primary)) {
             if (view.mayBeOutdated()) {
                 return List.of();
@@ -97,7 +97,7 @@ final class SentinelEventRules {
         Map<String, Boolean> down = new LinkedHashMap<>();
         for (NodeView node : view.replicas()) {
             String host = view.host(node);
-            int port = view.replicaPort(node);
+            int port = view.namedAsReplica(node);
             if (node.endpoints().offerOrUsual().listed()) {
                 down.put(
                         "slave " + SentinelFields.address(host, port) + " " + host + " " + port,

@@ -16,7 +16,7 @@ public record SentinelFields(SentinelView view, NodeView primary) {
                 common(
                         primary,
                         view.name(),
-                        view.primaryPort(primary),
+                        view.namedAsPrimary(primary),
                         "master",
                         view.isSuspect(primary));
         addRole(fields, primary, "master");
@@ -30,7 +30,7 @@ public record SentinelFields(SentinelView view, NodeView primary) {
     }
 
     public Map<String, Object> ofReplica(NodeView replica) {
-        int port = view.replicaPort(replica);
+        int port = view.namedAsReplica(replica);
         ReplicaOffer offer = replica.endpoints().offerOrUsual();
         Map<String, Object> fields =
                 common(replica, address(view.host(replica), port), port, "slave", replica.isDown());
@@ -38,7 +38,7 @@ public record SentinelFields(SentinelView view, NodeView primary) {
         fields.put("master-link-down-time", 0);
         fields.put("master-link-status", view.replicates(replica) ? "ok" : "err");
         fields.put("master-host", view.host(primary));
-        fields.put("master-port", view.primaryPort(primary));
+        fields.put("master-port", view.namedAsPrimary(primary));
         fields.put(
                 "slave-priority",
                 replica.flags().has(NodeFlags.NO_FAILOVER) ? 0 : offer.priority());

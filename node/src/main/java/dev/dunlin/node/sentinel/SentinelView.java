@@ -2,6 +2,7 @@
 package dev.dunlin.node.sentinel;
 
 import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClusterHealth;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
@@ -67,6 +68,26 @@ public record SentinelView(
     public int replicaPort(NodeView node) {
         int port = node.endpoints().offerOrUsual().ports().preferring(tls);
         return port != 0 ? port : primaryPort(node);
+    }
+
+    /// {@return the port under which the node is named while it is the primary}
+    public int namedAsPrimary(NodeView node) {
+        int port = standalonePort(node);
+        return port != 0 ? port : primaryPort(node);
+    }
+
+    /// {@return the port under which the node is named while it is a replica}
+    public int namedAsReplica(NodeView node) {
+        int port = standalonePort(node);
+        return port != 0 ? port : replicaPort(node);
+    }
+
+    /// {@return 0 if there is none} A client gets a port of the other kind only if the node has no primary port of its kind either.
+    private int standalonePort(NodeView node) {
+        ClientEndpoints endpoints = node.endpoints();
+        return endpoints.primary().of(tls) != 0
+                ? endpoints.standalone().of(tls)
+                : endpoints.standalone().preferring(tls);
     }
 
     public int sentinelPort(NodeView node) {

@@ -7,17 +7,21 @@ import dev.dunlin.node.replication.PeerAddresses;
 import dev.dunlin.node.replication.ReplicaProgress;
 import dev.dunlin.node.replication.Replication;
 
-/// For clients that take the node for a standalone server: the addresses that the Sentinel port names too. Libraries connect to them,
+/// For clients that take the node for a standalone server: addresses at which the other nodes look so too. Libraries connect to them,
 /// and would get MOVED at the ordinary ports.
 ///
 /// Pure.
-public record StandaloneAddresses(SentinelView view) implements PeerAddresses {
+///
+/// @param asSentinel whether the client uses the standalone port, and must find only the addresses that the Sentinel port names
+public record StandaloneAddresses(SentinelView view, boolean asSentinel) implements PeerAddresses {
     @Override
     public Address of(Replication.Primary primary) {
         NodeView node = view.primary();
         return node == null
                 ? OF_LINKS.of(primary)
-                : new Address(view.host(node), view.primaryPort(node));
+                : new Address(
+                        view.host(node),
+                        asSentinel ? view.namedAsPrimary(node) : view.primaryPort(node));
     }
 
     @Override
@@ -26,6 +30,8 @@ public record StandaloneAddresses(SentinelView view) implements PeerAddresses {
         NodeView node = id == null ? null : view.cluster().node(id);
         return node == null || view.replicaPort(node) == 0
                 ? OF_LINKS.of(replica)
-                : new Address(view.host(node), view.replicaPort(node));
+                : new Address(
+                        view.host(node),
+                        asSentinel ? view.namedAsReplica(node) : view.replicaPort(node));
     }
 }

@@ -383,6 +383,7 @@ final class NodeParts {
                         membership::member,
                         policy);
         server.onPrimaryPort(primaryPort::accept);
+        server.isReplica(policy::isReplica);
         dataSet.listener(newRoleListener());
         retries.add(primaryPort::update);
         sentinel = new Sentinel(loop, settings, network::toPeer, pubSub, this::newPubSub);

@@ -47,9 +47,9 @@ record RoleListener(
         context.replicaKeys().clear();
         migrator.roleChanged();
         slotMigrator.roleChanged();
-        // As after a failover by Sentinel, readers ask again which nodes are replicas.
+        // As after a failover by Sentinel, clients ask again which node has which role.
         List.copyOf(clients.all()).stream()
-                .filter(Client::usesReplicaPort)
+                .filter(client -> client.usesReplicaPort() || client.usesStandalonePort())
                 .forEach(Client::dismiss);
         if (!primary) {
             if (clustered) {

@@ -9,7 +9,9 @@ public enum PortKind {
     PRIMARY,
     /// Serves reads from this node, which looks like a standalone server there.
     REPLICA,
-
+    /// Shows the node's real role. No client has this kind: it gets [#PRIMARY] or [#REPLICA] when it connects, and is
+    /// disconnected when the role changes (ADR 108).
+    STANDALONE,
     /// Answers as a Sentinel, and gives no access to data.
     SENTINEL,
     /// Like [#ORDINARY], but nodes are named by their external addresses.

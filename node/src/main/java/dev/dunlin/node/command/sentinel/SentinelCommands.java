@@ -112,7 +112,7 @@ public final class SentinelCommands {
         }
         reply.array(2);
         reply.bulk(listed.view.host(listed.primary));
-        reply.bulkLong(listed.view.primaryPort(listed.primary));
+        reply.bulkLong(listed.view.namedAsPrimary(listed.primary));
     }
 
     private static void primaries(CommandContext ctx, Args args, ReplyWriter reply) {

@@ -106,7 +106,7 @@ public final class SentinelPortCommands {
                                 + ",address="
                                 + view.host(listed.primary())
                                 + ":"
-                                + view.primaryPort(listed.primary())
+                                + view.namedAsPrimary(listed.primary())
                                 + ",slaves="
                                 + view.replicas().size()
                                 + ",sentinels="

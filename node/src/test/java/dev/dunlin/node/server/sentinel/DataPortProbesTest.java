@@ -9,6 +9,7 @@ import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestShard;
 import dev.dunlin.testkit.Await;
 import dev.dunlin.testkit.Judge;
+import dev.dunlin.testkit.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Clients classify a server by a few commands. Each primary port must answer them as a primary of Redis 8.8 does, and
-/// each replica port as its replica, whatever the node's role is.
+/// each replica port as its replica, whatever the node's role is. A standalone port must answer by the role.
 class DataPortProbesTest {
     private static final List<String> PROBES =
             List.of(
@@ -48,6 +49,7 @@ class DataPortProbesTest {
                             + "|connected_slaves:0");
 
     @AutoClose private final TestShard shard = new TestShard();
+    private final List<Integer> standalonePorts = new ArrayList<>();
     @TempDir private Path dir;
 
     private static List<String> answers(int port) {
@@ -78,7 +80,8 @@ class DataPortProbesTest {
             ofPrimary = answers(primary.port());
             ofReplica = answers(replica.port());
         }
-        shard.form(dir, 30_000, _ -> List.of());
+        standalonePorts.addAll(List.of(Ports.free(), Ports.free(), Ports.free()));
+        shard.form(dir, 30_000, node -> List.of("standalone-port " + standalonePorts.get(node)));
         compare(0, ofPrimary, ofReplica);
 
         assertThat(line(shard.nodes.get(1), "CLUSTER FAILOVER")).isEqualTo("+OK");
@@ -103,6 +106,8 @@ class DataPortProbesTest {
             assertThat(answers(port)).containsExactlyElementsOf(ofReplica);
             assertThat(once(port, "INFO", "replication")).contains("master_port:" + primaryPort);
             assertThat(answers(shard.primaryPorts.get(i))).containsExactlyElementsOf(ofPrimary);
+            assertThat(answers(standalonePorts.get(i)))
+                    .containsExactlyElementsOf(i == primary ? ofPrimary : ofReplica);
             assertThat(line(shard.nodes.get(i), "SENTINEL MASTERS")).contains("mymaster");
         }
     }

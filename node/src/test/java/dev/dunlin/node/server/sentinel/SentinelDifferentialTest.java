@@ -179,17 +179,18 @@ class SentinelDifferentialTest {
     }
 
     private Side dunlin() throws Exception {
+        List<Integer> standalonePorts = List.of(Ports.free(), Ports.free(), Ports.free());
         shard.form(
                 dir,
                 TIMEOUT_MS,
                 node ->
                         List.of(
+                                "standalone-port " + standalonePorts.get(node),
                                 "replica-priority " + PRIORITIES.get(node),
                                 "repl-ping-replica-period 3600"));
         Map<String, String> names = new HashMap<>();
         for (int i = 0; i < 3; i++) {
-            names.put("" + shard.primaryPorts.get(i), "NODE" + i);
-            names.put("" + shard.replicaPorts.get(i), "NODE" + i);
+            names.put("" + standalonePorts.get(i), "NODE" + i);
             names.put("" + shard.sentinelPorts.get(i), "SENTINEL" + i);
         }
         return new Side(shard.sentinelPorts.get(1), names, node -> shard.nodes.get(node).close());
