@@ -2,10 +2,9 @@
 package dev.dunlin.backup.archive;
 
 import dev.dunlin.backup.StoredBackup;
-import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.run.Throttle;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 
 /// Keeps the archiver's reading below a rate of bytes and a rate of requests.
@@ -15,12 +14,9 @@ final class LimitedPace implements DamageSearch.Pace {
     /// That is 50 requests a second.
     private static final Duration SEGMENT_TIME_MIN = Duration.ofMillis(20);
 
-    /// Waits are never exact, so it may catch up by so much.
-    private static final Duration CREDIT_MAX = Duration.ofMillis(100);
-
     private final long bytesPerSecond;
     private final Progress progress;
-    private long dueNs = System.nanoTime();
+    private final Throttle throttle = new Throttle();
 
     LimitedPace(long bytesPerSecond, Progress progress) {
         this.bytesPerSecond = bytesPerSecond;
@@ -34,24 +30,15 @@ final class LimitedPace implements DamageSearch.Pace {
 
     @Override
     public void afterSegment(int bytes) throws IOException {
-        spend(Math.max(SEGMENT_TIME_MIN.toNanos(), costNs(bytes)));
+        throttle.spend(Math.max(SEGMENT_TIME_MIN.toNanos(), costNs(bytes)));
     }
 
     @Override
     public void verify(StoredBackup base) throws IOException {
-        base.verify(progress, (_, _, count) -> spend(costNs(count)));
+        base.verify(progress, (_, _, count) -> throttle.spend(costNs(count)));
     }
 
     private long costNs(int bytes) {
         return Duration.ofSeconds(bytes).toNanos() / bytesPerSecond;
-    }
-
-    private void spend(long costNs) throws InterruptedIOException {
-        long nowNs = System.nanoTime();
-        long aheadNs = Math.max(dueNs - nowNs + costNs, -CREDIT_MAX.toNanos());
-        dueNs = nowNs + aheadNs;
-        if (aheadNs >= SEGMENT_TIME_MIN.toNanos()) {
-            Parallel.pause(Duration.ofNanos(aheadNs));
-        }
     }
 }
