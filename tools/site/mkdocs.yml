@@ -70,6 +70,7 @@ nav:
       - docs/maintenance.md
       - docs/upgrading.md
       - docs/backup.md
+      - docs/compare.md
       - Archive and standby: docs/disaster-recovery.md
       - Followers: docs/followers.md
       - docs/recovery.md

@@ -10,9 +10,9 @@ public enum ExitCode {
     NOT_FOUND(3),
     /// The cluster is not in a state for this, or has changed since the plan was made.
     PRECONDITION(4),
-    /// The check found errors, or a backup or file is damaged.
+    /// The check found errors, a backup or file is damaged, or two copies differ.
     FINDINGS(5),
-    /// Waiting took too long; the workflow goes on.
+    /// Waiting took too long; the workflow goes on. Or a comparison is undecided.
     TIMED_OUT(6),
     DENIED(7),
     /// The workflow was cancelled.

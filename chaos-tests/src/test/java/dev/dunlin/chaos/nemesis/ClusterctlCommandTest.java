@@ -60,6 +60,7 @@ class ClusterctlCommandTest {
                     "events",
                     "history",
                     "rehearse",
+                    "compare",
                     "context list",
                     "context show",
                     "context set",

@@ -59,7 +59,8 @@ record CommandGroup(String title, List<Object> commands) {
                         new ArchiveCommand(session),
                         new RehearseCommand(session),
                         new StandbyCommand(session),
-                        new ImportCommand(session)),
+                        new ImportCommand(session),
+                        new CompareCommand(session)),
                 of(
                         "Recover",
                         new RecoverCommand(session),

@@ -89,6 +89,7 @@ class HelpTest {
                 "standby",
                 "restore",
                 "import",
+                "compare",
                 "completion",
                 "version"
             })
@@ -128,6 +129,10 @@ class HelpTest {
                     {"standby", "follow", "--seed", closed},
                     {"standby", "rejoin", "--seed", closed},
                     {"standby", "follow", "--from", closed, "--replace-standby"},
+                    {"compare", "--limit", "0"},
+                    {"compare", "--keys-per-second", "0"},
+                    {"compare", "--seed", closed, "--database", "1"},
+                    {"compare", "--seed", closed, "--from", closed, "--from-dir", "east"},
                     {"scale"},
                     {"config", "set"},
                     {"config", "set", "hz"},

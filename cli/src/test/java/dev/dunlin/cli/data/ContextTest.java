@@ -50,7 +50,7 @@ class ContextTest {
                     backup more; archive log; rehearse backups; standby end -y; standby promote -y;
                     standby follow --from-context other; import --from-context other --flush -y; import --release-times;
                     recover -y; recover --from backups -y; restore backups --flush -y; restore backups --only-config -y;
-                    set-aside list; set-aside delete ADDRESS copy -y; accept-data-loss ADDRESS -y
+                    compare; compare --from-context other; set-aside list; set-aside delete ADDRESS copy -y; accept-data-loss ADDRESS -y
                     """
                             .strip()
                             .split(";\\s", -1));

@@ -47,7 +47,7 @@ class EveryTypeCopiedTest {
         assertThat(standby.contents()).isEqualTo(source.contents());
     }
 
-    private static void samples(String action, TestServers at) throws IOException {
+    static void samples(String action, TestServers at) throws IOException {
         String classPath =
                 String.join(
                         File.pathSeparator,

@@ -190,7 +190,8 @@ final class ClusterChoice {
 
     Route partner() {
         var route = new Route(source, true);
-        return List.of("standby", "import").contains(command.name()) && route.hasAddress()
+        return List.of("standby", "import", "compare").contains(command.name())
+                        && route.hasAddress()
                 ? route
                 : Route.UNKNOWN;
     }

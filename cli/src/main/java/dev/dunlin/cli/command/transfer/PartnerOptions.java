@@ -6,6 +6,7 @@ import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.options.SourceLoginOptions;
+import dev.dunlin.cli.command.options.SourceNameOptions;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.context.Context;
 import dev.dunlin.cli.data.DataRun;
@@ -17,9 +18,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
-/// The other cluster of `clusterctl standby`.
+/// The other cluster of `clusterctl standby` and `compare`.
 public final class PartnerOptions {
     @Option(
             names = "--from",
@@ -33,6 +36,10 @@ public final class PartnerOptions {
             description = "Instead of --from: the directory of another local cluster.")
     @Nullable Path directory;
 
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // Set by picocli.
+    CommandSpec command;
+
     @Mixin SourceLoginOptions login = new SourceLoginOptions();
 
     public boolean isGiven() {
@@ -41,6 +48,14 @@ public final class PartnerOptions {
 
     public Optional<Context> context(Session session) {
         return login.context(session.environment());
+    }
+
+    /// {@return the same as [#servers], for a source that may be a hosted service}
+    public Servers servers(
+            Session session, DataOptions cluster, SourceNameOptions name, DataRun run)
+            throws IOException {
+        Servers servers = servers(session, cluster, run);
+        return directory == null ? servers.requiring(name.names(login)) : servers;
     }
 
     public Servers servers(Session session, DataOptions cluster, DataRun run) throws IOException {
@@ -52,7 +67,7 @@ public final class PartnerOptions {
         if (directory == null || address != null) {
             throw CliException.usage(
                     "name the other cluster, with either --from or --from-dir, or with --from-context",
-                    "clusterctl standby --help");
+                    "clusterctl " + command.name() + " --help");
         }
         var local =
                 new ClusterDirectory(
